@@ -44,8 +44,8 @@ Parameters:
   RecordFormat:
     Type: String
     Default: "1"
-    AllowedValues: ["1", "2"]
-    Description: Newest format of records that the functions write. Format 2 adds the purpose of runs, the evidence of failed plans, unknown persons behind bots, the messages of models' providers, and projections in format 2. The functions of the previous release must be able to read it, so `make deploy` sets this.
+    AllowedValues: ["1", "2", "3"]
+    Description: Newest format of records that the functions write. Release 0.1 reads format 1, release 0.2 also format 2, release 0.3 also format 3. Raising it closes the way back to a release that cannot read it. `make deploy` sets this.
   EarlierTaskDefinitions:
     Type: CommaDelimitedList
     Default: ""
@@ -248,7 +248,7 @@ Conditions:
   MakesGateKey: !Equals [!Ref ExistingGateKeyArn, ""]
   MakesDocumentKey: !Equals [!Ref ExistingDocumentKeyArn, ""]
   ReservesApi: !Not [!Equals [!Ref ApiConcurrency, 0]]
-  HasRecordFormat2: !Equals [!Ref RecordFormat, "2"]
+  HasRecordFormat2: !Not [!Equals [!Ref RecordFormat, "1"]]
   ReservesSweep: !Not [!Equals [!Ref SweepConcurrency, 0]]
   ReservesSlack: !Not [!Equals [!Ref SlackConcurrency, 0]]
   UsesSharedRolePaths: !Equals [!Ref SharedRolePaths, ENABLED]
@@ -1057,6 +1057,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # prepare: writes the plan's work order.
   PrepareRole:
@@ -1117,6 +1118,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # intake: verifies and records the plan's receipt.
   IntakeRole:
@@ -1154,8 +1156,8 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
-          PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
 
   # project: makes the projection of a plan document. Only project and guard read plan documents.
   ProjectRole:
@@ -1244,6 +1246,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_RESOURCES: !Join [",", [!Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${RunnerRepository}", !Sub "arn:${AWS::Partition}:apigateway:${AWS::Region}::/apis/${Api}", !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn], !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn], !If [FirstOrderKey, !GetAtt OrderKey.Arn, ""], !If [SecondOrderKey, !GetAtt SecondOrderKey.Arn, ""], !If [HasPages, !GetAtt PageKey.Arn, ""], !If [FirstGitHubKey, !GetAtt GitHubKey.Arn, !Ref AWS::NoValue], !If [SecondGitHubKey, !GetAtt SecondGitHubKey.Arn, !Ref AWS::NoValue]]]
 
   # review: sends the projection to the workspace's reviewer, and records automatic approvals.
@@ -1347,6 +1350,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
 
   # authorize: writes and signs the apply order. No other role can sign with its key.
   AuthorizeRole:
@@ -1389,6 +1393,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ORDER_KEY: !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]
 
   # conclude: determines the final status of a run from its record and the exchange.
@@ -1418,6 +1423,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
 
@@ -1541,6 +1547,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CLUSTER: !Ref Cluster
@@ -1549,7 +1556,6 @@ Resources:
           PLANGATE_ENGINES: !Ref RunnerEngines
           PLANGATE_PLATFORM: !If [IsArm, linux_arm64, linux_amd64]
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]
           PLANGATE_FORGES: !If [HasForge, !Join [",", [!If [HasGitHub, !Ref GitHubHost, !Ref AWS::NoValue], !If [HasGitLab, !Select [0, !Split [":", !Select [2, !Split ["/", !Ref GitLabUrl]]]], !Ref AWS::NoValue]]], !Ref AWS::NoValue]
@@ -1597,6 +1603,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_PAGE_KEY: !GetAtt PageKey.Arn
 
   # purge: deletes bundles that contain a secret, for the first administrator, and on a schedule those that were never planned. No other role
@@ -1675,8 +1682,8 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
-          PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
   # test-reviewer: asks the reviewer of a workspace once about a made-up plan, for an administrator. It changes nothing.
   TestReviewerRole:
@@ -1737,6 +1744,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
 
   # slack: handles interactions in Slack. Only api and slack record decisions of people. The role reads the signing secrets, and the bot's
@@ -1848,11 +1856,11 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_SLACK_SIGNING_SECRET: !Ref SlackSigningSecretParameter
           PLANGATE_SLACK_PREVIOUS_SECRET: !Ref SlackPreviousSecretParameter
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
 
   # webhook: verifies requests of GitHub and GitLab about pull requests, and writes an item that wakes pull-requests. It reads no other item.
@@ -1918,6 +1926,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_GITHUB_HOST: !Ref GitHubHost
           PLANGATE_GITHUB_SECRET: !If [HasGitHub, !Ref GitHubWebhookSecretParameter, ""]
           PLANGATE_GITLAB_URL: !Ref GitLabUrl
@@ -1978,6 +1987,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CLUSTER: !Ref Cluster
@@ -2056,6 +2066,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
 
   # configure: carries out the changes of the configuration that a second person has accepted, and ends those that were rejected or have
@@ -2135,9 +2146,9 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
 
   # archive: copies each event from the audit table's stream to the locked bucket and, on a schedule, the events that the stream did not
@@ -2202,6 +2213,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
 
   # witness: records on a schedule, in the locked bucket, where the audit chains end, and copies these records to another account if there is
@@ -2261,6 +2273,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_ARCHIVE: !Ref ArchiveBucket
           PLANGATE_WITNESSES: !Ref WitnessCopyBucket
 
@@ -2316,6 +2329,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_EVENT_BUS: !Ref EventBusName
 
   # notify: sends messages to Slack. It follows the main table's stream; nothing waits for it, and it changes no run.
@@ -2411,6 +2425,7 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
           PLANGATE_SLACK_API: !Ref SlackApiUrl
           PLANGATE_SLACK_RETRY_SECONDS: !Ref SlackRetrySeconds
@@ -2564,9 +2579,9 @@ Resources:
           PLANGATE_TABLE: !Ref MainTable
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
+          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
-          PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]

@@ -59,7 +59,7 @@ pub(crate) fn plan_to_sign(expires_at: Timestamp) -> PlanRecord {
 }
 
 /// The rules of an installation where a second person must accept what loosens control.
-pub(crate) const SECOND_PERSON: ConfigurationRules = ConfigurationRules { second_person: true, record_format: 2 };
+pub(crate) const SECOND_PERSON: ConfigurationRules = ConfigurationRules { second_person: true };
 
 /// The Slack team of `olga` and `otto`.
 pub(crate) const SLACK_TEAM: &str = "T0AAAAAAA";

@@ -19,14 +19,13 @@ functions:
     memory: 512
     timeout: 60
     shared_policies: [MissingObjectsPolicy, RunEnderPolicy]
-    variables: [PLANGATE_LONGEST_PLAN_EXPIRY, PLANGATE_RECORD_FORMAT]
+    variables: [PLANGATE_LONGEST_PLAN_EXPIRY]
   project:
     description: makes the projection of a plan document. Only project and guard read plan documents.
     step: true
     memory: 3008
     timeout: 300
     shared_policies: [MissingObjectsPolicy, RunEnderPolicy]
-    variables: [PLANGATE_RECORD_FORMAT]
   guard:
     description: >-
       applies the guardrails to the plan document. It makes the projection again and does not trust the stored one. For api, it tries a
@@ -42,7 +41,6 @@ functions:
     memory: 512
     timeout: 300
     shared_policies: [MissingObjectsPolicy]
-    variables: [PLANGATE_RECORD_FORMAT]
   request-approval:
     description: records the task token of a run that waits for approval, and resumes the run if it was decided meanwhile.
     step: true
@@ -81,7 +79,6 @@ functions:
     - PLANGATE_ENGINES
     - PLANGATE_PLATFORM
     - PLANGATE_LONGEST_PLAN_EXPIRY
-    - PLANGATE_RECORD_FORMAT
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
     - PLANGATE_FORGES
@@ -96,7 +93,7 @@ functions:
     description: deletes bundles that contain a secret, for the first administrator, and on a schedule those that were never planned. No other role may.
     memory: 256
     timeout: 300
-    variables: [PLANGATE_ADMINISTRATOR, PLANGATE_RECORD_FORMAT]
+    variables: [PLANGATE_ADMINISTRATOR]
   test-reviewer:
     description: asks the reviewer of a workspace once about a made-up plan, for an administrator. It changes nothing.
     memory: 512
@@ -115,7 +112,6 @@ functions:
     - PLANGATE_SLACK_PREVIOUS_SECRET
     - PLANGATE_SLACK_BOT_TOKEN
     - PLANGATE_SLACK_API
-    - PLANGATE_RECORD_FORMAT
     - PLANGATE_CONFIGURATION_REVIEW
   webhook:
     description: >-
@@ -145,7 +141,7 @@ functions:
       has no effect.
     memory: 512
     timeout: 280
-    variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_RECORD_FORMAT, PLANGATE_CONFIGURATION_REVIEW]
+    variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_CONFIGURATION_REVIEW]
   archive:
     description: copies each event from the audit table's stream to the locked bucket and, on a schedule, the events that the stream did not deliver.
     memory: 512
@@ -185,7 +181,6 @@ functions:
     variables:
     - PLANGATE_MACHINE_PLAN_ONLY
     - PLANGATE_MACHINE_APPLICABLE
-    - PLANGATE_RECORD_FORMAT
     - PLANGATE_LONGEST_PLAN_EXPIRY
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
@@ -228,7 +223,6 @@ variables:
   PLANGATE_PAGE_KEY: "!GetAtt PageKey.Arn"
   PLANGATE_PLATFORM: "!If [IsArm, linux_arm64, linux_amd64]"
   PLANGATE_PULL_REQUEST_DECISIONS: "!Ref PullRequestDecisions"
-  PLANGATE_RECORD_FORMAT: "!Ref RecordFormat"
   # Resources of this stack whose names do not begin with GateName, by ARN
   PLANGATE_RESOURCES: >-
     !Join [",", [!Sub "arn:${AWS::Partition}:ecr:${AWS::Region}:${AWS::AccountId}:repository/${RunnerRepository}",

@@ -25,8 +25,8 @@ RunnerEngines:
 RecordFormat:
   Type: String
   Default: "1"
-  AllowedValues: ["1", "2"]
-  Description: Newest format of records that the functions write. Format 2 adds the purpose of runs, the evidence of failed plans, unknown persons behind bots, the messages of models' providers, and projections in format 2. The functions of the previous release must be able to read it, so `make deploy` sets this.
+  AllowedValues: ["1", "2", "3"]
+  Description: Newest format of records that the functions write. Release 0.1 reads format 1, release 0.2 also format 2, release 0.3 also format 3. Raising it closes the way back to a release that cannot read it. `make deploy` sets this.
 EarlierTaskDefinitions:
   Type: CommaDelimitedList
   Default: ""

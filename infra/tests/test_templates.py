@@ -211,8 +211,8 @@ def settings_are_read(found):
         texts_of_code = [path.read_text() for path in code]
         needs = {variable for text in texts_of_code for variable in re.findall(r'"(PLANGATE_\w+)"', text)}
         if any("configuration_rules()" in text for text in texts_of_code):
-            needs |= {"PLANGATE_CONFIGURATION_REVIEW", "PLANGATE_RECORD_FORMAT"}
-        told = set(function["Environment"]["Variables"]) - {"PLANGATE_TABLE", "PLANGATE_AUDIT_TABLE", "PLANGATE_BUCKET"}
+            needs |= {"PLANGATE_CONFIGURATION_REVIEW"}
+        told = set(function["Environment"]["Variables"]) - {"PLANGATE_TABLE", "PLANGATE_AUDIT_TABLE", "PLANGATE_BUCKET", "PLANGATE_RECORD_FORMAT"}
         if told != needs:
             yield f"{name} is told {sorted(told - needs)} for nothing and lacks {sorted(needs - told)}"
 

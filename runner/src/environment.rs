@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::record_format::RecordFormat;
 use plangate_core::types::Phase;
 
 use crate::error::{Result, RunnerError};
@@ -35,8 +36,8 @@ pub struct Invocation {
     pub run: RunId,
     /// The phase.
     pub phase: Phase,
-    /// The newest format of records that all functions can read. Format 2 adds the lock file to the receipt of a failed phase.
-    pub record_format: u32,
+    /// The newest format of records that all functions can read.
+    pub record_format: RecordFormat,
     /// The token with which the run's execution waits for the receipt. Others wait for the end of the task.
     pub task_token: Option<String>,
     credentials: BTreeMap<&'static str, String>,
@@ -67,7 +68,9 @@ impl Invocation {
             workspace: read(&variables, "PLANGATE_WORKSPACE")?,
             run: read(&variables, "PLANGATE_RUN")?,
             phase: read(&variables, "PLANGATE_PHASE")?,
-            record_format: variables.get("PLANGATE_RECORD_FORMAT").and_then(|text| text.parse().ok()).unwrap_or(1),
+            record_format: RecordFormat::of_parameter(
+                variables.get("PLANGATE_RECORD_FORMAT").map_or("", String::as_str),
+            ),
             task_token: variables.get("PLANGATE_TASK_TOKEN").filter(|token| !token.is_empty()).cloned(),
             credentials,
         })

@@ -7,6 +7,7 @@ use plangate_bundle::FolderSnapshot;
 use plangate_core::failure::FailureReason;
 use plangate_core::protocol::keys::{artifact_key, document_key};
 use plangate_core::protocol::receipt::Planned;
+use plangate_core::record_format::Feature;
 use plangate_core::state::StateIdentity;
 use plangate_core::types::{PlanExit, PlanOptions};
 use serde::Deserialize;
@@ -31,11 +32,8 @@ const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_s
 /// # Errors
 /// Whatever kept it from a plan that is stored and can be believed.
 pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
-    // Functions of the previous release cannot read a receipt with approvers.
-    let approvers = match context.invocation.record_format {
-        0 | 1 => None,
-        _ => approvers::read(context)?,
-    };
+    let may_name_approvers = context.invocation.record_format.allows(Feature::SignedApprovals);
+    let approvers = if may_name_approvers { approvers::read(context)? } else { None };
     check_engine_workspace(context)?;
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;

@@ -12,6 +12,7 @@ use plangate_core::protocol::order::{Roles, WorkOrder};
 use plangate_core::protocol::receipt::{
     Applied, Isolation, Planned, RECEIPT_LIMIT, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
 };
+use plangate_core::record_format::Feature;
 use plangate_core::time::Timestamp;
 use plangate_core::types::{Kind, Phase, StoredObject};
 
@@ -101,8 +102,8 @@ pub fn run(task: Task<'_>) -> Result<Receipt> {
     }
     let failure = result.failure.as_ref().map(|error| {
         let mut failure = error.for_receipt();
-        // Functions of the previous release do not know these reasons.
-        if invocation.record_format < 2
+        // Functions of release 0.1 do not know these reasons.
+        if !invocation.record_format.allows(Feature::SignedApprovals)
             && matches!(failure.reason, FailureReason::ApproversInvalid | FailureReason::ApprovalNotSigned)
         {
             failure.reason = FailureReason::ApplyNotStarted;
@@ -135,7 +136,9 @@ pub fn run(task: Task<'_>) -> Result<Receipt> {
         log: stored_log,
         planned: result.planned,
         applied: result.applied,
-        lock_file: evidence.lock_file.filter(|_| failure.is_some() && invocation.record_format >= 2),
+        lock_file: evidence
+            .lock_file
+            .filter(|_| failure.is_some() && invocation.record_format.allows(Feature::FailedPlan)),
         failure,
     };
     write(task.cloud, task.config, invocation, &receipt, key.as_deref(), &mut log)?;

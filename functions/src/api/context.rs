@@ -9,6 +9,7 @@ use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::Workflow;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
+use plangate_core::record_format::RecordFormat;
 use plangate_core::time::Timestamp;
 
 /// The interfaces to AWS, the settings of this installation, and the time of the request.
@@ -35,9 +36,10 @@ pub(crate) struct RequestContext<'a> {
     pub(crate) forges: &'a str,
     /// The longest plan expiry that a workspace may have, in seconds (`R13`).
     pub(crate) longest_plan_expiry: u32,
-    /// The rules for changes of the configuration, with the newest format of records that all functions can read. From format 2 on, a run has
-    /// its purpose.
+    /// The rules for changes of the configuration.
     pub(crate) rules: ConfigurationRules,
+    /// What may be written.
+    pub(crate) format: RecordFormat,
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
     pub(crate) now: Timestamp,
@@ -46,7 +48,7 @@ pub(crate) struct RequestContext<'a> {
 impl<'a> RequestContext<'a> {
     /// What an action gets.
     pub(crate) fn step(&self) -> StepContext<'a> {
-        let Self { store, objects, workflow, now, .. } = *self;
-        StepContext { store, objects, workflow, now }
+        let Self { store, objects, workflow, format, now, .. } = *self;
+        StepContext { store, objects, workflow, format, now }
     }
 }

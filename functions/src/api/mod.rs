@@ -75,6 +75,7 @@ async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp)
         forges: &forges,
         longest_plan_expiry: *longest_plan_expiry,
         rules: clients.configuration_rules(),
+        format: clients.format,
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
         now,
     };

@@ -162,7 +162,7 @@ async fn lists(
     before: Option<&RunId>,
     wanted: usize,
 ) -> Result<RunLists, Error> {
-    let RequestContext { store, rules, now, .. } = *context;
+    let RequestContext { store, format, now, .. } = *context;
     let statuses = if filter.statuses.is_empty() { Status::ALL } else { filter.statuses.as_slice() };
     let are_open = !statuses.iter().any(|status| status.is_terminal());
     let workspaces = match &filter.workspace {
@@ -174,7 +174,7 @@ async fn lists(
     {
         return Ok(RunLists::of_workspaces(workspaces, before, wanted));
     }
-    match StatusLists::find(store, rules.record_format, now).await? {
+    match StatusLists::find(store, format, now).await? {
         Some(lists) => RunLists::with_status(store, &lists, statuses, before, wanted).await,
         None if are_open => RunLists::open(store, before).await,
         None => Ok(RunLists::of_workspaces(&documents::workspaces(store).await?, before, wanted)),

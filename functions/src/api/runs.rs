@@ -13,6 +13,7 @@ use plangate_control::configuration::principals::person_named;
 use plangate_control::ports::objects::bundle_key;
 use plangate_core::config::grant::Action;
 use plangate_core::ids::RunId;
+use plangate_core::record_format::Feature;
 use plangate_core::run::{Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer, DecisionRequest,
@@ -59,11 +60,13 @@ pub(crate) async fn propose(
     caller: &Caller,
 ) -> Result<HttpAnswer, Error> {
     let mut request: ProposeRequest = event.json()?;
-    if context.rules.record_format < 2 {
-        // The functions of the previous release could not read the run.
+    if !context.format.allows(Feature::Purpose) {
         request.purpose = None;
     }
     propose::permit(caller, &request.workspace, &request.options)?;
+    if !request.options.is_default() {
+        context.format.require(Feature::PlanOptions)?;
+    }
     let mut proposer = Proposer {
         person: caller.person().clone(),
         arn: caller.identity().to_owned(),
@@ -90,8 +93,7 @@ pub(crate) async fn propose(
                 );
                 return Err(Refusal::new(Reason::InvalidRequest, message).into());
             }
-            // The functions of the previous release could not read the run.
-            None => proposer.unknown_person = context.rules.record_format >= 2,
+            None => proposer.unknown_person = context.format.allows(Feature::UnknownPerson),
         }
     }
     if request.origin == Origin::Drift {

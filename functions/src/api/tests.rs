@@ -28,6 +28,7 @@ use plangate_core::digest::Digest;
 use plangate_core::guardrails::policy::Policy;
 use plangate_core::guardrails::{Installation, NoRuleEngine};
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::{Proposer, Run};
 use plangate_core::time::Timestamp;
 use plangate_core::types::{Counts, Kind, Phase, ProjectionRecord, StoredObject};
@@ -67,7 +68,7 @@ struct World {
     objects: MemoryObjects,
     workflow: MemoryWorkflow,
     refused_callers: RefusedCallers,
-    /// 0 and 1 are the first format.
+    /// The parameter `RecordFormat`. 0 and 1 are the first format.
     record_format: u32,
 }
 
@@ -91,7 +92,13 @@ fn workspace() -> WorkspaceId {
 
 impl World {
     fn context(&self) -> StepContext<'_> {
-        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, now: now() }
+        StepContext {
+            store: &self.store,
+            objects: &self.objects,
+            workflow: &self.workflow,
+            format: RecordFormat::NEWEST,
+            now: now(),
+        }
     }
 
     /// `ana` may read and propose in one workspace; `eve` is known and may do nothing.
@@ -209,7 +216,8 @@ impl World {
             platform: "linux_arm64",
             forges: "GitHub.com, https://gitlab.example.com:8443",
             longest_plan_expiry: 7200,
-            rules: ConfigurationRules { second_person: false, record_format: self.record_format },
+            rules: ConfigurationRules { second_person: false },
+            format: RecordFormat::of_parameter(&self.record_format.to_string()),
             pages: Some(PageLinks { key: &Keys, api: "https://gate.example" }),
             now: step.now,
         };

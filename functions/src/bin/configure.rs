@@ -6,12 +6,8 @@ use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, run_on_events};
 use serde::de::IgnoredAny;
 
-const REQUIRED_ENV: &[&str] = &[
-    "PLANGATE_MACHINE_PLAN_ONLY",
-    "PLANGATE_MACHINE_APPLICABLE",
-    "PLANGATE_RECORD_FORMAT",
-    "PLANGATE_CONFIGURATION_REVIEW",
-];
+const REQUIRED_ENV: &[&str] =
+    &["PLANGATE_MACHINE_PLAN_ONLY", "PLANGATE_MACHINE_APPLICABLE", "PLANGATE_CONFIGURATION_REVIEW"];
 
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {

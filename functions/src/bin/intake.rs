@@ -6,10 +6,10 @@ use plangate_functions::runtime::{Clients, Done, FunctionError, StepInput, run_s
 
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
-    run_step(&["PLANGATE_LONGEST_PLAN_EXPIRY", "PLANGATE_RECORD_FORMAT"], handle).await
+    run_step(&["PLANGATE_LONGEST_PLAN_EXPIRY"], handle).await
 }
 
 async fn handle(clients: &'static Clients, input: StepInput, now: Timestamp) -> Result<Done, FunctionError> {
-    intake(&clients.context(now), &input.run, clients.longest_plan_expiry, clients.record_format).await?;
+    intake(&clients.context(now), &input.run, clients.longest_plan_expiry).await?;
     Ok(Done {})
 }

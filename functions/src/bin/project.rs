@@ -12,10 +12,10 @@ struct Answer {
 
 #[tokio::main(flavor = "current_thread")]
 pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
-    run_step(&["PLANGATE_RECORD_FORMAT"], handle).await
+    run_step(&[], handle).await
 }
 
 async fn handle(clients: &'static Clients, input: StepInput, now: Timestamp) -> Result<Answer, FunctionError> {
-    let projected = project(&clients.context(now), clients.newest_projection(), &input.run).await?;
+    let projected = project(&clients.context(now), &input.run).await?;
     Ok(Answer { changes: projected == Projected::Changes })
 }

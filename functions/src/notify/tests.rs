@@ -21,6 +21,7 @@ use plangate_core::config::DocumentKind;
 use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::drift::DriftStatus;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
@@ -113,7 +114,13 @@ impl World {
     /// A workspace with a channel, or without, and a run in it that is being planned.
     async fn new(channel: Option<&str>) -> Self {
         let (store, objects, workflow) = (MemoryStore::default(), MemoryObjects::default(), MemoryWorkflow::default());
-        let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: at(0) };
+        let context = StepContext {
+            store: &store,
+            objects: &objects,
+            workflow: &workflow,
+            format: RecordFormat::NEWEST,
+            now: at(0),
+        };
         let id = WorkspaceId::new([5; 10]);
         let mut spec = json!({
             "name": "payments", "engine": { "name": "opentofu", "version": "1.11.6" },
@@ -212,7 +219,13 @@ impl World {
 
     async fn put(&self, kind: DocumentKind, id: &str, spec: serde_json::Value) {
         let workflow = MemoryWorkflow::default();
-        let context = StepContext { store: &self.store, objects: &self.objects, workflow: &workflow, now: at(0) };
+        let context = StepContext {
+            store: &self.store,
+            objects: &self.objects,
+            workflow: &workflow,
+            format: RecordFormat::NEWEST,
+            now: at(0),
+        };
         let request_id = format!("put-{}-{id}", kind.as_str()).parse().unwrap();
         let (namespace, owner) = ("default".to_owned(), "platform".to_owned());
         let put = DocumentPut { etag: None, request_id, validate_only: false, namespace, owner, spec };

@@ -26,7 +26,6 @@ pub(crate) struct Hands<'a> {
     pub(crate) context: StepContext<'a>,
     /// The name of the exchange bucket.
     pub(crate) bucket: &'a str,
-    pub(crate) record_format: u32,
     pub(crate) id: &'a PullRequestId,
 }
 
@@ -116,8 +115,7 @@ impl Hands<'_> {
                         None => has_unknown_person = true,
                     }
                 }
-                let record_format = self.record_format;
-                let request = ApplyRequest { plan, changed_by, has_unknown_person, request, record_format };
+                let request = ApplyRequest { plan, changed_by, has_unknown_person, request };
                 apply(context, bucket, caller, &request).await
             }
             Action::Cancel { run } => {

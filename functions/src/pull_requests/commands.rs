@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use plangate_control::configuration::access::Caller;
-use plangate_control::pull_requests::proposals::require_format;
 use plangate_core::config::grant::Action as Permission;
 use plangate_core::config::pull_requests::PullRequestRules;
 use plangate_core::display::inert;
@@ -11,6 +10,7 @@ use plangate_core::ids::WorkspaceId;
 use plangate_core::pull_request::accepted::{Action, Source};
 use plangate_core::pull_request::command::{Command, Named, Verb, listed};
 use plangate_core::pull_request::requirements::{self, missing, wrong_time};
+use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::purpose::CommitId;
@@ -108,7 +108,7 @@ pub(crate) struct Judge<'a> {
     /// Reviews and checks, if they were read.
     pub(crate) readiness: Option<&'a Result<Readiness, CallError>>,
     /// The newest format of records that all functions can read.
-    pub(crate) record_format: u32,
+    pub(crate) format: RecordFormat,
     /// Whether this installation lets people approve in pull requests.
     pub(crate) has_decisions: bool,
 }
@@ -141,7 +141,7 @@ impl Judge<'_> {
         if command.verb == Verb::Help {
             return Ok(Response::Answer { done: true, text: HELP.to_owned() });
         }
-        require_format(self.record_format).map_err(|refusal| sentence(&refusal.message))?;
+        self.format.require(Feature::PullRequestCommands).map_err(|error| sentence(&error.to_string()))?;
         if self.situation.is_from_fork() {
             return Err(FORK.to_owned());
         }

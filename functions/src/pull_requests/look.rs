@@ -23,6 +23,7 @@ use plangate_core::ids::{RunId, WorkspaceId};
 use plangate_core::pull_request::accepted::{AcceptedCommand, Source};
 use plangate_core::pull_request::command::command_line;
 use plangate_core::pull_request::{CommandAnswer, PullRequestId, SeenCommit};
+use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::run::Run;
 use plangate_core::time::Timestamp;
 use plangate_forge::{Account, CallError, Forge, PullRequestFacts, Readiness};
@@ -67,7 +68,7 @@ pub(crate) struct Worker<'a> {
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
     /// The newest format of records that all functions can read.
-    pub(crate) record_format: u32,
+    pub(crate) format: RecordFormat,
     /// Whether people may approve in pull requests.
     pub(crate) has_decisions: bool,
     /// A name that is unique for each process.
@@ -182,7 +183,13 @@ impl Worker<'_> {
         };
         let mut look = Look {
             worker: self,
-            context: StepContext { store: self.store, objects: self.objects, workflow: self.workflow, now },
+            context: StepContext {
+                store: self.store,
+                objects: self.objects,
+                workflow: self.workflow,
+                format: self.format,
+                now,
+            },
             forge: forge.as_ref(),
             situation: self.read(&leased.record, facts, workspaces.clone(), now).await?,
             leased,
@@ -276,7 +283,7 @@ impl Look<'_> {
                 host: self.id.repository.host(),
                 caller: caller.as_ref(),
                 readiness: readiness.as_ref(),
-                record_format: self.worker.record_format,
+                format: self.worker.format,
                 has_decisions: self.worker.has_decisions,
             }
             .respond(&message);
@@ -351,8 +358,7 @@ impl Look<'_> {
     }
 
     async fn carry_out(&mut self, command: &AcceptedCommand) -> Result<(), Error> {
-        let Worker { bucket, record_format, .. } = *self.worker;
-        let hands = Hands { context: self.context, bucket, record_format, id: self.id };
+        let hands = Hands { context: self.context, bucket: self.worker.bucket, id: self.id };
         let answer = Box::pin(hands.carry_out(command, &mut self.situation)).await?;
         let record = &mut self.leased.record;
         record.runs.extend(self.situation.newest.clone());
@@ -379,7 +385,10 @@ impl Look<'_> {
     async fn publish(&mut self) -> Result<(), Interruption> {
         let Worker { store, objects, pages, .. } = *self.worker;
         let record = self.leased.record.clone();
-        let allowed = Allowed { commands: self.worker.record_format >= 2, decisions: self.worker.has_decisions };
+        let allowed = Allowed {
+            commands: self.worker.format.allows(Feature::PullRequestCommands),
+            decisions: self.worker.has_decisions,
+        };
         let display = Display::of(&self.situation, &record, allowed);
         let digest = display.digest();
         if record.shown == Some(digest) {

@@ -39,7 +39,6 @@ use repository_workspaces::RepositoryWorkspaces;
 const REQUIRED_ENV: &[&str] = &[
     "PLANGATE_MACHINE_PLAN_ONLY",
     "PLANGATE_MACHINE_APPLICABLE",
-    "PLANGATE_RECORD_FORMAT",
     "PLANGATE_LONGEST_PLAN_EXPIRY",
     "PLANGATE_PULL_REQUEST_DECISIONS",
 ];
@@ -66,7 +65,7 @@ pub async fn serve() -> Result<(), lambda_runtime::Error> {
 }
 
 async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -> Result<StreamAnswer, FunctionError> {
-    let Clients { store, objects, workflow, record_format, .. } = clients;
+    let Clients { store, objects, workflow, format, .. } = clients;
     let forges = match FORGES.get() {
         Some(forges) => forges,
         None => {
@@ -85,7 +84,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
         forges,
         workspaces: &WORKSPACES,
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
-        record_format: *record_format,
+        format: *format,
         has_decisions: optional_env("PLANGATE_PULL_REQUEST_DECISIONS") == "ENABLED",
         by: PROCESS.get_or_init(|| process),
         pauses: &PAUSES,

@@ -6,15 +6,16 @@
 
 use std::sync::LazyLock;
 
+use plangate_control::Error;
 use plangate_control::actions::purge::purge;
 use plangate_control::background::expire_bundles::{ExpiredBundles, expire_bundles};
 use plangate_control::configuration::access::{identify, not_permitted};
 use plangate_control::ports::objects::ObjectVersions;
 use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
-use plangate_control::{Error, Refusal};
+use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::time::Timestamp;
-use plangate_wire::{PurgeRequest, Reason, RunAnswer, RunView};
+use plangate_wire::{PurgeRequest, RunAnswer, RunView};
 use serde::{Deserialize, Serialize};
 
 use crate::api::refusals::refuse;
@@ -48,15 +49,15 @@ enum Answer {
 /// # Errors
 /// An environment variable is missing, or the Lambda runtime does not answer.
 pub async fn serve() -> Result<(), lambda_runtime::Error> {
-    run_on_events(&["PLANGATE_ADMINISTRATOR", "PLANGATE_RECORD_FORMAT"], handle).await
+    run_on_events(&["PLANGATE_ADMINISTRATOR"], handle).await
 }
 
 async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Result<Answer, FunctionError> {
-    let Clients { store, objects, administrator, record_format, .. } = clients;
+    let Clients { store, objects, administrator, format, .. } = clients;
     match event {
         Event::Request(request) => {
             add_request_to_log(request.request_id());
-            let settings = Settings { administrator, record_format: *record_format };
+            let settings = Settings { administrator, format: *format };
             let answer = match answer(store, objects, &settings, &request, now).await {
                 Ok(answer) => answer,
                 Err(error) => refuse(store, &REFUSED_CALLERS, "purge", &request, error, now).await,
@@ -72,7 +73,7 @@ struct Settings<'a> {
     /// The ARN of the only role that may purge.
     administrator: &'a str,
     /// The newest format of records that all functions can read.
-    record_format: u32,
+    format: RecordFormat,
 }
 
 /// `POST /v1/runs/{id}/purge-bundle`.
@@ -91,10 +92,7 @@ async fn answer(
     };
     let run = run.parse().map_err(|_| not_permitted())?;
     let request: PurgeRequest = event.json()?;
-    if settings.record_format < 2 {
-        let message = "the functions of the previous release could not read the event: run `make deploy` once more";
-        return Err(Refusal::new(Reason::Unavailable, message).into());
-    }
+    settings.format.require(Feature::Purge)?;
     let (run, purged) = purge(store, versions, &caller, &run, &request, now).await?;
     let run = RunView { bundle_purged: Some(purged), ..run.into() };
     Ok(HttpAnswer::of(200, &RunAnswer { run })?)

@@ -10,6 +10,7 @@ use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
 use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_core::ids::WorkspaceId;
+use plangate_core::record_format::RecordFormat;
 use plangate_core::review::rules::AcceptanceEngine;
 use plangate_core::time::Timestamp;
 use plangate_reviewer::Network;
@@ -38,10 +39,8 @@ pub struct Clients {
     pub administrator: String,
     /// The longest plan expiry of this installation, in seconds (`R13`).
     pub longest_plan_expiry: u32,
-    /// The newest format of records that all functions of this installation can read. Format 2 adds the purpose of runs,
-    /// the evidence of failed plans, unknown persons behind bots, the messages of models' providers, and projections in
-    /// format 2.
-    pub record_format: u32,
+    /// The newest format of records that all functions of this installation can read.
+    pub format: RecordFormat,
 }
 
 impl Clients {
@@ -72,8 +71,7 @@ impl Clients {
             tasks,
             signer: KmsSigner::new(&config, optional_env("PLANGATE_ORDER_KEY")),
             administrator: optional_env("PLANGATE_ADMINISTRATOR"),
-            // A function whose settings are older than its code writes the first format.
-            record_format: optional_env("PLANGATE_RECORD_FORMAT").parse().unwrap_or(1),
+            format: RecordFormat::of_parameter(&optional_env("PLANGATE_RECORD_FORMAT")),
             longest_plan_expiry: seconds_env("PLANGATE_LONGEST_PLAN_EXPIRY", LONGEST_PLAN_EXPIRY)?,
             config,
         })
@@ -82,20 +80,14 @@ impl Clients {
     /// What a step gets that is called at `now`.
     #[must_use]
     pub fn context(&self, now: Timestamp) -> StepContext<'_> {
-        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, now }
+        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, format: self.format, now }
     }
 
     /// The rules for changes of the configuration.
     #[must_use]
     pub fn configuration_rules(&self) -> ConfigurationRules {
         let second_person = optional_env("PLANGATE_CONFIGURATION_REVIEW") == "ENABLED";
-        ConfigurationRules { second_person, record_format: self.record_format }
-    }
-
-    /// The newest format of projections that all functions of this installation can read.
-    #[must_use]
-    pub const fn newest_projection(&self) -> u32 {
-        if self.record_format < 2 { 1 } else { 2 }
+        ConfigurationRules { second_person }
     }
 
     /// The locked bucket of the audit archive.

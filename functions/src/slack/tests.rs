@@ -22,6 +22,7 @@ use plangate_core::audit::Chain;
 use plangate_core::config::DocumentKind;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, Proposer, Run};
 use plangate_core::time::Timestamp;
@@ -126,7 +127,13 @@ fn run() -> RunId {
 
 impl World {
     fn context(&self) -> StepContext<'_> {
-        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, now: now() }
+        StepContext {
+            store: &self.store,
+            objects: &self.objects,
+            workflow: &self.workflow,
+            format: RecordFormat::NEWEST,
+            now: now(),
+        }
     }
 
     /// A run of `ana`'s waits for a decision; `ana`, `bob` and `cleo` may approve, `eve` is known and may do nothing.

@@ -120,7 +120,7 @@ impl Stage {
             memory: Arc::new(Memory::default()),
             stop: Stop::default(),
             now: NOW,
-            record_format: "2",
+            record_format: "3",
             signer,
             printed: Printed::default(),
             folder,

@@ -1,6 +1,7 @@
 //! The errors of the steps and actions. The state machine matches their names.
 
 use plangate_core::config::{WORDS_LIMIT, plain};
+use plangate_core::record_format::FormatTooOld;
 use plangate_core::run::lifecycle::{Status, TransitionError};
 use plangate_core::untrusted::UntrustedError;
 use plangate_wire::Reason;
@@ -43,6 +44,12 @@ impl Refusal {
     pub fn with(mut self, details: serde_json::Value) -> Self {
         self.details = details;
         self
+    }
+}
+
+impl From<FormatTooOld> for Error {
+    fn from(error: FormatTooOld) -> Self {
+        Refusal::new(Reason::Unavailable, error.to_string()).into()
     }
 }
 

@@ -28,6 +28,7 @@ pub mod protocol;
 pub mod pull_request;
 pub mod purpose;
 pub mod reassembly;
+pub mod record_format;
 pub mod review;
 pub mod run;
 pub mod state;

@@ -16,6 +16,7 @@ use plangate_control::memory::MemoryTasks;
 use plangate_control::memory::counted::{Counted, Meter, Usage};
 use plangate_control::memory::large_gate::{LargeGate, fill, workspace_name};
 use plangate_control::steps::admit::admit;
+use plangate_core::record_format::RecordFormat;
 use plangate_wire::{CancelRequest, DocumentsAnswer, RunsAnswer};
 
 use super::*;
@@ -53,7 +54,8 @@ async fn requests(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measure
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let workflow = Counted::new(&world.workflow, &meter);
-    let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: now() };
+    let context =
+        StepContext { store: &store, objects: &objects, workflow: &workflow, format: RecordFormat::NEWEST, now: now() };
     let ask = async |role: &str, path: &str| {
         let (status, body) = world.ask_through(&context, role, "GET", path, None).await;
         assert_eq!(status, 200, "{path}: {body}");
@@ -105,7 +107,8 @@ async fn steps(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measured)>
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let workflow = Counted::new(&world.workflow, &meter);
-    let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: now() };
+    let context =
+        StepContext { store: &store, objects: &objects, workflow: &workflow, format: RecordFormat::NEWEST, now: now() };
     let mut measured = Vec::new();
     let mut add = |name| measured.push((name, Measured { result: 1, usage: meter.take() }));
     let bundle = Digest::of(b"bundle");
@@ -135,7 +138,8 @@ async fn schedules(world: &World, gate: &LargeGate) -> Vec<(&'static str, Measur
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let workflow = Counted::new(&world.workflow, &meter);
-    let context = StepContext { store: &store, objects: &objects, workflow: &workflow, now: now() };
+    let context =
+        StepContext { store: &store, objects: &objects, workflow: &workflow, format: RecordFormat::NEWEST, now: now() };
     let mut measured = Vec::new();
     let mut add = |name, result| measured.push((name, Measured { result, usage: meter.take() }));
 

@@ -1,5 +1,6 @@
 //! Who may command what, and when.
 
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::types::Kind;
 use plangate_forge::{Account, Checks};
@@ -135,7 +136,7 @@ async fn people_decide_in_comments_only_where_the_workspace_and_the_installation
 #[tokio::test]
 async fn nothing_is_commanded_before_all_functions_can_record_it() {
     let mut world = planned(json!({ "apply": "before-merge", "require": [] })).await;
-    world.record_format = 1;
+    world.format = RecordFormat::V1;
     world.forge.says(ANA, "/plangate plan", world.now());
     world.look().await.unwrap();
     assert!(world.answer().await.1.contains("make deploy"));

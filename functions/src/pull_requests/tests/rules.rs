@@ -6,6 +6,7 @@ use plangate_control::configuration::access::{Caller, identify_forge};
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_core::ids::RunId;
 use plangate_core::pull_request::accepted::{Action, Source};
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::types::Kind;
@@ -59,7 +60,7 @@ fn respond(
         commit: None,
     };
     let (host, caller) = ("github.com", Some(caller));
-    Judge { situation, host, caller, readiness, record_format: 2, has_decisions: false }.respond(&message)
+    Judge { situation, host, caller, readiness, format: RecordFormat::NEWEST, has_decisions: false }.respond(&message)
 }
 
 async fn ana() -> Caller {

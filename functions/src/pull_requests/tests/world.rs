@@ -17,6 +17,7 @@ use plangate_core::config::DocumentKind;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{RunId, WorkspaceId};
 use plangate_core::pull_request::PullRequestId;
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::purpose::{CommitId, Purpose};
 use plangate_core::run::{Proposer, Run};
@@ -44,7 +45,7 @@ pub(super) struct World {
     pub(super) objects: MemoryObjects,
     pub(super) workflow: MemoryWorkflow,
     pub(super) forge: FakeForge,
-    pub(super) record_format: u32,
+    pub(super) format: RecordFormat,
     pub(super) has_decisions: bool,
     /// Seconds since the beginning.
     clock: Cell<u32>,
@@ -93,7 +94,7 @@ impl World {
             store,
             objects: MemoryObjects::default(),
             workflow: MemoryWorkflow::default(),
-            record_format: 2,
+            format: RecordFormat::NEWEST,
             has_decisions: true,
             clock: Cell::new(0),
             processes: Cell::new(0),
@@ -138,7 +139,13 @@ impl World {
     }
 
     pub(super) fn context(&self) -> StepContext<'_> {
-        StepContext { store: &self.store, objects: &self.objects, workflow: &self.workflow, now: self.now() }
+        StepContext {
+            store: &self.store,
+            objects: &self.objects,
+            workflow: &self.workflow,
+            format: self.format,
+            now: self.now(),
+        }
     }
 
     async fn pipeline(&self) -> Caller {
@@ -260,7 +267,7 @@ impl World {
             forges: &self.forge,
             workspaces: &workspaces,
             pages: None,
-            record_format: self.record_format,
+            format: self.format,
             has_decisions: self.has_decisions,
             by: &by,
             pauses: &[],

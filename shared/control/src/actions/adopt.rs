@@ -6,6 +6,7 @@ use plangate_core::config::grant::Action;
 use plangate_core::config::plain;
 use plangate_core::config::workspace::WorkspaceSpec;
 use plangate_core::ids::WorkspaceId;
+use plangate_core::record_format::Feature;
 use plangate_core::run::lock::LockState;
 use plangate_core::run::state_tracker::AdoptedState;
 use plangate_core::state::StateIdentity;
@@ -33,6 +34,7 @@ pub async fn adopt(
 ) -> Result<AdoptAnswer, Error> {
     let StepContext { store, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
+    context.format.require(Feature::Adoption)?;
     if !plain(&request.lineage, 128) {
         return Err(Refusal::new(Reason::InvalidRequest, "`lineage` has 1 to 128 characters").into());
     }

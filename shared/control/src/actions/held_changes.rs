@@ -14,6 +14,7 @@ use plangate_core::audit::{Chain, ChangedDocument, EventKind};
 use plangate_core::config::effect::Effect;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{ChangeId, Person};
+use plangate_core::record_format::Feature;
 use plangate_wire::{ChangeStatus, ChangeView, Reason};
 
 use crate::actions::held_changes::present::with_present_content;
@@ -53,10 +54,7 @@ pub async fn hold(
     writes: Vec<(DocumentWrite, Vec<Effect>)>,
 ) -> Result<ChangeView, Error> {
     let StepContext { store, now, .. } = *context;
-    if rules.record_format < 2 {
-        let message = "plangate was upgraded, and changes can wait for a second person after an administrator has run `make deploy` once more";
-        return Err(Refusal::new(Reason::Unavailable, message).into());
-    }
+    context.format.require(Feature::HeldChanges)?;
     let on_behalf_of = person_behind(store, rules, caller, on_behalf_of).await?;
     let id = id_of(&writes)?;
     commit(store, id.as_str(), async || {

@@ -17,8 +17,6 @@ use crate::configuration::documents::StoredDocument;
 pub struct ConfigurationRules {
     /// Whether a second person must accept a change that loosens control.
     pub second_person: bool,
-    /// The newest format of records that all functions can read. Sources, deletions and changes that wait need format 2.
-    pub record_format: u32,
 }
 
 /// The content of a document.

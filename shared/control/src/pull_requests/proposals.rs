@@ -2,6 +2,7 @@
 
 use plangate_core::digest::Digest;
 use plangate_core::ids::{Person, RequestId, RunId};
+use plangate_core::record_format::Feature;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, Origin, Proposer, Run};
 use plangate_core::types::Kind;
@@ -14,20 +15,7 @@ use crate::configuration::documents::known_workspace;
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 
-/// Requires that all functions can read what people do in pull requests: the previous release knows neither their accounts nor the authors
-/// of a change.
-///
-/// # Errors
-/// `record_format` is below 2. The refusal says what to do.
-pub fn require_format(record_format: u32) -> Result<(), Refusal> {
-    if record_format >= 2 {
-        return Ok(());
-    }
-    let message = "plangate was upgraded, and commands in pull requests work after an administrator has run `make deploy` once more";
-    Err(Refusal::new(Reason::Unavailable, message))
-}
-
-/// Proposes a plan-only run from the bundle of an earlier one. It needs [`require_format`], as every command does.
+/// Proposes a plan-only run from the bundle of an earlier one. It needs [`Feature::PullRequestCommands`], as every command does.
 ///
 /// # Errors
 /// A refusal, or AWS does not answer.
@@ -52,8 +40,6 @@ pub struct ApplyRequest<'a> {
     pub has_unknown_person: bool,
     /// The same request again returns the same run.
     pub request: RequestId,
-    /// The newest format of records that all functions can read.
-    pub record_format: u32,
 }
 
 /// Proposes an applicable run from the bundle of a plan-only run. The people behind the change count as proposers. If one of them has no
@@ -67,7 +53,7 @@ pub async fn apply(
     caller: &Caller,
     request: &ApplyRequest<'_>,
 ) -> Result<Run, Error> {
-    require_format(request.record_format)?;
+    context.format.require(Feature::PullRequestCommands)?;
     let plan = request.plan;
     if plan.kind != Kind::PlanOnly || !matches!(plan.status, Status::Planned | Status::NoChanges) {
         let message = format!("`{}` is no finished plan-only run: it is `{}`", plan.id, plan.status);

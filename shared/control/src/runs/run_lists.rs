@@ -11,6 +11,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
 use plangate_core::ids::{Person, RunId, WorkspaceId};
+use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::time::Timestamp;
@@ -22,8 +23,6 @@ use crate::ports::store::{Item, MOST_KEYS, Store, StoreError, Write};
 use crate::table::keys::{OPEN_RUNS, run_key, run_of_key, runs_list, status_list, status_lists_key};
 use crate::table::rows::{self, RunRow};
 
-/// The format of records (parameter `RecordFormat`) that only installations have whose functions all write the entries.
-const FORMAT: u32 = 2;
 /// How many runs are read of a list at once.
 const READ: usize = 100;
 /// How many lists are read at the same time.
@@ -38,12 +37,12 @@ pub struct StatusLists {
 }
 
 impl StatusLists {
-    /// The lists by status, if this installation has them. `record_format` is its format of records.
+    /// The lists by status, if this installation has them.
     ///
     /// # Errors
     /// The table does not answer, or the item is corrupt.
-    pub async fn find(store: &dyn Store, record_format: u32, now: Timestamp) -> Result<Option<Self>, Error> {
-        if record_format < FORMAT {
+    pub async fn find(store: &dyn Store, format: RecordFormat, now: Timestamp) -> Result<Option<Self>, Error> {
+        if !format.allows(Feature::StatusLists) {
             return Ok(None);
         }
         let key = status_lists_key();

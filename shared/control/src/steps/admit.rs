@@ -40,7 +40,7 @@ pub enum Admission {
 /// # Errors
 /// AWS does not answer, or other processes changed the same items too often.
 pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Result<Admission, Error> {
-    let StepContext { store, objects, workflow, now } = *context;
+    let StepContext { store, objects, workflow, now, .. } = *context;
     let admission = commit(store, run.as_str(), async || {
         let (store, row) = PrefetchedStore::load_run(store, run).await?;
         match row.run.status {

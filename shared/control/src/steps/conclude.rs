@@ -36,7 +36,7 @@ pub async fn conclude(
     caught: Option<&str>,
     function: &str,
 ) -> Result<Run, Error> {
-    let StepContext { store, objects, workflow, now } = *context;
+    let StepContext { store, objects, workflow, now, .. } = *context;
     let actor = Actor::gate(function);
     let ended = commit(store, run.as_str(), async || {
         let (store, mut row) = PrefetchedStore::load_run(store, run).await?;

@@ -6,6 +6,7 @@ use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
 use plangate_core::ids::RunId;
 use plangate_core::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt};
+use plangate_core::record_format::Feature;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, FailedPlan, PlanRecord, Run, failure};
 use plangate_core::time::Timestamp;
@@ -23,17 +24,11 @@ use crate::table::rows::ChainRow;
 use crate::workspaces::state_tracker::compare_state;
 
 /// Records the plan of a run from its receipt, or ends the run if the plan failed. The plan expires as the workspace says, and
-/// after `longest_expiry` seconds at the latest (`R13`): the workspace may be older than that limit. Only functions that read format 2
-/// of records can read the evidence of a failed plan.
+/// after `longest_expiry` seconds at the latest (`R13`): the workspace may be older than that limit.
 ///
 /// # Errors
 /// `Ended` if the plan failed, `NoReceipt` if its task has left no receipt, or AWS does not answer.
-pub async fn intake(
-    context: &StepContext<'_>,
-    run: &RunId,
-    longest_expiry: u32,
-    record_format: u32,
-) -> Result<(), Error> {
+pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32) -> Result<(), Error> {
     let StepContext { store, objects, now, .. } = *context;
     let actor = Actor::gate("intake");
     let failed = commit(store, run.as_str(), async || {
@@ -51,7 +46,7 @@ pub async fn intake(
         let plan = match plan_of(&row.run, &receipt, longest_expiry, now) {
             Ok(plan) => plan,
             Err(failure) => {
-                if record_format >= 2 {
+                if context.format.allows(Feature::FailedPlan) {
                     row.run.failed_plan = evidence(&row.run, &receipt).map(Box::new);
                 }
                 let termination = Termination::failed(failure, actor.clone());

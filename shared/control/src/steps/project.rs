@@ -10,6 +10,7 @@ use plangate_core::ids::RunId;
 use plangate_core::plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_core::projection::{FORMAT, Projection, ProjectionView};
 use plangate_core::protocol::receipt::PhaseFailure;
+use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
 use plangate_core::types::{FormerProjection, GuardrailRecord, ProjectionRecord, StoredObject};
@@ -45,11 +46,9 @@ enum Rendered {
 
 /// Stores and records the projection of a run's plan. A run without a projection ends here, because nobody could review it.
 ///
-/// `newest` is the newest format that the functions of this installation may write.
-///
 /// # Errors
 /// `Ended` if the run has failed, or AWS does not answer.
-pub async fn project(context: &StepContext<'_>, newest: u32, run: &RunId) -> Result<Projected, Error> {
+pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let actor = Actor::gate("project");
     let (store, row) = PrefetchedStore::load_run(store, run).await?;
@@ -61,7 +60,7 @@ pub async fn project(context: &StepContext<'_>, newest: u32, run: &RunId) -> Res
     }
     let pinned = row.run.pinned.as_ref().ok_or(Error::NotReady { status: row.run.status })?;
     let policy = pinned_policy(&store, &pinned.policy).await?;
-    let rendered = render(objects, newest, &row.run, pinned, &policy).await?;
+    let rendered = render(objects, context.format, &row.run, pinned, &policy).await?;
     let mut first = Some(row);
     let projected = commit(&store, run.as_str(), async || {
         let mut row = match first.take() {
@@ -109,7 +108,7 @@ pub async fn project(context: &StepContext<'_>, newest: u32, run: &RunId) -> Res
 /// Renders the plan document, and stores the projection.
 async fn render(
     objects: &dyn Objects,
-    newest: u32,
+    format: RecordFormat,
     run: &Run,
     pinned: &PinnedWorkspace,
     policy: &Policy,
@@ -124,7 +123,9 @@ async fn render(
     let parsed = PlanDocument::parse_untrusted(&bytes);
     let projection = match parsed.and_then(|document| Ok((document.outcome(plan.exit_code)?, document))) {
         Ok((PlanOutcome::NoChanges, _)) => return Ok(Rendered::NoChanges),
-        Ok((PlanOutcome::Changes, document)) if newest == FORMAT && document.runner_projects(FORMAT) => {
+        Ok((PlanOutcome::Changes, document))
+            if format.allows(Feature::Projection2) && document.runner_projects(FORMAT) =>
+        {
             Projection::of(&document, &withhold)
         }
         Ok((PlanOutcome::Changes, document)) => Projection::of_first_rules(&document, &withhold),

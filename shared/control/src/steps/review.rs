@@ -13,6 +13,7 @@ use plangate_core::digest::Digest;
 use plangate_core::guardrails::Eligible;
 use plangate_core::ids::RunId;
 use plangate_core::projection::ProjectionView;
+use plangate_core::record_format::Feature;
 use plangate_core::review::rules::rules_of;
 use plangate_core::review::verdict::{AutomaticApproval, Judgement, Verdict};
 use plangate_core::review::{Cause, ModelRecord, ReviewRecord};
@@ -39,17 +40,12 @@ use ask_once::ask_once;
 pub(crate) const PROJECTION_LIMIT: u64 = 192 * 1024;
 
 /// Asks the workspace's reviewer about an eligible run, records the answer, and approves the run if nothing else is missing.
-/// Called again after its answer was lost, it returns the recorded result and does not ask again. `record_format` is the
-/// newest format that all functions can read. In shadow mode, the answer is only recorded, whatever the status of the run is.
+/// Called again after its answer was lost, it returns the recorded result and does not ask again.
+/// In shadow mode, the answer is only recorded, whatever the status of the run is.
 ///
 /// # Errors
 /// The run is not eligible or has another status, or AWS does not answer. After any error, the state machine asks a person.
-pub async fn review(
-    context: &StepContext<'_>,
-    reviewers: &dyn Reviewers,
-    record_format: u32,
-    run: &RunId,
-) -> Result<Guarded, Error> {
+pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &RunId) -> Result<Guarded, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let row = RunRow::load(store, run).await?;
     let in_shadow = row.run.is_reviewed_in_shadow();
@@ -76,7 +72,7 @@ pub async fn review(
     let reviewer = reviewers.of(&row.run.workspace, run, &pinned.spec.reviewer);
     let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy };
     let mut report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
-    if record_format < 2 {
+    if !context.format.allows(Feature::ReviewDetails) {
         report.provider_message = None;
         report.answer = report.answer.map_err(Cause::in_format_1);
     }

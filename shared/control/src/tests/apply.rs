@@ -385,7 +385,7 @@ async fn a_plan_lives_no_longer_than_the_gate_says_whatever_its_workspace_says()
         world.admit(&run).await.unwrap();
         world.prepare(&run).await.unwrap();
         world.runner_plans(&run, CREATES, PlanExit::Changes);
-        crate::steps::intake::intake(&world.context(at(5)), &run, longest, 2).await.unwrap();
+        crate::steps::intake::intake(&world.context(at(5)), &run, longest).await.unwrap();
         assert_eq!(world.run(&run).await.plan.unwrap().expires_at, at(5).plus_seconds(600));
     }
 }

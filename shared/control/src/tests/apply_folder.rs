@@ -26,7 +26,7 @@ use crate::memory::counted::{Counted, Meter};
 use crate::ports::store::Item;
 
 const SOURCE: &str = "github.com/acme/plangate-config";
-const RULES: ConfigurationRules = ConfigurationRules { second_person: false, record_format: 2 };
+const RULES: ConfigurationRules = ConfigurationRules { second_person: false };
 
 fn document(kind: DocumentKind, id: &str, namespace: &str, spec: Value) -> FolderDocument {
     FolderDocument { kind, id: id.to_owned(), namespace: namespace.to_owned(), owner: "platform".to_owned(), spec }

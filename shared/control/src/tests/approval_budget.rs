@@ -34,7 +34,7 @@ async fn spent_at(world: &World, now: Timestamp) -> (u32, u64) {
 async fn reviewed_at(world: &World, number: u8, now: Timestamp) -> (RunId, Route) {
     let run = world.propose(Kind::Applicable, number).await;
     world.to_judgement(&run, CREATES).await;
-    let reviewed = review::review(&world.context(now), &Saying::text(APPROVES), 2, &run).await.unwrap();
+    let reviewed = review::review(&world.context(now), &Saying::text(APPROVES), &run).await.unwrap();
     (run, reviewed.route)
 }
 

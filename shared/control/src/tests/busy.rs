@@ -8,6 +8,7 @@ use plangate_core::audit::{Chain, EventKind};
 use plangate_core::config::DocumentKind;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Choice, Proposer, Run, Surface};
 use plangate_core::time::Timestamp;
@@ -51,7 +52,7 @@ pub(crate) fn now() -> Timestamp {
 impl Busy {
     /// What a step gets that is called at `now`.
     pub(crate) fn context(&self, now: Timestamp) -> StepContext<'_> {
-        StepContext { store: self, objects: self, workflow: self, now }
+        StepContext { store: self, objects: self, workflow: self, format: RecordFormat::NEWEST, now }
     }
 
     /// A gate of so many workspaces, in which everybody may do everything everywhere.

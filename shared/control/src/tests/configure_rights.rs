@@ -16,7 +16,7 @@ use crate::error::{Error, Refusal};
 use crate::ports::store::{Key, Store, Write};
 use crate::table::keys::namespace_partition;
 
-const RULES: ConfigurationRules = ConfigurationRules { second_person: false, record_format: 2 };
+const RULES: ConfigurationRules = ConfigurationRules { second_person: false };
 
 /// A document of the namespace `payments`, from the folder of its team.
 fn document(kind: DocumentKind, id: &str, spec: Value) -> DocumentWrite {
@@ -338,13 +338,13 @@ async fn an_administrator_of_one_workspace_cannot_give_it_to_other_people() {
 async fn an_installation_writes_new_fields_only_if_the_previous_release_can_read_them() {
     let world = World::new().await;
     let caller = world.caller("administrator").await;
-    let rules = ConfigurationRules { second_person: false, record_format: 1 };
     let old = json!({ "person": "ana", "workspaces": ["*"], "actions": ["read"] });
     let mut new = old.clone();
     new["until"] = "2027-01-31".into();
     for (spec, expected) in [(old, None), (new, Some(Reason::Unavailable))] {
         let wanted = DocumentWrite { source: Source::default(), ..document(DocumentKind::Grant, "new", spec) };
-        let outcome = write(&world.context(at(5)), &rules, Writer::Caller(&caller), &wanted, true, None).await;
+        let outcome =
+            write(&world.context_at_format(1, at(5)), &RULES, Writer::Caller(&caller), &wanted, true, None).await;
         let reason =
             outcome.err().map(|error| if let Error::Refused(refusal) = error { refusal.reason } else { panic!() });
         assert_eq!(reason, expected);

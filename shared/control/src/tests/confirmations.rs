@@ -219,7 +219,7 @@ async fn without_its_bundle_or_its_workspace_no_apply_can_be_checked() {
     let (kind, id) = (DocumentKind::Workspace, world.workspace.as_str());
     let etag = get(&world, kind, id).await.unwrap().unwrap().etag;
     let request = DocumentDelete { etag, request_id: "delete-1".parse().unwrap(), validate_only: false };
-    let rules = ConfigurationRules { second_person: false, record_format: 2 };
+    let rules = ConfigurationRules { second_person: false };
     let administrator = world.caller("administrator").await;
     change_document::delete(&world.context(at(20)), &rules, &administrator, kind, id, &request).await.unwrap();
     assert_eq!((strikes(&world, at(21)).await, result(&world, &applied).await), (0, (Failed, None)));

@@ -28,7 +28,7 @@ use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, StoreError, Write};
 use crate::waiting::freeze_state::active_freeze_of;
 
-const RULES: ConfigurationRules = ConfigurationRules { second_person: false, record_format: 2 };
+const RULES: ConfigurationRules = ConfigurationRules { second_person: false };
 
 fn refusal<T: std::fmt::Debug>(result: Result<T, Error>) -> Refusal {
     match result {
@@ -144,23 +144,23 @@ async fn a_deletion_needs_its_right_the_etag_and_functions_that_can_read_it() {
     let etag = get(&world, DocumentKind::Grant, "cleo").await.unwrap().unwrap().etag;
     let request = DocumentDelete { etag, request_id: "request-a".parse().unwrap(), validate_only: false };
     let context = world.context(at(20));
-    let ask = async |caller, rules, id, request| {
-        change_document::delete(&context, rules, caller, DocumentKind::Grant, id, request).await
+    let ask = async |caller, context, id, request| {
+        change_document::delete(context, &RULES, caller, DocumentKind::Grant, id, request).await
     };
     for id in ["cleo", "nobody"] {
         // Who may not delete does not learn what exists.
-        assert_eq!(refusal(ask(&ana, &RULES, id, &request).await).reason, Reason::NotPermitted);
+        assert_eq!(refusal(ask(&ana, &context, id, &request).await).reason, Reason::NotPermitted);
     }
-    assert_eq!(refusal(ask(&administrator, &RULES, "nobody", &request).await).reason, Reason::NotFound);
-    let old = ConfigurationRules { record_format: 1, ..RULES };
+    assert_eq!(refusal(ask(&administrator, &context, "nobody", &request).await).reason, Reason::NotFound);
+    let old = world.context_at_format(1, context.now);
     assert_eq!(refusal(ask(&administrator, &old, "cleo", &request).await).reason, Reason::Unavailable);
     let stale = DocumentDelete { etag: "1-0".to_owned(), ..request.clone() };
-    assert_eq!(refusal(ask(&administrator, &RULES, "cleo", &stale).await).reason, Reason::EtagMismatch);
+    assert_eq!(refusal(ask(&administrator, &context, "cleo", &stale).await).reason, Reason::EtagMismatch);
     let tried = DocumentDelete { validate_only: true, ..request.clone() };
-    assert!(!ask(&administrator, &RULES, "cleo", &tried).await.unwrap().committed);
+    assert!(!ask(&administrator, &context, "cleo", &tried).await.unwrap().committed);
 
-    let first = ask(&administrator, &RULES, "cleo", &request).await.unwrap();
-    let again = ask(&administrator, &RULES, "cleo", &request).await.unwrap();
+    let first = ask(&administrator, &context, "cleo", &request).await.unwrap();
+    let again = ask(&administrator, &context, "cleo", &request).await.unwrap();
     assert!(first.committed && again.committed);
     assert_eq!(first.document, again.document);
 }

@@ -327,7 +327,6 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
         let reviewed = crate::steps::review::review(
             &StepContext { store: &store, ..world.context(at(7)) },
             &Saying::text(APPROVES),
-            2,
             &run,
         )
         .await

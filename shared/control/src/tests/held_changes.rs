@@ -27,7 +27,7 @@ use crate::ports::store::{Item, Key, Store, StoreError, Write};
 use crate::table::keys::change_key;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
-const RULES: ConfigurationRules = ConfigurationRules { second_person: true, record_format: 2 };
+const RULES: ConfigurationRules = ConfigurationRules { second_person: true };
 const DAY: u32 = 24 * 3600;
 
 /// A gate with these administrators.
@@ -669,9 +669,8 @@ async fn two_processes_that_carry_out_a_change_at_the_same_time_agree() {
 #[tokio::test]
 async fn changes_wait_only_when_all_functions_can_read_them() {
     let world = gate(&["ana", "bob"]).await;
-    let rules = ConfigurationRules { record_format: 1, ..RULES };
     let ana = world.caller("ana").await;
-    let refused = hold(&world.context(at(10)), &rules, &ana, None, weaker_policy(&world, 50).await).await;
+    let refused = hold(&world.context_at_format(1, at(10)), &RULES, &ana, None, weaker_policy(&world, 50).await).await;
     assert_eq!(reason(refused), Reason::Unavailable);
     let unknown = "chg-0123456789abcdef".parse().unwrap();
     assert!(find(&world.context(at(10)), &unknown).await.unwrap().is_none());

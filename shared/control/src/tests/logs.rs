@@ -154,7 +154,7 @@ async fn a_failed_plan_leaves_its_receipt_identity_lock_file_and_log_in_record_a
         receipt.failure = Some(failure(FailureReason::PlanErrored, "`plan` ended with exit code 1"));
         receipt.lock_file = Some(LockFile::Present(Digest::of(b"a lock file")));
         world.write_receipt(&receipt);
-        assert!(intake(&world.context(at(5)), &run, LONGEST_PLAN_EXPIRY, format).await.is_err());
+        assert!(intake(&world.context_at_format(format, at(5)), &run, LONGEST_PLAN_EXPIRY).await.is_err());
 
         let run = world.run(&run).await;
         assert_eq!(run.status, Status::Failed);

@@ -11,7 +11,7 @@ use crate::actions::configure::write;
 use crate::configuration::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
 use crate::configuration::documents::get;
 
-const RULES: ConfigurationRules = ConfigurationRules { second_person: true, record_format: 2 };
+const RULES: ConfigurationRules = ConfigurationRules { second_person: true };
 
 impl World {
     fn change(&self, kind: DocumentKind, id: &str, etag: Option<String>, spec: Option<Value>) -> DocumentWrite {

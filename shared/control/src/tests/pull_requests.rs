@@ -82,7 +82,7 @@ fn request(name: &str) -> RequestId {
 async fn apply_plan(world: &World, plan: &Run, changed_by: &[&str], has_unknown_person: bool) -> Result<Run, Error> {
     let ana = identify_forge(world, HOST, account("ana"), at(1)).await?;
     let changed_by: Vec<Person> = changed_by.iter().map(|person| person.parse().unwrap()).collect();
-    let request = ApplyRequest { plan, changed_by, has_unknown_person, request: request("apply"), record_format: 2 };
+    let request = ApplyRequest { plan, changed_by, has_unknown_person, request: request("apply") };
     apply(&world.context(at(20)), BUCKET, &ana, &request).await
 }
 
@@ -177,14 +177,9 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
     purged.bundle.digest = plangate_core::digest::Digest::of(b"another");
     assert_eq!(refusal(apply_plan(&world, &purged, &[], false).await).reason, Reason::BundleMissing);
 
-    let early = ApplyRequest {
-        plan: &plan,
-        changed_by: Vec::new(),
-        has_unknown_person: false,
-        request: request("early"),
-        record_format: 1,
-    };
-    let early = refusal(apply(&context, BUCKET, &ana, &early).await);
+    let early =
+        ApplyRequest { plan: &plan, changed_by: Vec::new(), has_unknown_person: false, request: request("early") };
+    let early = refusal(apply(&world.context_at_format(1, context.now), BUCKET, &ana, &early).await);
     assert!(early.message.contains("`make deploy` once more"), "{}", early.message);
 
     let id = world.workspace.to_string();

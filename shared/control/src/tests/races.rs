@@ -8,7 +8,6 @@ use plangate_core::audit::{Chain, EventKind};
 use plangate_core::config::DocumentKind;
 use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_core::ids::RunId;
-use plangate_core::projection::FORMAT;
 use plangate_core::run::Choice;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::lock::LockState;
@@ -444,8 +443,8 @@ fn a_redrive_of_an_ended_execution_finds_the_end_and_changes_nothing() {
         assert_eq!(woken, 4);
         let names = [
             futures(prepare::prepare(&gate.context(now()), run)).unwrap_err().name(),
-            futures(intake::intake(&gate.context(now()), run, LONGEST_PLAN_EXPIRY, 2)).unwrap_err().name(),
-            futures(project::project(&gate.context(now()), FORMAT, run)).unwrap_err().name(),
+            futures(intake::intake(&gate.context(now()), run, LONGEST_PLAN_EXPIRY)).unwrap_err().name(),
+            futures(project::project(&gate.context(now()), run)).unwrap_err().name(),
             futures(guard::guard(&gate.context(now()), &plangate_core::guardrails::NoRuleEngine, &installation(), run))
                 .unwrap_err()
                 .name(),

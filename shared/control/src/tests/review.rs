@@ -212,7 +212,7 @@ async fn what_a_provider_said_is_recorded_if_all_functions_can_read_it() {
         let world = World::with(automatic).await;
         let run = reviewing(&world).await;
         let refused = Saying::nothing(Cause::RequestRefused);
-        review::review(&world.context(at(6)), &refused, format, &run).await.unwrap();
+        review::review(&world.context_at_format(format, at(6)), &refused, &run).await.unwrap();
         let review = world.run(&run).await.review.unwrap();
         assert_eq!((review.cause, review.provider_message.as_deref()), (Some(Cause::RequestRefused), recorded));
     }
@@ -420,7 +420,7 @@ async fn a_plan_that_died_is_not_approved_without_a_person() {
     let world = World::with(automatic).await;
     let run = reviewing(&world).await;
     let late: Timestamp = at(4000);
-    let guarded = review::review(&world.context(late), &Saying::text(APPROVES), 2, &run).await.unwrap();
+    let guarded = review::review(&world.context(late), &Saying::text(APPROVES), &run).await.unwrap();
     assert_eq!(guarded.route, Route::Ask);
     assert_eq!(world.run(&run).await.review.unwrap().cause, Some(Cause::PlanExpired));
 }

@@ -12,7 +12,7 @@ use crate::configuration::document_write::{ConfigurationRules, Content, Document
 use crate::configuration::documents::get;
 use crate::error::{Error, Refusal};
 
-const RULES: ConfigurationRules = ConfigurationRules { second_person: false, record_format: 2 };
+const RULES: ConfigurationRules = ConfigurationRules { second_person: false };
 
 /// Writes the policy `default` from a source.
 async fn from(world: &World, source: &Source, take_over: bool, largest: u32) -> Result<Outcome, Refusal> {
@@ -61,23 +61,23 @@ async fn a_transfer_changes_only_the_source() {
         TransferRequest { etag: before.etag.clone(), request_id: "request-t".parse().unwrap(), source: source.clone() };
     let (administrator, bob) = (world.caller("administrator").await, world.caller("bob").await);
     let context = world.context(at(5));
-    let ask = async |rules, caller, request| {
-        transfer(&context, rules, caller, DocumentKind::Grant, "bob", request).await.map_err(|error| match error {
+    let ask = async |context, caller, request| {
+        transfer(context, &RULES, caller, DocumentKind::Grant, "bob", request).await.map_err(|error| match error {
             Error::Refused(refusal) => refusal.reason,
             other => panic!("{other}"),
         })
     };
-    let old = ConfigurationRules { record_format: 1, ..RULES };
+    let old = world.context_at_format(1, context.now);
     assert_eq!(ask(&old, &administrator, &request).await.unwrap_err(), Reason::Unavailable);
-    assert_eq!(ask(&RULES, &bob, &request).await.unwrap_err(), Reason::NotPermitted);
+    assert_eq!(ask(&context, &bob, &request).await.unwrap_err(), Reason::NotPermitted);
     let nameless = Source { name: String::new(), ..source.clone() };
     let invalid = TransferRequest { source: nameless, ..request.clone() };
-    assert_eq!(ask(&RULES, &administrator, &invalid).await.unwrap_err(), Reason::InvalidRequest);
-    let after = ask(&RULES, &administrator, &request).await.unwrap();
+    assert_eq!(ask(&context, &administrator, &invalid).await.unwrap_err(), Reason::InvalidRequest);
+    let after = ask(&context, &administrator, &request).await.unwrap();
     assert_eq!((&after.source, &after.spec, &after.owner), (&Some(source), &before.spec, &before.owner));
-    assert_eq!(ask(&RULES, &administrator, &request).await.unwrap(), after, "the first answer again");
+    assert_eq!(ask(&context, &administrator, &request).await.unwrap(), after, "the first answer again");
     let stale = TransferRequest { request_id: "request-u".parse().unwrap(), ..request.clone() };
-    assert_eq!(ask(&RULES, &administrator, &stale).await.unwrap_err(), Reason::EtagMismatch);
+    assert_eq!(ask(&context, &administrator, &stale).await.unwrap_err(), Reason::EtagMismatch);
     let events = world.chain(Chain::Gate).await;
     assert!(matches!(events.last(), Some(EventKind::DocumentTransferred { id, .. }) if id == "bob"));
 }

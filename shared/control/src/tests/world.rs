@@ -15,13 +15,13 @@ use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
 use plangate_core::guardrails::{Installation, NoRuleEngine};
 use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::projection::FORMAT;
 use plangate_core::protocol::approvers::ApproversSummary;
 use plangate_core::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
 use plangate_core::protocol::receipt::{
     Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
     ResultSchema, StateLockEvidence,
 };
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::lock::LockState;
 use plangate_core::run::purpose::Purpose;
 use plangate_core::run::{Proposer, Run, Surface, failure};
@@ -193,9 +193,13 @@ impl World {
         }
     }
 
+    pub(crate) fn context_at_format(&self, format: u32, now: Timestamp) -> StepContext<'_> {
+        StepContext { format: RecordFormat::of_parameter(&format.to_string()), ..self.context(now) }
+    }
+
     /// What a step gets that is called at `now`.
     pub(crate) fn context(&self, now: Timestamp) -> StepContext<'_> {
-        StepContext { store: self, objects: self, workflow: &self.workflow, now }
+        StepContext { store: self, objects: self, workflow: &self.workflow, format: RecordFormat::NEWEST, now }
     }
 
     /// A gate with one workspace, and `ana`, who proposes, `bob` and `cleo`, who approve, and `dora`, a stranger.
@@ -496,7 +500,7 @@ impl World {
     }
 
     pub(crate) async fn project(&self, run: &RunId) -> Result<project::Projected, Error> {
-        project::project(&self.context(at(6)), FORMAT, run).await
+        project::project(&self.context(at(6)), run).await
     }
 
     pub(crate) async fn guard(&self, run: &RunId) -> Result<guard::Guarded, Error> {
@@ -508,11 +512,11 @@ impl World {
     }
 
     pub(crate) async fn review_by(&self, reviewers: &dyn Reviewers, run: &RunId) -> Result<guard::Guarded, Error> {
-        review::review(&self.context(at(6)), reviewers, 2, run).await
+        review::review(&self.context(at(6)), reviewers, run).await
     }
 
     pub(crate) async fn intake(&self, run: &RunId) -> Result<(), Error> {
-        intake::intake(&self.context(at(5)), run, LONGEST_PLAN_EXPIRY, 2).await
+        intake::intake(&self.context(at(5)), run, LONGEST_PLAN_EXPIRY).await
     }
 
     pub(crate) async fn ask(&self, run: &RunId) -> Result<(), Error> {

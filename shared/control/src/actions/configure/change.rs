@@ -5,11 +5,12 @@ use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::Action;
 use plangate_core::config::source::Source;
 use plangate_core::config::workspace::WorkspaceSpec;
+use plangate_core::record_format::{Feature, FormatTooOld, RecordFormat};
 use plangate_wire::{Document, Reason};
 
 use crate::actions::configure::spec::parsed;
 use crate::configuration::configure_rights::{self, WriteRight};
-use crate::configuration::document_write::{ConfigurationRules, Writer};
+use crate::configuration::document_write::Writer;
 use crate::configuration::documents::{StoredDocument, etag, view};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};
@@ -99,16 +100,13 @@ impl Change {
         Err(Refusal::new(Reason::EtagMismatch, message).with(serde_json::json!({ "etag": current })))
     }
 
-    /// Requires that all functions can read the change. Those of the previous release know neither deletions nor new fields.
-    pub(super) fn check_format(&self, rules: &ConfigurationRules) -> Result<(), Refusal> {
+    /// Requires that all functions can read the change.
+    pub(super) fn check_format(&self, format: RecordFormat) -> Result<(), FormatTooOld> {
         let is_new = |document: &StoredDocument| !document.is_readable_by_previous_release();
-        let has_new_fields = self.before().into_iter().chain(&self.after).any(is_new);
-        if rules.record_format >= 2 || self.after.is_some() && !has_new_fields {
-            return Ok(());
+        if self.after.is_none() || self.before().into_iter().chain(&self.after).any(is_new) {
+            format.require(Feature::ManagedDocuments)?;
         }
-        let message =
-            "plangate was upgraded, and an administrator has to run `make deploy` once more before this is possible";
-        Err(Refusal::new(Reason::Unavailable, message))
+        Ok(())
     }
 
     /// The write that stores or deletes the document, and its new version, or the last one if it is deleted.

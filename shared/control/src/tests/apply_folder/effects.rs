@@ -2,7 +2,7 @@
 
 use super::*;
 
-const SECOND_PERSON: ConfigurationRules = ConfigurationRules { second_person: true, record_format: 2 };
+const SECOND_PERSON: ConfigurationRules = ConfigurationRules { second_person: true };
 
 fn grant(id: &str, person: &str, places: &Value, actions: &[&str]) -> FolderDocument {
     let mut spec = places.clone();

@@ -6,7 +6,6 @@ use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_core::failure::FailureReason;
 use plangate_core::guardrails::NoRuleEngine;
 use plangate_core::ids::RunId;
-use plangate_core::projection::FORMAT;
 use plangate_core::run::{Choice, failure};
 use plangate_core::types::{Phase, PlanExit};
 
@@ -103,13 +102,13 @@ impl Busy {
             }
         }
         self.plan_task(run).await;
-        self.step(run, async || intake::intake(&self.context(now()), run, LONGEST_PLAN_EXPIRY, 2).await).await?;
-        self.step(run, async || project::project(&self.context(now()), FORMAT, run).await).await?;
+        self.step(run, async || intake::intake(&self.context(now()), run, LONGEST_PLAN_EXPIRY).await).await?;
+        self.step(run, async || project::project(&self.context(now()), run).await).await?;
         let engine = NoRuleEngine;
         let own = installation();
         let mut guarded = self.step(run, async || guard::guard(&self.context(now()), &engine, &own, run).await).await?;
         if guarded.route == guard::Route::Review {
-            guarded = self.step(run, async || review::review(&self.context(now()), &Always, 2, run).await).await?;
+            guarded = self.step(run, async || review::review(&self.context(now()), &Always, run).await).await?;
         }
         if guarded.route != guard::Route::Ask {
             return Ok(());

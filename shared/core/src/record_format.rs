@@ -1,0 +1,118 @@
+//! The format of stored records (parameter `RecordFormat`), and what each format may contain.
+//!
+//! Readers refuse what they do not know, and functions of two releases run during an update and after a return. So a
+//! release writes nothing new until the format is raised.
+
+/// The newest format that all functions of an installation can read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RecordFormat {
+    /// What release 0.1 reads.
+    V1,
+    /// What release 0.2 reads.
+    V2,
+    /// What release 0.3 reads.
+    V3,
+}
+
+/// Something that not every format can store.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the table in `row` describes each of them")]
+pub enum Feature {
+    Purpose,
+    PlanOptions,
+    UnknownPerson,
+    FailedPlan,
+    ReviewDetails,
+    Projection2,
+    StatusLists,
+    SignedApprovals,
+    PullRequestCommands,
+    ManagedDocuments,
+    HeldChanges,
+    Adoption,
+    Purge,
+}
+
+impl Feature {
+    /// The first format with the feature, and its name in messages.
+    const fn row(self) -> (RecordFormat, &'static str) {
+        match self {
+            Self::Purpose => (RecordFormat::V2, "the purpose of a run"),
+            Self::PlanOptions => (RecordFormat::V2, "a plan with options"),
+            Self::UnknownPerson => (RecordFormat::V2, "an unknown person behind a bot"),
+            Self::FailedPlan => (RecordFormat::V2, "the evidence of a failed plan"),
+            Self::ReviewDetails => (RecordFormat::V2, "the exact cause of a failed review"),
+            Self::Projection2 => (RecordFormat::V2, "format 2 of the projection"),
+            Self::StatusLists => (RecordFormat::V2, "a list of runs by status"),
+            Self::SignedApprovals => (RecordFormat::V2, "a signed approval"),
+            Self::PullRequestCommands => (RecordFormat::V2, "a command in a pull request"),
+            Self::ManagedDocuments => (RecordFormat::V2, "deleting a document, or managing it by a folder or profile"),
+            Self::HeldChanges => (RecordFormat::V2, "a change that waits for a second person"),
+            Self::Adoption => (RecordFormat::V2, "adopting a state"),
+            Self::Purge => (RecordFormat::V2, "purging a bundle"),
+        }
+    }
+}
+
+/// What was asked for cannot be stored until the format is raised.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "{what} needs records that release {} cannot read: an administrator has to run `make deploy` once more",
+    format.release()
+)]
+pub struct FormatTooOld {
+    /// What was asked for.
+    pub what: String,
+    /// The format of the installation.
+    pub format: RecordFormat,
+}
+
+impl RecordFormat {
+    /// The format of this release.
+    pub const NEWEST: Self = Self::V3;
+
+    /// Reads the parameter. During an update, code can be newer than its settings (none: the first format) or older.
+    #[must_use]
+    pub fn of_parameter(text: &str) -> Self {
+        match text.parse::<u32>() {
+            Ok(0 | 1) | Err(_) => Self::V1,
+            Ok(2) => Self::V2,
+            Ok(_) => Self::NEWEST,
+        }
+    }
+
+    /// The first release that reads this format.
+    #[must_use]
+    pub const fn release(self) -> &'static str {
+        match self {
+            Self::V1 => "0.1",
+            Self::V2 => "0.2",
+            Self::V3 => "0.3",
+        }
+    }
+
+    /// Whether records of this format may contain `feature`.
+    #[must_use]
+    pub fn allows(self, feature: Feature) -> bool {
+        self >= feature.row().0
+    }
+
+    /// Like [`Self::allows`], for what cannot be left out.
+    ///
+    /// # Errors
+    /// The format does not allow `feature`.
+    pub fn require(self, feature: Feature) -> Result<(), FormatTooOld> {
+        if self.allows(feature) { Ok(()) } else { Err(FormatTooOld { what: feature.row().1.to_owned(), format: self }) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_missing_parameter_is_the_first_format_and_a_later_one_the_newest() {
+        let read = ["", "x", "1", "2", "3", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
+        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.3"]);
+    }
+}
