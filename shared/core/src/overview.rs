@@ -33,9 +33,9 @@ impl Overview {
             summary: summary(view),
             notes: notes::before(plan),
             invocations: plan.invocations.iter().map(notes::invocation).collect(),
-            groups: group::group(view.resources.iter().map(resource::read)),
+            groups: group::group(view.resources.iter().map(resource::planned)),
             outputs: view.outputs.iter().filter_map(compare::output).collect(),
-            drift: plan.drift.iter().map(|one| group::alone(resource::read(one))).collect(),
+            drift: plan.drift.iter().map(|one| group::alone(resource::drifted(one))).collect(),
             deferred: plan.deferred.iter().map(notes::deferred).collect(),
             variables: plan.variables.iter().map(notes::variable).collect(),
         }

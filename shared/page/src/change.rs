@@ -115,12 +115,7 @@ fn size(group: &Group) -> usize {
 }
 
 fn group(html: &mut Html, group: &Group, is_long: bool) {
-    // The model has only the marks of one side for what is created or destroyed.
-    let plain = match group.effect {
-        Effect::Create | Effect::Read => Mark::Add,
-        Effect::Destroy | Effect::Forget => Mark::Remove,
-        _ => Mark::None,
-    };
+    let plain = group.effect.usual_mark();
     let is_folded = is_long && size(group) > SMALL + 1;
     html.raw(if is_folded { "<details><summary>" } else { "<details open><summary>" });
     match group.members.as_slice() {

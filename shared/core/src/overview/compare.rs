@@ -1,9 +1,11 @@
 //! Compares values: objects by field, lists by element, JSON texts as JSON, and other texts by line.
 
+mod pairing;
+mod parts;
 mod sequence;
 
 use std::borrow::{Borrow, Cow};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use crate::display::{inert, inline, quoted, rows};
@@ -14,6 +16,10 @@ use crate::plan::path::{self, PathStep};
 use crate::plan::value::Value;
 use crate::projection::{OutputChange, Shown};
 
+pub(super) use pairing::keeps_positions;
+use pairing::{Pair, content, name, pairs, says_something};
+use parts::{SENSITIVE, has_hidden, is_hidden};
+pub(super) use parts::{UNKNOWN, joined};
 use sequence::gaps;
 
 /// The longest text that is shown whole in a change on one line, in characters.
@@ -22,8 +28,6 @@ const SHORT: usize = 120;
 const BESIDE: usize = 24;
 /// How many equal lines are shown beside a difference.
 const CONTEXT: usize = 1;
-/// Fields that tell people which element of a list they see.
-const NAMES: [&str; 6] = ["name", "id", "key", "Sid", "sid", "rule_number"];
 
 /// One side of a change. `None` if the path does not exist on this side.
 pub(super) type Side<'v> = Option<Shown<&'v Value<'v>>>;
@@ -38,13 +42,10 @@ impl Line {
     }
 }
 
-/// How a value is shown that the engine does not know yet.
-pub(super) const UNKNOWN: &str = "(known after apply)";
-
 /// A value that is not shown, and why.
 const fn hidden<V>(shown: &Shown<V>) -> &'static str {
     match shown {
-        Shown::Sensitive => "(sensitive value)",
+        Shown::Sensitive => SENSITIVE,
         Shown::Known(_) | Shown::Unknown => UNKNOWN,
     }
 }
@@ -147,11 +148,14 @@ fn as_json(mut rows: Vec<String>) -> Vec<String> {
 }
 
 /// Adds the lines of a changed value.
-fn change(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &mut Vec<Line>) {
-    if before == after {
+pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &mut Vec<Line>) {
+    if before == after && !has_hidden(after) {
         return;
     }
     match (before, after) {
+        _ if before == after && is_hidden(after) => {
+            lines.push(Line::value(Mark::None, path, "(sensitive value, may change)"));
+        }
         (Value::Object(old), Value::Object(new)) => {
             let mut keys: Vec<&str> = old.iter().chain(new).map(|(key, _)| key.as_ref()).collect();
             keys.sort_unstable();
@@ -175,83 +179,31 @@ fn below(path: &str, step: PathStep<'_>) -> String {
     path
 }
 
-/// Adds the lines of a changed list. Elements that are equal on both sides are matched, whatever their positions are.
+/// Adds the lines of a changed list: first of its former elements, then of the new ones.
 fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], lines: &mut Vec<Line>) {
-    let mut numbers = BTreeMap::new();
-    let mut number = |value: &Value<'_>| {
-        let next = numbers.len();
-        *numbers.entry(inline(value)).or_insert(next)
-    };
-    let old_numbers: Vec<usize> = old.iter().map(&mut number).collect();
-    let new_numbers: Vec<usize> = new.iter().map(&mut number).collect();
+    let at = |position| below(path, PathStep::Position(position));
+    let pairs: BTreeMap<usize, Pair> = pairs(old, new).into_iter().map(|pair| (pair.from, pair)).collect();
     let count = lines.len();
-    for (gone, come) in gaps(&old_numbers, &new_numbers) {
-        let (gone, come) = without_equal(&old_numbers, gone, &new_numbers, come);
-        let only_two = gone.len() == 1 && come.len() == 1;
-        let mut come: Vec<(usize, &Value<'_>)> = come.into_iter().filter_map(|at| Some((at, new.get(at)?))).collect();
-        for (at, before) in gone.into_iter().filter_map(|at| Some((at, old.get(at)?))) {
-            let partner = come.iter().position(|(_, after)| is_same_element(before, after, only_two));
-            if let Some((at, after)) = partner.map(|position| come.remove(position)) {
-                element(&below(path, PathStep::Position(at)), before, after, lines);
-            } else {
-                let path = below(path, PathStep::Position(at));
-                lines.push(Line::new(Mark::Remove, &path, on_one_side(before, Mark::Remove)));
-            }
+    for (from, before) in old.iter().enumerate() {
+        let Some((pair, after)) = pairs.get(&from).and_then(|pair| Some((pair, new.get(pair.to)?))) else {
+            lines.push(Line::new(Mark::Remove, &at(from), on_one_side(before, Mark::Remove)));
+            continue;
+        };
+        if has_hidden(after) || (before != after && content(before) != content(after)) {
+            element(&at(pair.to), before, after, pair.moved, lines);
+        } else if pair.moved {
+            let line = Line::value(Mark::Change, &at(pair.to), inline(after));
+            lines.push(Line { remark: Some("only its position changes"), ..line });
         }
-        for (at, after) in come {
-            let path = below(path, PathStep::Position(at));
-            lines.push(Line::new(Mark::Add, &path, on_one_side(after, Mark::Add)));
-        }
+    }
+    let paired: BTreeSet<usize> = pairs.values().map(|pair| pair.to).collect();
+    for (to, after) in new.iter().enumerate().filter(|(to, _)| !paired.contains(to)) {
+        lines.push(Line::new(Mark::Add, &at(to), on_one_side(after, Mark::Add)));
     }
     if lines.len() == count {
-        lines.push(Line::value(Mark::Change, path, "(the same elements in another order)"));
+        // The difference between `""` and null is all that changes, so it is no side effect.
+        old.iter().zip(new).enumerate().for_each(|(to, (before, after))| change(&at(to), before, after, lines));
     }
-}
-
-/// The positions in two ranges without the elements that both contain.
-fn without_equal(old: &[usize], gone: Range<usize>, new: &[usize], come: Range<usize>) -> (Vec<usize>, Vec<usize>) {
-    let mut left: BTreeMap<usize, usize> = BTreeMap::new();
-    for number in new.get(come.clone()).unwrap_or_default() {
-        *left.entry(*number).or_default() += 1;
-    }
-    let mut equal: BTreeMap<usize, usize> = BTreeMap::new();
-    let gone = gone.filter(|at| {
-        let Some(count) = old.get(*at).and_then(|number| left.get_mut(number)).filter(|count| **count > 0) else {
-            return true;
-        };
-        *count -= 1;
-        *equal.entry(old.get(*at).copied().unwrap_or_default()).or_default() += 1;
-        false
-    });
-    let gone = gone.collect();
-    let come = come.filter(|at| {
-        let Some(count) = new.get(*at).and_then(|number| equal.get_mut(number)).filter(|count| **count > 0) else {
-            return true;
-        };
-        *count -= 1;
-        false
-    });
-    (gone, come.collect())
-}
-
-/// Whether two different elements are versions of the same one.
-fn is_same_element(before: &Value<'_>, after: &Value<'_>, only_two: bool) -> bool {
-    let (Value::Object(old), Value::Object(new)) = (before, after) else {
-        return only_two && !matches!((before, after), (Value::Object(_), _) | (_, Value::Object(_)));
-    };
-    match name(before) {
-        Some((key, value)) => after.field(key) == Some(value),
-        None => {
-            let equal = old.iter().filter(|(key, value)| after.field(key) == Some(value)).count();
-            equal * 2 >= old.len().max(new.len())
-        }
-    }
-}
-
-/// The field that names an element.
-fn name<'v, 'd>(element: &'v Value<'d>) -> Option<(&'static str, &'v Value<'d>)> {
-    let mut named = NAMES.iter().filter_map(|key| Some((*key, element.field(key)?)));
-    named.find(|(_, value)| says_something(value))
 }
 
 /// The fields that both versions of an element have, without those that say nothing.
@@ -259,28 +211,25 @@ fn unchanged_fields<'v, 'd>(
     before: &'v Value<'d>,
     after: &'v Value<'d>,
 ) -> impl Iterator<Item = &'v (Cow<'d, str>, Value<'d>)> {
-    before.fields().iter().filter(|(key, value)| after.field(key) == Some(value) && says_something(value))
-}
-
-fn says_something(value: &Value<'_>) -> bool {
-    match value {
-        Value::Null | Value::Bool(false) => false,
-        Value::String(text) => !text.is_empty(),
-        Value::Array(items) => !items.is_empty(),
-        Value::Object(fields) => !fields.is_empty(),
-        Value::Bool(true) | Value::Number(_) => true,
-    }
+    let equal = before.fields().iter().filter(|(key, value)| after.field(key) == Some(value));
+    equal.filter(|(_, value)| says_something(value) && !has_hidden(value))
 }
 
 /// Adds the lines of a changed element, after what tells people which element it is.
-fn element(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &mut Vec<Line>) {
+fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines: &mut Vec<Line>) {
     if let Some((key, value)) = name(before).filter(|(key, value)| after.field(key) == Some(value)) {
-        lines.push(Line::value(Mark::None, &below(path, PathStep::Key(key)), inline(value)));
+        let line = Line::value(Mark::None, &below(path, PathStep::Key(key)), inline(value));
+        lines.push(Line { remark: moved.then_some("at another position"), ..line });
     } else {
         let unchanged: Box<[_]> = unchanged_fields(before, after).cloned().collect();
         if !unchanged.is_empty() {
             let line = Line::value(Mark::None, path, inline(&Value::Object(unchanged)));
-            lines.push(Line { remark: Some("unchanged"), ..line });
+            lines.push(Line {
+                remark: Some(if moved { "unchanged, at another position" } else { "unchanged" }),
+                ..line
+            });
+        } else if moved {
+            lines.push(Line::value(Mark::None, path, "(at another position)"));
         }
     }
     change(path, before, after, lines);

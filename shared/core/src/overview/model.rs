@@ -49,6 +49,16 @@ impl Effect {
         }
     }
 
+    /// The mark that goes without saying: all values of a new resource are added, and all of a destroyed one removed.
+    #[must_use]
+    pub const fn usual_mark(self) -> Mark {
+        match self {
+            Self::Create | Self::Read => Mark::Add,
+            Self::Destroy | Self::Forget => Mark::Remove,
+            _ => Mark::None,
+        }
+    }
+
     /// Whether an object is gone from the infrastructure or from the state after the apply.
     #[must_use]
     pub const fn loses_object(self) -> bool {

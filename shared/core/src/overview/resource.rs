@@ -1,5 +1,7 @@
 //! The change of one resource.
 
+use std::collections::HashSet;
+
 use crate::display::{inert, inline};
 use crate::overview::compare::{self, UNKNOWN, borrow};
 use crate::overview::heading::{action, because, origin};
@@ -29,14 +31,27 @@ pub(super) struct Resource {
     pub(super) unchanged: usize,
 }
 
-pub(super) fn read(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
+/// Adds the lines of attributes, and returns how many of them have none.
+type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
+
+/// A resource that the plan changes.
+pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
+    read(resource, by_element)
+}
+
+/// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.
+pub(super) fn drifted(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
+    read(resource, by_path)
+}
+
+fn read(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> Resource {
     let details = &resource.details;
     let (effect, mark, mut phrase) = action(&resource.actions);
     if let Some(key) = &details.deposed {
         // The address is that of the object in use, which stays.
         phrase = format!("(leftover {} of an interrupted replacement, not the object in use) {phrase}", inert(key));
     }
-    let (mut lines, unchanged) = lines(resource);
+    let (mut lines, unchanged) = lines(resource, comparison);
     let mut identity = unchanged_identity(resource);
     if matches!(effect, Effect::Destroy | Effect::Forget) {
         let (names, others) = lines.into_iter().partition(|line| IDENTIFYING.contains(&line.path.as_str()));
@@ -56,13 +71,41 @@ pub(super) fn read(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
 }
 
 /// The lines of a resource, and the number of attributes without a line.
-fn lines(resource: &ResourceChange<'_, Value<'_>>) -> (Vec<Line>, usize) {
+fn lines(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> (Vec<Line>, usize) {
     if resource.actions.is_no_op() {
         return (Vec::new(), 0);
     }
     let mut lines = Vec::new();
+    let unchanged = comparison(&resource.attributes, &mut lines);
+    drop_repeated_tags(&mut lines);
+    for line in &mut lines {
+        let caused = |cause: &String| line.path.strip_prefix(&inert(cause)).is_some_and(is_below);
+        if resource.details.replaced_by.iter().any(caused) {
+            line.remark = Some("causes the replacement");
+        }
+    }
+    (lines, unchanged)
+}
+
+/// Compares the parts of a split attribute as one value if its elements move, and everything else path by path.
+fn by_element(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
+    fn top<'a>(attribute: &'a Attribute<Value<'_>>) -> Option<&'a str> {
+        attribute.path.split(['.', '[']).next()
+    }
     let mut unchanged = 0;
-    let mut attributes = resource.attributes.iter().peekable();
+    for parts in attributes.chunk_by(|one, next| top(one) == top(next)) {
+        let whole = if parts.len() > 1 { compare::joined(parts) } else { None };
+        match whole.filter(|(before, after)| !compare::keeps_positions(before, after)) {
+            Some((before, after)) => compare::change("", &before, &after, lines),
+            None => unchanged += by_path(parts, lines),
+        }
+    }
+    unchanged
+}
+
+fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
+    let mut unchanged = 0;
+    let mut attributes = attributes.iter().peekable();
     while let Some(attribute) = attributes.next() {
         let path = if attribute.path.is_empty() { "(the whole resource)" } else { &attribute.path };
         let before = attribute.before.as_ref().map(borrow);
@@ -80,17 +123,22 @@ fn lines(resource: &ResourceChange<'_, Value<'_>>) -> (Vec<Line>, usize) {
             }
         }
         if lines.len() == count {
-            compare::attribute(path, before, after, &mut lines);
+            compare::attribute(path, before, after, lines);
         }
         unchanged += usize::from(lines.len() == count);
     }
-    for line in &mut lines {
-        let caused = |cause: &String| line.path.strip_prefix(&inert(cause)).is_some_and(is_below);
-        if resource.details.replaced_by.iter().any(caused) {
-            line.remark = Some("causes the replacement");
-        }
-    }
-    (lines, unchanged)
+    unchanged
+}
+
+/// Leaves out the lines of `tags_all` that `tags` has, too. What remains comes from the provider's `default_tags`.
+fn drop_repeated_tags(lines: &mut Vec<Line>) {
+    let tags: HashSet<Line> = lines.iter().filter(|line| line.path.contains("tags")).cloned().collect();
+    lines.retain(|line| {
+        let Some((owner, key)) = line.path.split_once("tags_all") else { return true };
+        // A map of the user's, such as the variables of a function, can have both keys.
+        let is_attribute = (owner.is_empty() || owner.ends_with("].")) && is_below(key);
+        !(is_attribute && tags.contains(&Line { path: format!("{owner}tags{key}"), ..line.clone() }))
+    });
 }
 
 /// Whether an attribute is a part of the value that `path` had before the change, and is gone.

@@ -1,5 +1,7 @@
 //! The text that people see of a projection.
 
+use serde_json::{Value, json};
+
 use super::*;
 use crate::plan::document::PlanDocument;
 use crate::projection::{Projection, Redactions};
@@ -214,4 +216,101 @@ fn a_brief_text_names_what_it_leaves_out_and_a_filter_shows_one_effect() {
     let only = overview.text(&TextStyle { only: &[Effect::Destroy], ..TextStyle::default() });
     assert_eq!(only, "Plan: 0 to add, 2 to change, 0 to destroy, 0 to replace.\n");
     assert_eq!(overview.tally(), "2 changed");
+}
+
+/// An inline rule of a security group. The AWS provider writes the description of an untouched rule as `""` before a change
+/// and as null after it.
+fn rule(port: u16, cidr: &str, description: Option<&str>) -> Value {
+    json!({"cidr_blocks": [cidr], "description": description, "from_port": port, "to_port": port, "protocol": "tcp",
+           "ipv6_cidr_blocks": [], "prefix_list_ids": [], "security_groups": [], "self": false})
+}
+
+/// The lines of an update, without their alignment. `change` has both values, and may have masks.
+fn lines_of(mut change: Value) -> Vec<String> {
+    change["actions"] = json!(["update"]);
+    let text = rendered(&plan(&json!({"address": "x.y", "type": "x", "change": change}).to_string()), Marks::Plain);
+    let lines = text.lines().skip_while(|line| !line.contains("x.y")).skip(1).take_while(|line| !line.is_empty());
+    lines.map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+}
+
+#[test]
+fn a_changed_rule_is_paired_with_its_best_match() {
+    let before = [rule(443, "10.1.0.0/16", Some("")), rule(22, "10.9.0.0/24", Some(""))];
+    let after = [rule(22, "0.0.0.0/0", Some("")), rule(443, "10.1.0.0/16", None)];
+    assert_eq!(
+        lines_of(json!({"before": {"ingress": before}, "after": {"ingress": after}})),
+        [
+            r#"ingress[0] = {from_port: 22, protocol: "tcp", to_port: 22} (unchanged, at another position)"#,
+            r#"~ ingress[0].cidr_blocks[0] = "10.9.0.0/24" -> "0.0.0.0/0""#
+        ]
+    );
+    // The first rule with half of its fields equal is the wrong one.
+    let after = [rule(22, "10.1.0.0/16", Some("")), rule(443, "10.9.0.0/24", Some(""))];
+    let swapped = lines_of(json!({"before": {"ingress": before}, "after": {"ingress": after}}));
+    let changed: Vec<_> = swapped.iter().filter(|line| !line.contains("(unchanged")).collect();
+    assert!(changed.len() == 2 && changed.iter().all(|line| line.contains("cidr_blocks[0] = ")), "{swapped:?}");
+}
+
+#[test]
+fn a_removed_rule_does_not_read_as_the_removal_of_another() {
+    let rules = [(3389, "0.0.0.0/0"), (443, "10.1.0.0/16"), (22, "10.9.0.0/24")];
+    let before = rules.map(|(port, cidr)| rule(port, cidr, Some("")));
+    let after = rules.map(|(port, cidr)| rule(port, cidr, None));
+    let change = json!({"before": {"ingress": before}, "after": {"ingress": after[1..]}});
+    let lines = lines_of(change.clone());
+    assert!(lines.iter().all(|line| line.starts_with('-') && !line.contains("22")), "{lines:?}");
+    assert!(lines.contains(&"- from_port: 3389".to_owned()), "{lines:?}");
+
+    // The projection splits a list with an unknown or a sensitive part by position.
+    let mask = |rules: usize| json!({"ingress": vec![json!({"protocol": true}); rules]});
+    let (mut unknown, mut sensitive) = (change.clone(), change);
+    unknown["after_unknown"] = mask(2);
+    (sensitive["before_sensitive"], sensitive["after_sensitive"]) = (mask(3), mask(2));
+    for (split, part) in [(unknown, "(known after apply)"), (sensitive, "(sensitive value, may change)")] {
+        let text = lines_of(split).join("\n");
+        assert!(text.contains("- from_port: 3389") && text.contains(part) && !text.contains("_port ="), "{text}");
+    }
+}
+
+#[test]
+fn another_order_is_shown_and_so_is_an_emptied_text_alone() {
+    let reordered = lines(r#"{"a":["deny","x","y","old"]}"#, r#"{"a":["x","y","deny"]}"#);
+    assert_eq!(reordered, [r#"~ a[2] = "deny" (only its position changes)"#, r#"- a[3] = "old""#]);
+    assert_eq!(lines(r#"{"a":[{"b":""}]}"#, r#"{"a":[{"b":null}]}"#), [r#"- a[0].b = """#]);
+}
+
+#[test]
+fn tags_all_has_only_what_tags_does_not_say() {
+    let side = |team: &str, cost: &str| json!({"tags": {"a-team": team}, "tags_all": {"a-team": team, "cost": cost}});
+    assert_eq!(
+        lines_of(json!({"before": side("a", "1"), "after": side("b", "2")})),
+        [r#"~ tags["a-team"] = "a" -> "b""#, r#"~ tags_all.cost = "1" -> "2""#]
+    );
+    // A default takes the place of a removed tag.
+    let after = json!({"tags": {}, "tags_all": {"a-team": "all", "cost": "1"}});
+    assert_eq!(
+        lines_of(json!({"before": side("a", "1"), "after": after})),
+        [r#"- tags["a-team"] = "a""#, r#"~ tags_all["a-team"] = "a" -> "all""#]
+    );
+}
+
+#[test]
+fn a_member_of_a_group_keeps_the_lines_of_a_text_and_its_marks() {
+    let group = |before: fn(usize) -> Value, after: fn(usize) -> Value| {
+        let row = |n| {
+            let (before, after) = (json!({"t": before(n), "v": 1}), json!({"t": after(n), "v": 2}));
+            update(&format!("r[{n}]"), &before.to_string(), &after.to_string())
+        };
+        rendered(&plan(&[0, 1, 2].map(row).join(",")), Marks::Plain)
+    };
+    let text = group(|_| json!("- alert: a\n  for: 5m"), |n| json!(format!("- alert: a\n  for: {n}h")));
+    let expected = "    aws_x.r[1]:
+      ~ t =
+            - alert: a
+          -   for: 5m
+          +   for: 1h
+";
+    assert!(text.contains("3 aws_x") && text.contains(expected), "{text}");
+    let text = group(|n| json!(n), |_| Value::Null);
+    assert!(text.contains("    aws_x.r[2]:\n      - t = 2\n"), "{text}");
 }

@@ -9,7 +9,7 @@ use crate::overview::model::{Content, Effect, Group, Line, Mark, Member, Overvie
 const WIDTH: usize = 100;
 /// A longer text begins with the number of changes, too. In lines.
 const LONG: usize = 40;
-/// What a brief text shows of a long value: characters, rows, and members of a group.
+/// What a brief text shows of a long value: characters, rows, and rows of addresses.
 const BRIEF: (usize, usize, usize) = (400, 30, 12);
 
 /// How the marks `+`, `-` and `~` look.
@@ -29,7 +29,7 @@ pub enum Marks {
 pub struct TextStyle<'a> {
     /// How the marks look.
     pub marks: Marks,
-    /// Whether very long values and lists are cut. Each cut names what is missing.
+    /// Whether very long values and lists are cut. Each cut names what is missing. Never set it before a decision.
     pub brief: bool,
     /// Only resources with these effects, and nothing else of the plan. Empty: everything.
     pub only: &'a [Effect],
@@ -157,19 +157,18 @@ impl Writer<'_> {
                 writeln!(self.out, "        # ({} unchanged or unset attribute{plural} not shown)", group.unchanged);
         }
         if group.members.len() > 1 {
-            self.members(&group.members);
+            self.members(group);
         }
         self.out.push('\n');
     }
 
-    /// The members of a group: their addresses, and a row for each that has lines of its own.
-    fn members(&mut self, members: &[Member]) {
+    /// The members of a group: their addresses, each with the lines of its own.
+    fn members(&mut self, group: &Group) {
         let of_its_own = |member: &Member| member.origin.is_some() || member.own_lines().next().is_some();
-        let rows = if members.iter().any(of_its_own) {
-            members.iter().map(Member::row).collect()
-        } else {
-            addresses(members).iter().flat_map(|text| wrapped(text)).collect::<Vec<_>>()
-        };
+        if group.members.iter().any(of_its_own) {
+            return group.members.iter().for_each(|member| self.member(member, group.effect));
+        }
+        let rows: Vec<String> = addresses(&group.members).iter().flat_map(|text| wrapped(text)).collect();
         let shown = if self.style.brief { rows.len().min(BRIEF.2) } else { rows.len() };
         for row in rows.iter().take(shown) {
             let row = self.shortened(row);
@@ -177,6 +176,23 @@ impl Writer<'_> {
         }
         if shown < rows.len() {
             let _ = writeln!(self.out, "    … {} more lines (--full shows them)", rows.len() - shown);
+        }
+    }
+
+    /// A member takes one row, unless that would lose a mark or the lines of a text.
+    fn member(&mut self, member: &Member, effect: Effect) {
+        let origin = member.origin.as_ref().map_or(String::new(), |origin| format!(" {origin}"));
+        let in_row = |line: &Line| {
+            let value = line.short().filter(|_| line.mark == Mark::Change || line.mark == effect.usual_mark())?;
+            let remark = line.remark.map_or(String::new(), |remark| format!(" ({remark})"));
+            Some(format!("{} = {}{remark}", line.path, self.shortened(&value)))
+        };
+        if let Some(own) = member.own_lines().map(in_row).collect::<Option<Vec<_>>>() {
+            let colon = if own.is_empty() { "" } else { ": " };
+            let _ = writeln!(self.out, "    {}{origin}{colon}{}", member.address, own.join(", "));
+        } else {
+            let _ = writeln!(self.out, "    {}{origin}:", member.address);
+            self.lines(&member.own_lines().cloned().collect::<Vec<_>>(), 7);
         }
     }
 
@@ -256,30 +272,6 @@ impl Member {
     /// The lines that the other members do not have. Attributes that stay as they are do not count.
     fn own_lines(&self) -> impl Iterator<Item = &Line> {
         self.identity.iter().filter(|line| line.mark != Mark::None).chain(&self.lines)
-    }
-
-    /// The member in one row: its address, where it comes from, and its own lines.
-    fn row(&self) -> String {
-        let origin = self.origin.as_ref().map_or(String::new(), |origin| format!(" {origin}"));
-        let own: Vec<String> = self
-            .own_lines()
-            .map(|line| format!("{} = {}", line.path, line.short().unwrap_or_else(|| line.rows_in_one())))
-            .collect();
-        let colon = if own.is_empty() { "" } else { ": " };
-        format!("{}{origin}{colon}{}", self.address, own.join(", "))
-    }
-}
-
-impl Line {
-    /// All rows of a long value, one after the other.
-    fn rows_in_one(&self) -> String {
-        let Content::Rows(rows) = &self.content else { return String::new() };
-        let written = rows.iter().map(|row| match row {
-            Row::Text(Mark::None, text) => text.trim().to_owned(),
-            Row::Text(mark, text) => format!("{}{}", mark.sign(), text.trim()),
-            Row::Equal(_) => "…".to_owned(),
-        });
-        written.collect::<Vec<_>>().join(" ")
     }
 }
 
