@@ -1,68 +1,66 @@
 """What a Linux program needs of the system that it runs on: read from its own headers, nothing executed."""
 
 import dataclasses
-import pathlib
+import os
 import re
-import struct
+from collections.abc import Iterator
+
+from elftools.common.exceptions import ELFError
+from elftools.elf.dynamic import DynamicSegment
+from elftools.elf.elffile import ELFFile
+from elftools.elf.gnuversions import GNUVerNeedSection
+from elftools.elf.sections import Section
+from elftools.elf.segments import InterpSegment
 
 from . import DeployError
 
-MACHINES = {62: "x86_64", 183: "arm64"}
-_INTERPRETER, _DYNAMIC, _NEEDED, _VERNEED = 3, 6, 1, 0x6FFFFFFE
-_SECTION = struct.Struct("<IIQQQQIIQQ")
+MACHINES = {"EM_X86_64": "x86_64", "EM_AARCH64": "arm64"}
 
 
 @dataclasses.dataclass(frozen=True)
 class Program:
-    """One program: its architecture as Lambda names it, whether it brings all that it needs, its libraries, the newest glibc symbol."""
+    """One program: its architecture as Lambda names it, the path of its loader, its libraries, the newest glibc symbol."""
 
     architecture: str
-    static: bool
-    libraries: tuple
-    glibc: tuple | None
+    loader: str | None
+    libraries: tuple[str, ...]
+    glibc: tuple[int, ...] | None
+
+    @property
+    def static(self) -> bool:
+        """Whether it brings all that it needs."""
+        return self.loader is None and not self.libraries
 
 
-def read(path):
+class _File(ELFFile):
+    def iter_sections(self, type: str | None = None) -> Iterator[Section]:
+        """All but the first, which is reserved. The Go programs of conda-forge have other data in its header."""
+        sections = map(self.get_section, range(1, self.num_sections()))
+        return (section for section in sections if type in (None, section["sh_type"]))
+
+
+def read(path: str | os.PathLike[str]) -> Program:
     """Reads a program's headers; a DeployError if it is no 64-bit little-endian ELF file or a broken one."""
-    content = pathlib.Path(path).read_bytes()
-    if content[:6] != b"\x7fELF\x02\x01":
-        raise DeployError(f"{path} is no program for 64-bit Linux")
-    try:
-        return _program(content)
-    except (struct.error, IndexError, ValueError, KeyError) as error:
-        raise DeployError(f"{path} is no whole program: {error}") from None
+    with open(path, "rb") as file:
+        if file.read(6) != b"\x7fELF\x02\x01":
+            raise DeployError(f"{path} is no program for 64-bit Linux")
+        try:
+            return _program(_File(file))
+        except (ELFError, OSError, OverflowError, ValueError) as error:
+            raise DeployError(f"{path} is no whole program: {error}") from None
 
 
-def _program(content):
-    machine, = struct.unpack_from("<H", content, 18)
-    headers, sections = struct.unpack_from("<QQ", content, 32)
-    header_size, header_count, section_size, section_count = struct.unpack_from("<4H", content, 54)
-    kinds = [struct.unpack_from("<I", content, headers + each * header_size)[0] for each in range(header_count)]
-    table = [_SECTION.unpack_from(content, sections + each * section_size) for each in range(section_count)]
-    libraries, versions = [], []
-    for _, kind, _, _, offset, size, link, count, _, _ in table:
-        if kind == _DYNAMIC:
-            for place in range(offset, offset + size, 16):
-                tag, value = struct.unpack_from("<qQ", content, place)
-                if tag == _NEEDED:
-                    libraries.append(_text(content, table[link][4] + value))
-        elif kind == _VERNEED:
-            versions += _versions(content, offset, count, table[link][4])
+def _program(file: ELFFile) -> Program:
+    loader = None
+    libraries: list[str] = []
+    for segment in file.iter_segments():
+        if segment["p_offset"] + segment["p_filesz"] > file.stream_len:
+            raise ELFError("its end is missing")
+        if isinstance(segment, InterpSegment):
+            loader = segment.get_interp_name()
+        elif isinstance(segment, DynamicSegment):
+            libraries += [tag.needed for tag in segment.iter_tags("DT_NEEDED")]  # type: ignore[attr-defined]
+    needs = [section for section in file.iter_sections() if isinstance(section, GNUVerNeedSection)]
+    versions = [version.name for section in needs for _, of_library in section.iter_versions() for version in of_library]
     glibc = [tuple(map(int, found[1].split("."))) for name in versions if (found := re.fullmatch(r"GLIBC_(\d+(?:\.\d+)+)", name))]
-    return Program(MACHINES[machine], _INTERPRETER not in kinds and not libraries, tuple(libraries), max(glibc, default=None))
-
-
-def _versions(content, place, count, strings):
-    """The names in a section of needed versions: for each library a list of its own."""
-    for _ in range(count):
-        _, names, _, first, following = struct.unpack_from("<HHIII", content, place)
-        entry = place + first
-        for _ in range(names):
-            _, _, _, name, step = struct.unpack_from("<IHHII", content, entry)
-            yield _text(content, strings + name)
-            entry += step
-        place += following
-
-
-def _text(content, place):
-    return content[place:content.index(b"\0", place)].decode()
+    return Program(MACHINES.get(file["e_machine"], file.get_machine_arch()), loader, tuple(libraries), max(glibc, default=None))

@@ -64,14 +64,14 @@ def lay_out(context, runner, architecture, engines, certificates, configure, pro
         (root / folder).mkdir(parents=True)
     (context / "work").mkdir()
     (context / "work/.keep").touch()  # COPY takes a folder for what is in it
-    _program(runner, root / RUNNER[1:], architecture, "build the release for musl (rustup target add, apt-get install musl-tools, make package)")
+    _program(runner, root / RUNNER[1:], architecture, programs, "build the release for musl (rustup target add, apt-get install musl-tools, make package)")
     told, carried = [], []
     for engine in engines:
         if digest(engine["file"]) != engine["sha256"]:
             raise DeployError(f"{engine['file']} has the SHA-256 {digest(engine['file'])}, not that of {engine['name']} {engine['version']} in the settings")
         path = f"opt/engines/{engine['name']}-{engine['version']}/{PROGRAM[engine['name']]}"
         (root / path).parent.mkdir()
-        _program(engine["file"], root / path, architecture)
+        _program(engine["file"], root / path, architecture, programs)
         told.append({"name": engine["name"], "version": engine["version"], "path": f"/{path}", "sha256": engine["sha256"]})
     if not told:
         raise DeployError("the settings name no engine: `image.engines`")
@@ -79,7 +79,7 @@ def lay_out(context, runner, architecture, engines, certificates, configure, pro
         if digest(program["file"]) != program["sha256"]:
             raise DeployError(f"{program['file']} has the SHA-256 {digest(program['file'])}, not that of {program['path']} in the settings")
         (root / program["path"][1:]).parent.mkdir(parents=True, exist_ok=True)
-        _program(program["file"], root / program["path"][1:], architecture)
+        _program(program["file"], root / program["path"][1:], architecture, programs)
         carried.append({"path": program["path"], "sha256": program["sha256"]})
     executable = {root / path[1:] for path in (RUNNER, *(each["path"] for each in [*told, *carried]))}
     shutil.copyfile(certificates, root / "etc/ssl/certs/ca-certificates.crt")
@@ -92,13 +92,16 @@ def lay_out(context, runner, architecture, engines, certificates, configure, pro
     return ",".join(f"{each['name']}:{each['version']}:{each['sha256']}" for each in told)
 
 
-def _program(source, target, architecture, advice="take a static build"):
-    """Puts a program into the image, where there is no library and no loader for it."""
+def _program(source, target, architecture, programs, advice="take a static build"):
+    """Puts a program into the image, where there is no library, and a loader only among `programs`."""
     found = elf.read(source)
     if found.architecture != architecture:
         raise DeployError(f"{source} is for {found.architecture}, the image for {architecture}")
-    if not found.static:
-        raise DeployError(f"{source} needs libraries ({', '.join(found.libraries) or 'a loader'}), and the image has none: {advice}")
+    if found.libraries:
+        raise DeployError(f"{source} needs libraries ({', '.join(found.libraries)}), and the image has none: {advice}")
+    if found.loader and found.loader not in [program["path"] for program in programs]:
+        entry = {"path": found.loader, "file": found.loader, "sha256": digest(found.loader) if pathlib.Path(found.loader).is_file() else "..."}
+        raise DeployError(f"{source} needs a loader, and the image has none: {advice}, or add this to `image.programs`: {json.dumps(entry)}")
     shutil.copyfile(source, target)
 
 

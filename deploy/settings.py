@@ -15,7 +15,7 @@ _IMAGE = {"engines": list, "programs": list, "limits": dict, "retired_order_keys
 _ENGINE = {"name": str, "version": str, "file": str, "sha256": str}
 _PROGRAM = {"path": str, "file": str, "sha256": str}
 # The folders in which the runner's engine looks for programs.
-_PROGRAM_PATH = "/(usr/)?bin/[A-Za-z0-9_][A-Za-z0-9._+-]*"
+_PROGRAM_PATH = "/((usr/)?bin/|lib(64)?/ld-)[A-Za-z0-9_][A-Za-z0-9._+-]*"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -80,7 +80,7 @@ def parse(told, where="the settings"):
     for program in image.get("programs", []):
         _is(program, _PROGRAM, tuple(_PROGRAM), f"{where}: a program")
         if not re.fullmatch(_PROGRAM_PATH, program["path"]) or not re.fullmatch("[0-9a-f]{64}", program["sha256"]):
-            raise DeployError(f"{where}: a program has a `path` in the image like /bin/sh or /usr/bin/jq, and its SHA-256 in 64 hex digits")
+            raise DeployError(f"{where}: a program has a `path` in the image like /bin/sh or /usr/bin/jq or that of a loader, and its SHA-256 in 64 hex digits")
     paths = [program["path"] for program in image.get("programs", [])]
     if twice := [path for path in paths if paths.count(path) > 1]:
         raise DeployError(f"{where}: image: two programs have the path {twice[0]}")

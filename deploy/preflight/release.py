@@ -50,8 +50,12 @@ def engines(settings: Settings) -> Iterator[Finding]:
                        "Compare it with the checksums that the makers of the engine publish, and correct the file or the settings")
         else:
             try:
-                if not elf.read(path).static:
+                program = elf.read(path)
+                if program.libraries:
                     yield note(f"{path} needs libraries, and the runner's image has none.", "Take the program that the makers of the engine publish")
+                elif program.loader and program.loader not in [each["path"] for each in settings.image.get("programs", [])]:
+                    yield note(f"{path} needs the loader {program.loader}. `make image` would refuse it.",
+                               "Add the loader to `image.programs` (docs/deploy.md#make-image), or take the program that the makers of the engine publish")
             except DeployError as error:
                 yield note(f"{error}. `make image` would refuse it.", "Take the engine for Linux")
     known = [(engine["name"], engine["version"]) for engine in given]

@@ -7,7 +7,8 @@ import shutil
 
 import pytest
 
-from deploy import DeployError, image, package
+import linked
+from deploy import DeployError, elf, image, package, settings as deploy_settings
 from deploy.release import ROOT, digest
 from local.deploy import find_engine
 from local.stack import ACCOUNT, REGION
@@ -23,17 +24,22 @@ def engine(**other):
     return {"name": found.name, "version": found.version, "file": found.path, "sha256": found.sha256, **other}
 
 
+def static(folder):
+    file = linked.static(folder)
+    return {"file": file, "sha256": digest(file)}
+
+
 def lay_out(context, runner=None, programs=(), **other):
     certificates = context.parent / "certificates.pem"
     certificates.write_text("-----BEGIN CERTIFICATE-----\n")
-    # An engine is a program that needs no libraries, as the runner is.
-    return image.lay_out(context, runner or engine()["file"], ARCHITECTURE, [engine(**other)], certificates,
+    program = static(context.parent)
+    return image.lay_out(context, runner or program["file"], ARCHITECTURE, [engine(**program | other)], certificates,
                          lambda engines, programs: image.configuration(OUTPUTS, REGION, engines, KEYS, {"plan_seconds": 600}, programs=programs), programs)
 
 
 def test_an_image_holds_the_runner_its_settings_the_engines_and_nothing_to_break_in_with(tmp_path):
     told, root = lay_out(tmp_path / "context"), tmp_path / "context/rootfs"
-    one = engine()
+    one = engine(**static(tmp_path))
     assert told == f"{one['name']}:{one['version']}:{one['sha256']}"
     settings = json.loads((root / "plangate/runner.json").read_text())
     assert (settings["exchange_bucket"], settings["order_keys"], settings["endpoint_url"], settings["limits"]["plan_seconds"]) == ("plangate-exchange", KEYS, None, 600)
@@ -46,7 +52,7 @@ def test_an_image_holds_the_runner_its_settings_the_engines_and_nothing_to_break
 
 
 def test_an_image_carries_the_programs_of_the_settings(tmp_path):
-    file = engine()["file"]
+    file = linked.static(tmp_path)
     shell = {"path": "/bin/sh", "file": file, "sha256": digest(file)}
     lay_out(tmp_path / "context", programs=[shell])
     root = tmp_path / "context/rootfs"
@@ -70,6 +76,30 @@ def test_the_build_is_told_to_leave_nobody_root_and_nothing_to_choose():
 def test_an_engine_that_is_another_or_could_not_start_in_the_image_is_refused(tmp_path, other, reason):
     with pytest.raises(DeployError, match=reason):
         lay_out(tmp_path / "context", **other)
+
+
+def test_an_engine_that_needs_a_loader_asks_for_it_and_gets_it_from_the_settings(tmp_path):
+    file = linked.with_loader(tmp_path)
+    with pytest.raises(DeployError, match=f'needs a loader.*`image.programs`: {{"path": "{linked.LOADER}"'):
+        lay_out(tmp_path / "context", file=file, sha256=digest(file))
+    told = json.loads((ROOT / "deploy/example.json").read_text())
+    told["image"]["programs"] = [{"path": linked.LOADER, **static(tmp_path)}]
+    lay_out(tmp_path / "context", programs=deploy_settings.parse(told).image["programs"], file=file, sha256=digest(file))
+    assert os.access(tmp_path / "context/rootfs" / linked.LOADER[1:], os.X_OK)
+
+
+def test_the_engine_of_this_machine_starts_among_the_files_of_the_image_alone(tmp_path):
+    own = engine()
+    with open(own["file"], "rb") as file:
+        if file.read(2) == b"#!" or (needs := elf.read(own["file"])).libraries:
+            pytest.skip("this machine's engine is a script or needs libraries, so no image takes it")
+    loaders = [{"path": needs.loader, "file": needs.loader, "sha256": digest(needs.loader)}] if needs.loader else []
+    lay_out(tmp_path / "context", programs=loaders, **own)
+    if os.geteuid() != 0:
+        pytest.skip("only root can change the root folder")
+    root = tmp_path / "context/rootfs"
+    carried, = json.loads((root / "plangate/runner.json").read_text())["engines"]
+    assert own["version"] in image.run("env", "CHECKPOINT_DISABLE=1", "chroot", root, carried["path"], "version")
 
 
 def test_a_runner_that_needs_libraries_is_refused_with_what_to_do(tmp_path):

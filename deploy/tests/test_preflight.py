@@ -10,6 +10,7 @@ from typing import Any
 import botocore.exceptions
 import pytest
 
+import linked
 from deploy import DeployError
 from deploy.account import Account
 from deploy.preflight import access, checks, network
@@ -229,6 +230,13 @@ def test_engine_files_are_compared_with_the_settings(tmp_path: pathlib.Path) -> 
     assert not any(each.stops for each in found)
     for expected in ("and the settings have 0000", "engines/none does not exist", "no program for 64-bit Linux", "`shop` uses terraform 1.11.4"):
         assert any(expected in each.what for each in found), expected
+
+
+def test_an_engine_that_needs_a_loader_is_noted_until_the_settings_have_it(tmp_path: pathlib.Path) -> None:
+    file = linked.with_loader(tmp_path)
+    engines = [{"name": "opentofu", "version": "1.11.5", "file": file, "sha256": digest(file)}]
+    for programs, noted in [([], True), ([{"path": linked.LOADER}], False)]:
+        assert any(linked.LOADER in each.what for each in check(image={"engines": engines, "programs": programs})) == noted
 
 
 def test_every_kind_of_resource_has_its_permission_and_every_fixed_name_its_check() -> None:
