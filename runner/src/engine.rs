@@ -111,6 +111,8 @@ pub struct Ended {
     pub lock_error: bool,
     /// Whether the configuration may not read the state of another one.
     pub remote_state_denied: bool,
+    /// Whether AWS refused a provider for want of a permission.
+    pub provider_denied: bool,
     /// Whether it could save its state nowhere, and printed it.
     pub state_dumped: bool,
     /// The file, line and resource of its first error, if it named any.
@@ -206,6 +208,7 @@ impl Engine {
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
+            provider_denied: heard.renderer.saw_provider_denied(),
             state_dumped: heard.renderer.saw_state_dump(),
             first_error: heard.renderer.first_error().map(str::to_owned),
         })

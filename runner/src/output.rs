@@ -36,6 +36,7 @@ pub(crate) struct Renderer {
     lock_error: bool,
     state_dumped: bool,
     remote_state_denied: bool,
+    provider_denied: bool,
     first_error: Option<String>,
 }
 
@@ -68,6 +69,11 @@ impl Renderer {
         self.remote_state_denied
     }
 
+    /// Whether AWS refused a provider for want of a permission.
+    pub(crate) const fn saw_provider_denied(&self) -> bool {
+        self.provider_denied
+    }
+
     /// Whether the engine had nowhere to put its state but here. It is not shown.
     pub(crate) const fn saw_state_dump(&self) -> bool {
         self.state_dumped
@@ -85,6 +91,7 @@ impl Renderer {
                 self.lock_error |= text.contains(LOCK_FILE) && is_error(&text);
                 self.state_dumped |= text.contains(STATE_DUMP);
                 self.remote_state_denied |= is_remote_state_denied(&text);
+                self.provider_denied |= is_provider_denied(&text);
                 if self.first_error.is_none() && is_error(&text) {
                     self.first_error = place_of_error(&text, log.masker());
                 }
@@ -187,6 +194,15 @@ fn is_remote_state_denied(line: &str) -> bool {
     line.contains(S3_ERROR)
         && line.contains(DENIED)
         && serde_json::from_str::<Value>(line).is_ok_and(|message| message.pointer("/diagnostic/address").is_none())
+        && is_error(line)
+}
+
+/// Whether the error of a resource or data source has one of the codes with which AWS services refuse a role.
+fn is_provider_denied(line: &str) -> bool {
+    ["AccessDenied", "UnauthorizedOperation", "AuthorizationError", "api error Forbidden"]
+        .iter()
+        .any(|code| line.contains(code))
+        && serde_json::from_str::<Value>(line).is_ok_and(|message| message.pointer("/diagnostic/address").is_some())
         && is_error(line)
 }
 
@@ -388,6 +404,19 @@ mod tests {
             let mut renderer = Renderer::default();
             renderer.piece(Stream::Out, Piece::Line(line.as_bytes().to_vec()), &mut log);
             assert_eq!(renderer.saw_remote_state_denied(), expected, "{line}");
+        }
+    }
+
+    #[test]
+    fn a_missing_permission_is_told_from_other_errors() {
+        for (level, summary, expected) in [
+            ("error", "StatusCode: 400, api error AccessDeniedException: User is not authorized", true),
+            ("error", "StatusCode: 403, api error UnauthorizedOperation", true),
+            ("error", "StatusCode: 400, ResourceNotFoundException", false),
+            ("warn", "api error AccessDenied", false),
+        ] {
+            let line = serde_json::json!({"@level": level, "diagnostic": {"summary": summary, "address": "aws_vpc.x"}});
+            assert_eq!(is_provider_denied(&line.to_string()), expected, "{line}");
         }
     }
 

@@ -27,6 +27,10 @@ use crate::{approvers, local_exec, secrets, sections, sensitive, state};
 const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_state`: permit it with the parameter StateReaderArns of the other \
      workspace's stack, or read the value from Parameter Store or with a data source of the resource itself";
 
+/// What to do if the plan role lacks a permission.
+const PROVIDER_DENIED: &str = "; AWS denied a request: if plans should be able to make it, add a policy that allows it to the parameter \
+     PlanPolicyArns (docs/first-workspace.md#rights-of-the-plan-role)";
+
 /// Plans. The order has been checked.
 ///
 /// # Errors
@@ -113,7 +117,13 @@ fn run(context: &mut PhaseContext<'_>, prepared: &Prepared, file: &std::path::Pa
     print_held(context.log, true);
     check_stopped(&ended, context)?;
     let exit_code = u8::try_from(ended.code).ok().and_then(|code| PlanExit::try_from(code).ok()).ok_or_else(|| {
-        let hint = if ended.remote_state_denied { REMOTE_STATE_DENIED } else { "" };
+        let hint = if ended.remote_state_denied {
+            REMOTE_STATE_DENIED
+        } else if ended.provider_denied {
+            PROVIDER_DENIED
+        } else {
+            ""
+        };
         RunnerError::failed(FailureReason::PlanErrored, format!("`plan` ended with {}{hint}", ended.describe()))
     })?;
     let missing = || RunnerError::failed(FailureReason::PlanErrored, "the engine wrote no plan file");
