@@ -20,7 +20,7 @@ import sys
 
 from deploy import image, key_import, private_key, release
 
-from . import profiles, programs
+from . import profiles, programs, tools
 from .slack import CHANNEL
 from .stack import ACCOUNT, REGION, ROOT, Stack, StackError
 
@@ -52,9 +52,9 @@ class Engine:
 
 
 def find_engine():
-    """The engine to use: PLANGATE_ENGINE (a name or a path), else `tofu`, else `terraform`."""
+    """The engine to use: PLANGATE_ENGINE (a name or a path), else `tofu`, else `terraform`, else the one that the set-up has installed."""
     wanted = os.environ.get("PLANGATE_ENGINE")
-    for candidate in [wanted] if wanted else ["tofu", "terraform"]:
+    for candidate in [wanted] if wanted else ["tofu", "terraform", str(tools.ENGINE)]:
         if (path := shutil.which(candidate)) is not None:
             return describe_engine(path)
     raise StackError(f"no engine found: {wanted or 'tofu or terraform'} is not on PATH; install OpenTofu (https://opentofu.org) or Terraform")
@@ -221,14 +221,22 @@ def build_image(stack, outputs, engines, profile, provider_mirror=None, limits=N
     return directory
 
 
-def quick_engine(stack):
-    """The engine behind a script of its name, for tests. The runner hashes its engine before each task, which takes a second for 90 MB."""
+def quick_engine(stack, prelude="", folder="engine"):
+    """The engine behind a script of its name, which begins with `prelude`. The runner hashes its engine before each task, which takes a second for 90 MB."""
     engine = find_engine()
-    script = stack.directory / "engine" / pathlib.Path(engine.path).name
-    script.parent.mkdir()
-    script.write_text(f'#!/bin/sh\nexec {shlex.quote(engine.path)} "$@"\n')
-    script.chmod(0o755)
+    script = stack.directory / folder / pathlib.Path(engine.path).name
+    script.parent.mkdir(exist_ok=True)
+    script.write_text(f'#!/bin/sh\n{prelude}exec {shlex.quote(engine.path)} "$@"\n')
+    script.chmod(0o755 if other_user([engine.path]) else 0o700)  # `build_image` must not choose a user who cannot reach the engine
     return dataclasses.replace(engine, path=str(script), sha256=hashlib.sha256(script.read_bytes()).hexdigest())
+
+
+def confined_engine(stack: Stack) -> Engine:
+    """The engine with providers that reach only the emulator (launcher/proxy.py). `init` starts none, and has to reach their registries."""
+    proxy = (stack.directory / "proxy.url").read_text()
+    variables = [f"{name}={proxy}" for name in ("HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy")]
+    # The path of a provider's socket can have 107 bytes, and the runner's folder in most clones is too deep for that.
+    return quick_engine(stack, f'[ "$1" = init ] || export {" ".join(variables)} PLUGIN_UNIX_SOCKET_DIR=/tmp\n', "confined-engine")
 
 
 def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mirror=None, limits=None, review_models=(), say=lambda line: None, slack=None,
@@ -273,7 +281,8 @@ def main():
     parser.add_argument("--profile", default="dev", help="the cargo profile of the binaries")
     arguments = parser.parse_args()
     try:
-        gate = deploy_gate(Stack.load(arguments.name), arguments.profile, say=lambda line: print(line, file=sys.stderr, flush=True))
+        stack = Stack.load(arguments.name)
+        gate = deploy_gate(stack, arguments.profile, engine=confined_engine(stack), say=lambda line: print(line, file=sys.stderr, flush=True))
         print(profiles.exports({**profiles.environment(gate.stack, "administrator", gate.administrator), "PLANGATE_API": gate.api}))
     except StackError as error:
         sys.exit(f"error: {error}")

@@ -16,10 +16,13 @@ import subprocess
 import sys
 import types
 
-from . import deploy, profiles, shop
+from . import deploy, profiles, shop, tools
 from .stack import ROOT, Stack, StackError
 
 NAME = "play"
+READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
+# What plans need beyond ReadOnlyAccess: the provider reads the secrets that it manages.
+READ_SECRETS = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": ["secretsmanager:GetSecretValue", "kms:Decrypt"], "Resource": "*"}]}
 
 
 def say(line):
@@ -81,11 +84,14 @@ def up():
     if (stack := loaded()) is not None and (stack.directory / "gate.json").exists():
         print(next_commands(json.loads((stack.directory / "gate.json").read_text())))
         return
+    mirror = os.environ.get("PLANGATE_PROVIDER_MIRROR")
+    if mirror and not os.path.isdir(mirror):
+        raise StackError(f"PLANGATE_PROVIDER_MIRROR names {mirror}, which is no folder")
     say("starting the emulator")
     stack = Stack.start(NAME, keep=True)
     try:
         slack = slack_beside(stack)
-        gate = deploy.deploy_gate(stack, say=say, slack=slack)
+        gate = deploy.deploy_gate(stack, engine=deploy.confined_engine(stack), provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack)
         workspace = plangate(gate, "workspace", "new-id")["id"]
         say(f"deploying infra/workspace.yaml for the workspace {workspace}")
         outputs = gate.workspace(workspace)
@@ -118,14 +124,16 @@ def running() -> deploy.Gate:
 
 
 def add_workspace(name: str) -> None:
-    """Adds a workspace without secrets, in which alice and bob may do the same as in `shop`."""
+    """Adds a workspace without secrets, in which alice and bob may do the same as in `shop`. It may manage everything in the emulator."""
     gate = running()
     documents = plangate(gate, "workspace", "list")["documents"]
     if name in [document["spec"]["name"] for document in documents]:
         raise StackError(f"there is a workspace `{name}` already; choose another NAME")
     workspace = plangate(gate, "workspace", "new-id")["id"]
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
-    for kind, identity, spec in shop.documents(gate, workspace, gate.workspace(workspace)):
+    read_secrets = gate.stack.client("iam").create_policy(PolicyName=f"{workspace}-read-secrets", PolicyDocument=json.dumps(READ_SECRETS))["Policy"]["Arn"]
+    outputs = gate.workspace(workspace, [READ_ONLY, read_secrets], [ADMINISTRATOR])
+    for kind, identity, spec in shop.documents(gate, workspace, outputs):
         if kind == "workspace":
             put(gate, kind, identity, {**spec, "name": name, "secrets": []})
         elif kind == "grant":
@@ -134,6 +142,8 @@ def add_workspace(name: str) -> None:
 The workspace `{name}` is ready. Propose the folder with your configuration, as alice:
 
     plangate propose FOLDER --workspace {shlex.quote(name)} --watch
+
+Its resources are created in the emulator, not in AWS. docs/emulator.md lists what the emulator lacks.
 """)
 
 
@@ -147,6 +157,8 @@ def speak_as(person):
         variables["PLANGATE_ARCHIVE"] = gate.outputs["ArchiveBucket"]
     print(profiles.exports(variables))
     print(f'export PATH="{deploy.binary("plangate", "dev").parent}:$PATH"')
+    # The engine that the set-up has installed: `propose` needs one for remote modules, and people for lock files.
+    print(f'command -v tofu >/dev/null || command -v terraform >/dev/null || export PATH="$PATH:{tools.ENGINE.parent}"')
 
 
 def main():

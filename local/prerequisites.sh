@@ -1,5 +1,5 @@
 #!/bin/sh
-# Says what is missing on this machine, and how to get it; silent if all is there.
+# Says what is missing on this machine, and how to get it; silent if all is there. If only an engine is missing, it installs one.
 set -u
 missing=0
 need() {
@@ -37,7 +37,7 @@ fi
 
 engine=${PLANGATE_ENGINE:-$(command -v tofu || command -v terraform)}
 if [ -z "$engine" ]; then
-    need "an engine: \`tofu\` or \`terraform\`" "https://opentofu.org/docs/intro/install, or set PLANGATE_ENGINE to an engine's path"
+    [ $missing = 1 ] || "$python" -I "$(dirname "$0")/tools.py" engine || missing=1
 elif ! command -v "$engine" >/dev/null 2>&1; then
     need "the engine that PLANGATE_ENGINE names, \`$engine\`" "install it, or unset PLANGATE_ENGINE"
 else

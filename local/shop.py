@@ -40,4 +40,5 @@ def documents(gate, workspace, outputs, github=None):
     yield "workspace", identity, {**spec, **own}
     # Both may approve: it is not the grant that will keep somebody from approving what they proposed.
     for person in PEOPLE:
-        yield "grant", *example("grant", person=person, workspace=workspace)
+        identity, spec = example("grant", person=person, workspace=workspace)
+        yield "grant", identity, {**spec, "actions": [*spec["actions"], "destroy"]}

@@ -59,6 +59,7 @@ def test_an_engine_is_described_as_the_runner_wants_it(tmp_path, monkeypatch, li
 def test_a_missing_engine_or_binary_is_named(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.delenv("PLANGATE_ENGINE", raising=False)
+    monkeypatch.setattr(deploy.tools, "ENGINE", tmp_path / "tofu")
     with pytest.raises(StackError, match="install OpenTofu"):
         deploy.find_engine()
     monkeypatch.setenv("CARGO_TARGET_DIR", str(tmp_path))

@@ -34,7 +34,13 @@ def test_it_is_silent_on_a_complete_machine(tmp_path):
 
 def test_it_names_everything_that_an_empty_machine_lacks(tmp_path):
     said = missing(tmp_path, {})
-    assert [line.split()[1] for line in said.splitlines() if line.startswith("missing:")] == ["Rust", "a", "Python", "an"], said
+    assert [line.split()[1] for line in said.splitlines() if line.startswith("missing:")] == ["Rust", "a", "Python"], said
+
+
+def test_it_installs_an_engine_if_there_is_none_and_fails_if_that_fails(tmp_path):
+    python = f'[ "$1" = -c ] || {{ echo "$@" >&2; exit 1; }}\n{COMPLETE["python3"]}'
+    programs = {name: script for name, script in COMPLETE.items() if name != "tofu"}
+    assert missing(tmp_path, {**programs, "python3": python}).endswith("local/tools.py engine\n")
 
 
 @pytest.mark.parametrize(("program", "script", "words"), [

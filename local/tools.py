@@ -1,0 +1,148 @@
+"""Installs pinned programs of others into target/tools. It runs before `.venv` exists, so it uses only the standard library.
+
+    python3 -m local.tools engine       OpenTofu, as target/tools/bin/tofu
+    python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
+
+They come from conda-forge if micromamba is installed, and otherwise from their makers.
+"""
+
+import argparse
+import contextlib
+import hashlib
+import json
+import os
+import pathlib
+import platform
+import shutil
+import subprocess
+import sys
+import tempfile
+import urllib.request
+import zipfile
+from collections.abc import Iterator
+
+FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
+ENGINE, MIRROR = FOLDER / "bin/tofu", FOLDER / "mirror"
+
+VERSION = "1.11.5"
+RELEASE = f"https://github.com/opentofu/opentofu/releases/download/v{VERSION}"
+# By machine: the archive of the release, and its SHA-256.
+ARCHIVES = {
+    "x86_64": (f"tofu_{VERSION}_linux_amd64.zip", "901121681e751574d739de5208cad059eddf9bd739b575745cf9e3c961b28a13"),
+    "aarch64": (f"tofu_{VERSION}_linux_arm64.zip", "1b79f8fe3cbf7ac0540507bb6bd0ecab1675c78393bbf492867eaabb79840eec"),
+}
+# The build of conda-forge for x86_64, and the SHA-256 of its program.
+BUILD = ("ha770c72_0", "3134ad6622c0075c5b2a85f1a329b55c843a21c7f7686b5f05aec829e8cf741a")
+# The version of each provider, and the same.
+PROVIDERS = {
+    "archive": ("2.8.0", "h520bb56_0", "1a7c46de81577faf53e66b71a7619e182c15cf9acc5d2cd67a7ee9ce625f9821"),
+    "aws": ("6.46.0", "h520bb56_0", "4792910c48904c958e64ae651774ccfdce4000096482a30a91ca532a60f268fe"),
+    "random": ("3.9.0", "h520bb56_0", "be585933dd9a7cc5323665e7b4d9a92cd9d5a87abd7ac14d130598750c2148ce"),
+    "time": ("0.14.0", "h520bb56_0", "7109d7bf6bd1d8f0962588dc3b790219e0b3d8fd30e3b647e565b3a01f7175bd"),
+    "tls": ("4.3.0", "h520bb56_0", "6cf6b386b319d106f2cd9608628446bef2ecb1146f31108b1a9d4eb23e45ec87"),
+}
+
+
+class ToolError(Exception):
+    """A program cannot be installed."""
+
+
+def install_engine() -> None:
+    """Installs ENGINE, unless it is there."""
+    if _has(ENGINE.parent, VERSION):
+        return
+    print(f"installing OpenTofu {VERSION} as {ENGINE}", file=sys.stderr)
+    with _replacing(ENGINE.parent, VERSION) as (work, new):
+        if _has_conda_forge():
+            build, digest = BUILD
+            program = _from_conda_forge(work, [f"opentofu={VERSION}={build}"]) / "bin/tofu"
+            shutil.copyfile(_verified(program, digest), new / "tofu")
+        elif platform.machine() in ARCHIVES:
+            name, digest = ARCHIVES[platform.machine()]
+            with urllib.request.urlopen(f"{RELEASE}/{name}", timeout=60) as answer:
+                (work / name).write_bytes(answer.read())
+            with zipfile.ZipFile(_verified(work / name, digest)) as archive:
+                archive.extract("tofu", new)
+        else:
+            raise ToolError(f"no build for {platform.machine()} is pinned")
+        (new / "tofu").chmod(0o755)
+
+
+def install_providers() -> None:
+    """Fills MIRROR for the engine PLANGATE_ENGINE, or else for ENGINE, unless that is done."""
+    engine = os.environ.get("PLANGATE_ENGINE") or str(ENGINE)
+    pins = json.dumps([engine, PROVIDERS])
+    if _has(MIRROR, pins):
+        return
+    print(f"installing the providers {', '.join(PROVIDERS)} into {MIRROR}", file=sys.stderr)
+    with _replacing(MIRROR, pins) as (work, new):
+        if _has_conda_forge():
+            prefix = _from_conda_forge(work, [f"terraform-provider-{name}={version}={build}" for name, (version, build, _) in PROVIDERS.items()])
+            for name, (version, _, digest) in PROVIDERS.items():
+                path = f"hashicorp/{name}/{version}/linux_amd64/terraform-provider-{name}_v{version}"
+                program = _verified(prefix / "plugins/registry.terraform.io" / path, digest)
+                for registry in ("registry.opentofu.org", "registry.terraform.io"):
+                    (new / registry / path).parent.mkdir(parents=True)
+                    (new / registry / path).hardlink_to(program)
+        else:
+            # The engine verifies the signatures of its registry.
+            required = {name: {"source": f"hashicorp/{name}", "version": version} for name, (version, _, _) in PROVIDERS.items()}
+            (work / "main.tf.json").write_text(json.dumps({"terraform": {"required_providers": required}}))
+            subprocess.run([engine, f"-chdir={work}", "providers", "mirror", new], check=True)
+
+
+def _has(folder: pathlib.Path, pins: str) -> bool:
+    return (folder / ".pins").is_file() and (folder / ".pins").read_text() == pins
+
+
+@contextlib.contextmanager
+def _replacing(folder: pathlib.Path, pins: str) -> Iterator[tuple[pathlib.Path, pathlib.Path]]:
+    """A folder to work in, and one that becomes `folder` if the block succeeds."""
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=folder.parent) as work:
+        new = pathlib.Path(work, "new")
+        new.mkdir()
+        yield pathlib.Path(work), new
+        (new / ".pins").write_text(pins)
+        shutil.rmtree(folder, ignore_errors=True)
+        new.rename(folder)
+
+
+def _has_conda_forge() -> bool:
+    return platform.machine() == "x86_64" and shutil.which("micromamba") is not None
+
+
+def _from_conda_forge(work: pathlib.Path, packages: list[str]) -> pathlib.Path:
+    prefix = work / "prefix"
+    subprocess.run(["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix", prefix, *packages], check=True)
+    return prefix
+
+
+def _verified(path: pathlib.Path, pinned: str) -> pathlib.Path:
+    digest = hashlib.sha256()
+    with open(path, "rb") as file:
+        while piece := file.read(1 << 20):
+            digest.update(piece)
+    if digest.hexdigest() != pinned:
+        raise ToolError(f"{path.name} has the SHA-256 {digest.hexdigest()}, and {pinned} is pinned")
+    return path
+
+
+def main() -> None:
+    """The command line."""
+    commands = {
+        "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
+        "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
+    }
+    parser = argparse.ArgumentParser(prog="python3 -m local.tools", description=__doc__.splitlines()[0])
+    parser.add_argument("what", choices=commands)
+    what = parser.parse_args().what
+    install, alternative = commands[what]
+    try:
+        install()
+    except (ToolError, OSError, subprocess.CalledProcessError) as error:
+        sys.exit(f"error: the {what} cannot be installed: {error}\n{alternative}")
+
+
+if __name__ == "__main__":
+    main()
