@@ -6,6 +6,11 @@ PYTHON := .venv/bin/python
 # The programs that run on the laptop stack. The example belongs to the tests: because of it, cargo enables the features that the
 # tests need, and `make test` does not compile a dependency again.
 BUILD := cargo build --locked --workspace --bin plangate --bin plangate-runner --bin plangate-functions --example reader
+# What local/tools.py installs. Its engine is for machines without one.
+TOOLS := $(CURDIR)/target/tools
+ifeq ($(shell command -v tofu || command -v terraform),)
+export PATH := $(PATH):$(TOOLS)/bin
+endif
 
 .PHONY: help
 help: ## list the commands
@@ -66,7 +71,7 @@ provider: prerequisites
 
 # Test processes. With three, two cores are always busy.
 WORKERS ?= 3
-PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests
+PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests --ignore tests/real
 
 .PHONY: test-stack
 test-stack: setup build provider
@@ -75,6 +80,16 @@ test-stack: setup build provider
 .PHONY: test-rare
 test-rare: setup build provider ## run the tests that `make test` leaves out to be quick: deployments, races, repairs. Each change has to pass them, too
 	@$(PYTEST) -m "rare and not deep"
+
+# Where the machine allows it, the tests get a network that has only the loopback interface.
+OFFLINE = $(if $(shell unshare --net ip link set lo up 2>/dev/null && echo yes),unshare --net sh -c 'ip link set lo up && exec "$$@"' sh)
+
+.PHONY: test-real
+test-real: setup build ## take configurations through the stack with OpenTofu and the real AWS provider, which it installs. Each change has to pass this, too
+	@$(if $(PLANGATE_ENGINE),,$(PYTHON) -m local.tools engine)
+	@$(if $(PLANGATE_PROVIDER_MIRROR),,$(PYTHON) -m local.tools providers)
+	@PLANGATE_ENGINE="$(or $(PLANGATE_ENGINE),$(TOOLS)/bin/tofu)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" \
+		$(OFFLINE) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py
 
 .PHONY: test-deep
 test-deep: setup build provider ## run long random searches: Rust tests, all engines, then the stack

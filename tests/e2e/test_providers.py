@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 
-from local.deploy import find_engine
+from local.deploy import confined_engine, find_engine
 
 PROVIDERS = ("archive", "random", "time", "tls")
 REGISTRIES = {"opentofu": "registry.opentofu.org", "terraform": "registry.terraform.io"}
@@ -70,7 +70,7 @@ def test_a_packaged_function_a_password_a_key_and_a_rotation_are_applied_as_plan
     shop = workspace()
     shop.configure(CONFIGURATION)
     shop.configure((tmp_path / ".terraform.lock.hcl").read_text(), ".terraform.lock.hcl")
-    with world.runner(provider_mirror=mirror):
+    with world.runner(engines=[confined_engine(world.stack)], provider_mirror=mirror):
         run = shop.waiting()
         run.approve()
         run.ended_well("applied")

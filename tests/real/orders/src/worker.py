@@ -1,0 +1,2 @@
+def handle(event: object, context: object) -> str:
+    return "received"

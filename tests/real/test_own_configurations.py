@@ -1,0 +1,61 @@
+"""What else a newcomer meets after `make up` and `make workspace`."""
+
+import shutil
+import socket
+
+import pytest
+
+from local.stack import ROOT
+from tests.real.newcomer import FAILED
+
+
+def workspace(newcomer, folder, text):
+    folder.mkdir()
+    (folder / "main.tf").write_text(text)
+    newcomer.add(folder)
+    return folder
+
+
+def test_the_example_of_a_function_is_applied(newcomer, tmp_path):
+    folder = shutil.copytree(ROOT / "examples/function", tmp_path / "function", ignore=shutil.ignore_patterns(".terraform*", "build"))
+    newcomer.add(folder)
+    newcomer.approve(newcomer.propose(folder))
+    assert newcomer.stack.client("lambda").get_function_configuration(FunctionName="orders-reminder")["Handler"] == "reminder.handle"
+
+
+def test_a_plan_may_only_read_and_a_denied_one_names_the_parameter(newcomer, tmp_path):
+    key = newcomer.stack.client("kms").create_key()["KeyMetadata"]["Arn"]
+    folder = workspace(newcomer, tmp_path / "denied", f'data "aws_kms_ciphertext" "text" {{\n  key_id = "{key}"\n  plaintext = "text"\n}}\n')
+    detail = newcomer.record(newcomer.propose(folder, expect=FAILED))["failure"]["detail"]
+    assert "data.aws_kms_ciphertext.text" in detail and "PlanPolicyArns" in detail
+
+
+def test_what_the_engine_starts_has_instance_metadata_switched_off(newcomer, tmp_path):
+    text = 'resource "terraform_data" "check" {\n  provisioner "local-exec" {\n    command = "test x$AWS_EC2_METADATA_DISABLED = xtrue"\n  }\n}\n'
+    newcomer.approve(newcomer.propose(workspace(newcomer, tmp_path / "metadata", text)))
+
+
+ELSEWHERE = """
+provider "aws" {
+  max_retries = 1
+  endpoints {
+    sqs = "http://plain.localhost:PORT"
+    kms = "https://tls.localhost:PORT"
+  }
+}
+data "aws_sqs_queues" "all" {}
+data "aws_kms_alias" "one" {
+  name = "alias/one"
+}
+"""
+
+
+def test_the_provider_reaches_no_other_endpoint(newcomer, tmp_path):
+    with socket.create_server(("127.0.0.1", 0)) as other:
+        port = other.getsockname()[1]
+        run = newcomer.propose(workspace(newcomer, tmp_path / "elsewhere", ELSEWHERE.replace("PORT", str(port))), expect=FAILED)
+        assert newcomer.refused_hosts() == {f"plain.localhost:{port}", f"tls.localhost:{port}"}
+        assert "providers reach only the emulator" in newcomer.plangate("alice", "log", run)
+        other.setblocking(False)
+        with pytest.raises(BlockingIOError):
+            other.accept()
