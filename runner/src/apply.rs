@@ -69,11 +69,11 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<(Prepared, PathBuf, Option<Pa
     prepared.folder.hand_over(&prepared.folder.source())?;
     let plan = prepared.folder.give("plan.tfplan", compared.as_ref().unwrap_or(&artifact))?;
     let document = sections::add(prepared.show(context, &plan)?, context.order, &prepared)?;
-    check_projection(&document, &approved, is_signed)?;
+    let withhold = check_projection(&document, &approved, is_signed)?;
     if is_signed {
         approvers::check_variables(&prepared, &document)?;
     }
-    sensitive::learn_plan(&document, &prepared.configuration, context.log)?;
+    sensitive::learn_plan(&document, &withhold, &prepared.configuration, context.log)?;
     let ephemeral = prepared.configuration.ephemeral_variables();
     let again = prepared.variables.for_apply(ephemeral, prepared.dialect, &document, context.log)?;
     let variables = if again.is_empty() {
@@ -131,19 +131,20 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
     Ok(bytes)
 }
 
-/// What the artifact shows now must be what was decided on, to the byte.
-fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<()> {
+/// What the artifact shows now must be what was decided on, to the byte. Returns what the policy withholds.
+fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<Redactions> {
     let mismatch = |detail: String| RunnerError::failed(FailureReason::ProjectionMismatch, detail);
     let document = PlanDocument::parse_untrusted(document).map_err(|error| mismatch(error.to_string()))?;
     let withhold = Redactions::of(&approved.withhold).map_err(|error| mismatch(error.to_string()))?;
-    let digest = Projection::of(&document, &withhold).digest();
-    // Functions of the previous release order an apply by a projection of the first rules. It does not show everything, so nobody signs it.
-    let is_of_first_rules = || Projection::of_first_rules(&document, &withhold).digest() == approved.projection;
-    if digest == approved.projection || !is_signed && is_of_first_rules() {
-        Ok(())
-    } else {
-        Err(mismatch(format!("the projection of the plan file is {digest}, and {} was approved", approved.projection)))
+    let withhold = withhold.with_public(&approved.public_values);
+    // Functions of 0.1 and 0.2 project by their own rules. Format 1 does not show everything, so nobody signs it.
+    if Projection::with_digest(approved.projection, &document, &withhold)
+        .is_some_and(|(_, format)| format > 1 || !is_signed)
+    {
+        return Ok(withhold);
     }
+    let digest = Projection::of(&document, &withhold).digest();
+    Err(mismatch(format!("the projection of the plan file is {digest}, and {} was approved", approved.projection)))
 }
 
 /// Writes the claim and applies.

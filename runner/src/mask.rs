@@ -2,18 +2,17 @@
 //! text that comes in pieces.
 //!
 //! Hidden are a secret as it stands, as JSON and the engine's own syntax write it, and in base64 wherever it stands in
-//! what was encoded. Not hidden are values of fewer than four bytes, base64 that is broken into lines, other encodings
-//! (hex, compression, a hash) and parts of a secret: whoever may change a configuration can print a secret, which is
-//! why one is only given to those who may.
-//!
-//! Engines also mark values as sensitive that are ordinary words, like a region. Those stay ([`SensitiveText`]).
+//! what was encoded. A line with a copy in another encoding that projections know is hidden as a whole. Compression and
+//! hashes are not found: whoever may change a configuration can print a secret, which is why one is only given to those who
+//! may.
 
 use std::ops::Range;
+use std::sync::Arc;
 
 use aho_corasick::AhoCorasick;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE};
-use plangate_core::projection::SensitiveText;
+use plangate_core::projection::{Secrets, SensitiveText};
 
 use crate::cloud::Secret;
 use crate::error::{Result, RunnerError};
@@ -50,6 +49,9 @@ pub struct Masker {
     groups: Vec<Range<usize>>,
     search: Option<AhoCorasick>,
     longest: usize,
+    /// All secrets, sorted, and the search of projections for them.
+    texts: Vec<SensitiveText>,
+    copies: Arc<Secrets>,
 }
 
 /// One way to write a secret.
@@ -85,8 +87,11 @@ impl Masker {
     /// # Errors
     /// More or longer secrets than can be searched for.
     pub fn with<'s>(&self, secrets: impl IntoIterator<Item = &'s Secret>) -> Result<Self> {
-        let forms = secrets.into_iter().flat_map(|secret| forms_of(secret.expose()));
-        self.with_forms(forms.map(|form| Form::new(form.into_bytes(), false)))
+        let secrets: Vec<&str> = secrets.into_iter().map(Secret::expose).collect();
+        let forms = secrets.iter().flat_map(|secret| forms_of(secret));
+        let texts = secrets.iter().map(|secret| SensitiveText { text: secret.trim().to_owned(), is_word: false });
+        let texts: Vec<_> = texts.filter(|secret| secret.text.len() >= SHORTEST).collect();
+        self.with_forms(&texts, forms.map(|form| Form::new(form.into_bytes(), false)))
     }
 
     /// The same for texts that the engine marks as sensitive.
@@ -100,14 +105,19 @@ impl Masker {
             encoded += text.len();
             let is_searched = encoded <= ENCODED_BYTES && text.len() >= SHORTEST_ENCODED;
             let in_base64 = is_searched.then(|| base64_of(text.as_bytes())).into_iter().flatten();
-            let written = written_forms(text).into_iter().map(|form| Form::new(form.into_bytes(), *is_word));
+            // A log gets the lines of a text one by one.
+            let lines = text.lines().map(str::trim).filter(|line| (SHORTEST_LINE..text.len()).contains(&line.len()));
+            let written = written_forms(text)
+                .into_iter()
+                .chain(lines.map(str::to_owned))
+                .map(|form| Form::new(form.into_bytes(), *is_word));
             // In base64, the text beside a word touches it.
             written.chain(in_base64.map(|form| Form::new(form.into_bytes(), false)))
         });
-        self.with_forms(forms)
+        self.with_forms(&texts, forms)
     }
 
-    fn with_forms(&self, new: impl Iterator<Item = Form>) -> Result<Self> {
+    fn with_forms(&self, texts: &[SensitiveText], new: impl Iterator<Item = Form>) -> Result<Self> {
         let mut forms: Vec<Form> =
             new.chain(self.forms.iter().map(|form| Form::new(form.bytes.clone(), form.is_word))).collect();
         // Of two equal forms the first stays: the one that is hidden everywhere.
@@ -148,7 +158,10 @@ impl Masker {
         } else {
             Some(AhoCorasick::new(seeds).map_err(|_| RunnerError::gate("the secrets are too large to mask"))?)
         };
-        Ok(Self { forms, groups, search, longest })
+        let mut texts = [texts, &self.texts].concat();
+        texts.sort_unstable();
+        texts.dedup();
+        Ok(Self { forms, groups, search, longest, copies: Arc::new(Secrets::of_texts(&texts)), texts })
     }
 
     /// The length of the longest secret of a group with which `text` begins at `start`.
@@ -180,7 +193,8 @@ impl Masker {
         let mut seam = Seam::default();
         let mut bytes = seam.push(self, text.as_bytes());
         bytes.extend(seam.finish(self));
-        String::from_utf8_lossy(&bytes).into_owned()
+        let masked = String::from_utf8_lossy(&bytes);
+        masked.split(MASK).map(|rest| self.copies.hide_lines(rest, MASK)).collect::<Vec<_>>().join(MASK)
     }
 
     /// Where secrets stand in `text`, joined where they overlap, in order. `covered` bytes at the front are known to
@@ -462,6 +476,17 @@ mod tests {
         ] {
             assert_eq!(masker.mask(text), hidden, "{text}");
         }
+    }
+
+    #[test]
+    fn a_line_with_a_copy_in_another_encoding_is_hidden() {
+        for masker in [sensitive(&[("red&apple 19", false)]), masker(&["red&apple 19"])] {
+            for copy in ["red%26apple%2019", "red%26apple+19", "red&amp;apple 19", "726564266170706c65203139"] {
+                assert_eq!(masker.mask(&format!("Error:\nGET /?p={copy}\nit failed")), "Error:\n(secret)\nit failed");
+            }
+            assert_eq!(masker.mask("a\nred&apple\n  19\nb"), "a\n(secret)\n(secret)\nb");
+        }
+        assert_eq!(sensitive(&[("user: app\nlogin: tree", false)]).mask("> login: tree"), "> (secret)");
     }
 
     #[test]

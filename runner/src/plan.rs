@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use plangate_approval::Approvers;
 use plangate_bundle::FolderSnapshot;
 use plangate_core::failure::FailureReason;
+use plangate_core::projection::Redactions;
 use plangate_core::protocol::keys::{artifact_key, document_key};
 use plangate_core::protocol::receipt::Planned;
 use plangate_core::record_format::Feature;
@@ -75,7 +76,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     // What is shown is the copy that is stored, not what the engine could still write to.
     let copy = prepared.folder.give("plan.tfplan", &artifact)?;
     let document = prepared.show(context, &copy)?;
-    sensitive::learn_plan(&document, &prepared.configuration, context.log)?;
+    sensitive::learn_plan(&document, &Redactions::nothing(), &prepared.configuration, context.log)?;
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options.replace)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;

@@ -2,7 +2,7 @@
 
 use plangate_core::failure::FailureReason;
 use plangate_core::plan::document::{ORIGIN_SECTION, PROGRAMS_SECTION, PlanOrigin};
-use plangate_core::projection::FORMAT;
+use plangate_core::projection::Rules;
 use plangate_core::protocol::order::WorkOrder;
 use serde::Serialize;
 
@@ -16,7 +16,7 @@ use crate::prepare::Prepared;
 pub(crate) fn add(document: Vec<u8>, order: &WorkOrder, prepared: &Prepared) -> Result<Vec<u8>> {
     let configuration = &prepared.configuration;
     let variables = prepared.variables.recorded(configuration, &document)?;
-    let origin = PlanOrigin { projection: FORMAT, options: order.options.clone(), variables };
+    let origin = PlanOrigin { projection: Rules::NEWEST as u32, options: order.options.clone(), variables };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);

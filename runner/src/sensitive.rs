@@ -6,7 +6,7 @@ use std::ffi::OsString;
 use plangate_bundle::CheckedConfiguration;
 use plangate_core::plan::document::PlanDocument;
 use plangate_core::projection::{
-    SensitiveText, sensitive_texts_of_plan, sensitive_texts_of_state, sensitive_texts_of_variable,
+    Redactions, SensitiveText, sensitive_texts_of_plan, sensitive_texts_of_state, sensitive_texts_of_variable,
 };
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -23,7 +23,7 @@ use crate::variables;
 /// # Errors
 /// The log cannot hide so many texts.
 pub(crate) fn learn_configuration(configuration: &CheckedConfiguration, log: &mut Log) -> Result<()> {
-    let texts = configuration.secret_texts().flat_map(|(name, text)| of_variable(name, &text.into()));
+    let texts = configuration.secret_texts().flat_map(|(_, text)| of_variable(&text.into()));
     let texts = texts.collect();
     log.learn_sensitive(texts)
 }
@@ -59,19 +59,24 @@ pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, s
     context.log.learn_sensitive(sensitive_texts_of_state(&read.kept))
 }
 
-/// Hides what a plan document marks, and the values of sensitive variables in it.
+/// Hides what a plan document marks, what is withheld, and the values of sensitive variables in it.
 ///
 /// # Errors
 /// The log cannot hide so many texts, or the document cannot be read.
-pub(crate) fn learn_plan(document: &[u8], configuration: &CheckedConfiguration, log: &mut Log) -> Result<()> {
+pub(crate) fn learn_plan(
+    document: &[u8],
+    withhold: &Redactions,
+    configuration: &CheckedConfiguration,
+    log: &mut Log,
+) -> Result<()> {
     // The control plane refuses a document that it cannot read, and says why.
-    let mut texts =
-        PlanDocument::parse_untrusted(document).map_or_else(|_| Vec::new(), |plan| sensitive_texts_of_plan(&plan));
+    let mut texts = PlanDocument::parse_untrusted(document)
+        .map_or_else(|_| Vec::new(), |plan| sensitive_texts_of_plan(&plan, withhold));
     let variables = variables::planned(document)?.into_iter().filter(|(name, _)| configuration.is_secret(name));
-    texts.extend(variables.flat_map(|(name, value)| of_variable(&name, &value)));
+    texts.extend(variables.flat_map(|(_, value)| of_variable(&value)));
     log.learn_sensitive(texts)
 }
 
-fn of_variable(name: &str, value: &serde_json::Value) -> Vec<SensitiveText> {
-    sensitive_texts_of_variable(name, value.to_string().as_bytes())
+fn of_variable(value: &serde_json::Value) -> Vec<SensitiveText> {
+    sensitive_texts_of_variable(value.to_string().as_bytes())
 }

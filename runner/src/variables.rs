@@ -59,13 +59,14 @@ impl Values {
     }
 }
 
-/// Every text in a value.
+/// Every text and number in a value.
 fn texts(value: &Value, found: &mut Vec<Secret>) {
     match value {
         Value::String(text) => found.push(Secret::new(text.clone())),
         Value::Array(items) => items.iter().for_each(|item| texts(item, found)),
         Value::Object(fields) => fields.values().for_each(|field| texts(field, found)),
-        Value::Null | Value::Bool(_) | Value::Number(_) => {}
+        Value::Number(number) => found.push(Secret::new(number.to_string())),
+        Value::Null | Value::Bool(_) => {}
     }
 }
 
@@ -117,7 +118,7 @@ impl Variables {
         Ok(Self { files, secrets, sources })
     }
 
-    /// What is recorded of the variables of the plan in `document`: no value that is a secret.
+    /// What is recorded of the variables of the plan in `document`: no value that may be a secret.
     ///
     /// # Errors
     /// The document cannot be read.
@@ -127,8 +128,9 @@ impl Variables {
         }
         let mut planned = planned(document)?;
         let recorded = self.sources.iter().map(|(name, source)| {
-            let is_secret = *source == VariableSource::Secret || configuration.is_secret(name);
-            let value = if is_secret { None } else { planned.remove(name) };
+            let may_be_secret =
+                !source.is_explicit() || configuration.is_secret(name) || configuration.reaches_provider(name);
+            let value = if may_be_secret { None } else { planned.remove(name) };
             PlanVariable { name: name.clone(), source: *source, value }
         });
         Ok(recorded.collect())

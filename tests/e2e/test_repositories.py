@@ -26,6 +26,24 @@ def test_values_of_a_proposal_reach_the_plan(workspace, tmp_path):
     assert "42" in str(change) and "41" not in str(change)
 
 
+def test_tokens_in_variables_stay_hidden_and_the_rest_of_a_text_is_approved(world, workspace):
+    world.document("policy", "public", {"schema": "plangate.policy.v1", "public_values": ["acme-corp"]})
+    shop = workspace(policy="public")
+    shop.configure("""
+        variable "api_token" {}
+        variable "database_password" {}
+        resource "terraform_data" "one" {
+          input            = "owner: acme-corp\\nlogin: ${var.database_password}\\n"
+          triggers_replace = sensitive("acme-corp")
+        }
+    """)
+    shop.configure('api_token = "made-up-K7q2Zx9Lw4Tn8Vb3"\n', "terraform.tfvars")
+    run = shop.applied()
+    for shown in (plain(world, "show", run.id), plain(world, "show", run.id, "--markdown"), json.dumps(whole_projection(run))):
+        assert "api_token" in shown and "repository" in shown and "owner: acme-corp" in shown
+        assert "made-up" not in shown and shop.secret not in shown
+
+
 def test_an_environment_beside_shared_modules_is_planned_and_applied(workspace, tmp_path):
     shutil.copytree(ROOT / "examples/environments", tmp_path / "repository")
     shop = workspace()

@@ -13,6 +13,7 @@ use crate::console::Console;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::find_run::{Offer, find};
+use crate::old_masking;
 use crate::projection::VerifiedProjection;
 use crate::style::Tone;
 use crate::{change, clock, engine_error, facts, projection, run_events, run_view};
@@ -34,6 +35,9 @@ struct ShowOutput {
 /// The API refuses, or the projection has another digest than expected.
 pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit, CliError> {
     let run = api.run(&find(api, console, args.run.as_ref(), Offer::Newest)?)?;
+    if run.run.guardrails.as_ref().is_some_and(old_masking::is_affected) {
+        console.note(&format!("warning: this run was {}", old_masking::WARNING));
+    }
     if let Some(file) = &args.change.html {
         write_page(api, console, &run, file)?;
         return Ok(Exit::Success);

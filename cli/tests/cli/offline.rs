@@ -79,7 +79,7 @@ fn a_projection_hides_the_secret_also_where_the_provider_repeats_it() {
         assert!(!text.contains(SECRET), "{text}");
     }
     assert!(people.out.contains("~ terraform_data.db will be"), "{people:?}");
-    assert!(people.out.contains("(sensitive value"), "{people:?}");
+    assert!(people.out.contains("(partly sensitive)"), "{people:?}");
     assert!(people.out.ends_with("Plan: 0 to add, 1 to change, 0 to destroy, 0 to replace.\n"), "{people:?}");
     assert!(machine.out.contains("\"format\":1"), "programs of the first release read this format: {machine:?}");
     // What people see has the digest of the newest format.

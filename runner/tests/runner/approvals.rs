@@ -151,7 +151,7 @@ fn a_signed_order_alone_applies_nothing() {
     }
 }
 
-/// A projection by the first rules leaves out moves, imports and more.
+/// A projection in format 1 leaves out moves, imports and more.
 #[test]
 fn a_signature_of_a_projection_that_does_not_show_everything_applies_nothing() {
     let stage = Stage::applying();

@@ -392,6 +392,22 @@ fn a_secret_variable_gets_its_value_from_nothing_but_the_secrets() {
     }
 }
 
+#[test]
+fn the_value_of_a_variable_that_reaches_a_provider_is_not_recorded() {
+    for (argument, recorded) in [("token", json!(null)), ("size", json!("an-older-secret"))] {
+        let mut stage = Stage::planning();
+        let top = format!(
+            "variable \"password\" {{}}\nmodule \"m\" {{\n  source = \"./m\"\n  {argument} = var.password\n}}\n"
+        );
+        stage.bundle(&[("main.tf", &top), ("m/main.tf", "provider \"terraform\" {\n  token = var.token\n}\n")]);
+        stage.order["variables"] = json!({"password": "an-older-secret"});
+        stage.order["secrets"] = json!([]);
+        assert_eq!(stage.run().failure, None);
+        let variable = &origin(&stage)["variables"][0];
+        assert_eq!((&variable["source"], &variable["value"]), (&json!("workspace"), &recorded));
+    }
+}
+
 /// A state with one sensitive value, from the same place as [`STATE`].
 fn state_with(value: &str) -> String {
     let resource = json!({"mode": "managed", "type": "db_user", "name": "a", "instances": [{

@@ -386,7 +386,7 @@ fn values_win_in_the_order_of_their_sources_and_are_recorded() {
         json!([
             {"name": "file", "source": "workspace", "value": 4},
             {"name": "fixed", "source": "workspace", "value": {"a": 5}},
-            {"name": "found", "source": "repository", "value": 2},
+            {"name": "found", "source": "repository"},
             {"name": "hosts", "source": "secret"},
             {"name": "kept", "source": "repository"},
             {"name": "proposed", "source": "proposal", "value": 3},

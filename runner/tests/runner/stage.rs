@@ -13,7 +13,7 @@ use plangate_bundle::{Bundle, Limits};
 use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
 use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
+use plangate_core::projection::{Projection, Redactions, Rules};
 use plangate_core::protocol::receipt::Receipt;
 use plangate_core::time::Timestamp;
 use plangate_core::types::Phase;
@@ -104,7 +104,7 @@ pub(crate) fn projection(document: &[u8]) -> Digest {
 /// As [`projection`], by the rules of the previous release. They leave out the section that the runner adds to the document.
 fn first_projection(document: &[u8]) -> Digest {
     let document = PlanDocument::parse_untrusted(document).unwrap();
-    Projection::of_first_rules(&document, &Redactions::nothing()).digest()
+    Projection::by(Rules::V1, 1, &document, &Redactions::nothing()).digest()
 }
 
 impl Stage {

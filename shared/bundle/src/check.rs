@@ -13,6 +13,7 @@ use crate::lock::{LOCK_FILE_NAME, LockFile};
 use crate::manifest::{EngineManifest, Installed, captured, package};
 use crate::paths::NamedPath;
 use crate::programs::LocalExec;
+use crate::references::{References, variables_of_providers};
 use crate::tree::Tree;
 use crate::{BundleError, Dialect, Limits, values};
 
@@ -28,6 +29,7 @@ pub struct CheckedConfiguration {
     variables: BTreeMap<String, Variable>,
     values: BTreeMap<String, VariableSource>,
     secrets: Vec<(String, Literals)>,
+    of_providers: BTreeSet<String>,
 }
 
 impl CheckedConfiguration {
@@ -78,6 +80,12 @@ impl CheckedConfiguration {
     #[must_use]
     pub fn is_secret(&self, variable: &str) -> bool {
         self.variables.get(variable).is_some_and(Variable::is_secret)
+    }
+
+    /// Whether the value of a variable can reach a `provider` or `terraform` block.
+    #[must_use]
+    pub fn reaches_provider(&self, variable: &str) -> bool {
+        self.of_providers.contains(variable)
     }
 
     /// The variables that take a list, a map or any value.
@@ -151,12 +159,23 @@ impl CheckedConfiguration {
         let module_manifest = serde_json::to_vec(&EngineManifest { modules }).map_err(|error| {
             BundleError::Damaged { detail: format!("the module manifest cannot be written: {error}") }
         })?;
-        let Configuration { providers, programs, local_execs, variables, mut secrets, .. } = walked;
+        let Configuration { providers, programs, local_execs, variables, mut secrets, of_providers, .. } = walked;
         let ephemeral = variables.iter().filter(|(_, variable)| variable.ephemeral == Some(true));
         let ephemeral = ephemeral.map(|(name, _)| name.clone()).collect();
         let values = values::found(tree, &variables, limits)?;
         secrets.extend(values::secrets_found(tree, &variables, limits)?);
-        Ok(Self { module_manifest, lock, providers, programs, local_execs, ephemeral, variables, values, secrets })
+        Ok(Self {
+            module_manifest,
+            lock,
+            providers,
+            programs,
+            local_execs,
+            ephemeral,
+            variables,
+            values,
+            secrets,
+            of_providers,
+        })
     }
 }
 
@@ -190,6 +209,8 @@ pub(crate) struct Configuration {
     pub(crate) variables: BTreeMap<String, Variable>,
     /// The defaults of all variables that are secrets.
     pub(crate) secrets: Vec<(String, Literals)>,
+    /// The variables of the top that can reach a provider block.
+    pub(crate) of_providers: BTreeSet<String>,
 }
 
 /// Follows every module call from the top.
@@ -247,8 +268,11 @@ pub(crate) fn walk(
             }
         }
     }
+    let references =
+        modules.iter().filter_map(|(key, walked)| Some((key.as_str(), &cache.get(&walked.installed.dir)?.references)));
+    let of_providers = variables_of_providers(&references.collect());
     let modules = modules.into_values().collect();
-    Ok(Configuration { modules, providers, programs, local_execs, variables, secrets })
+    Ok(Configuration { modules, providers, programs, local_execs, variables, secrets, of_providers })
 }
 
 /// Finds the folder of one module call.
@@ -397,6 +421,7 @@ pub(crate) struct Module {
     providers: BTreeSet<String>,
     programs: Vec<Program>,
     local_execs: Vec<LocalExec>,
+    references: References,
     pub(crate) variables: BTreeMap<String, Variable>,
 }
 
@@ -433,6 +458,7 @@ impl Module {
             }
             uses.extend(used);
             module.paths.extend(facts.paths.into_iter().map(|named| (path.clone(), named)));
+            module.references.merge(facts.references);
             module.programs.extend(facts.programs);
             module.local_execs.extend(facts.local_execs);
             for (name, variable) in facts.variables {

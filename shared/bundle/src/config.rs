@@ -13,6 +13,7 @@ use crate::json::Json;
 use crate::literals::Literals;
 use crate::paths::NamedPath;
 use crate::programs::LocalExec;
+use crate::references::References;
 use crate::{BundleError, Limits, paths, programs};
 
 /// Whose rules select the configuration files.
@@ -168,6 +169,8 @@ pub(crate) struct Facts {
     pub(crate) paths: Vec<NamedPath>,
     /// The variables that it declares.
     pub(crate) variables: Vec<(String, Variable)>,
+    /// What refers to what.
+    pub(crate) references: References,
 }
 
 /// The settings of a `variable` block. One that is `None` can come from an override file.
@@ -257,10 +260,14 @@ fn parse_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Facts, Bundl
             let detail = format!("line {}, column {}", error.line(), error.column());
             BundleError::ConfigurationUnparseable { path: path.to_owned(), detail }
         })?;
-        Ok(facts_of_json(&json))
+        Ok(Facts { references: References::of_json(&json), ..facts_of_json(&json) })
     } else {
         let body = parse_hcl(path, bytes, limits)?;
-        Ok(Facts { paths: paths::of_hcl(&body, without_mark(bytes)), ..facts_of_hcl(&body) })
+        Ok(Facts {
+            paths: paths::of_hcl(&body, without_mark(bytes)),
+            references: References::of_hcl(&body),
+            ..facts_of_hcl(&body)
+        })
     }
 }
 

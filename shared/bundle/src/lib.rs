@@ -22,6 +22,7 @@ mod planned;
 mod programs;
 mod questions;
 mod ready;
+mod references;
 mod repository;
 mod scan;
 mod tree;

@@ -37,7 +37,7 @@ const MAX_RECORDED_FINDINGS: usize = 100;
 const MAX_RECORDED_BYTES: usize = 64 * 1024;
 
 /// The version of the rules. Increase it with each change that could affect the result for any plan.
-const VERSION: &str = "6";
+const VERSION: &str = "7";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,6 +9,7 @@ mod decision;
 mod findings;
 mod group;
 mod heading;
+mod hidden;
 mod members;
 mod model;
 mod notes;

@@ -9,18 +9,20 @@ mod changes;
 mod collect;
 mod echo;
 mod masking;
+mod outline;
 mod redactions;
 mod rule_input;
+mod rules;
 mod sensitive_texts;
+mod variables;
 mod view;
 mod write;
 
 use crate::digest::Digest;
 use crate::plan::document::PlanDocument;
-use crate::plan::value::Value;
 use crate::projection::assemble::{Assembler, ParsedAdditions};
-use crate::projection::collect::{collect_from_rows, masked_strings};
-use crate::projection::echo::{MaskedStrings, Rules};
+use crate::projection::collect::masked_strings;
+use crate::projection::echo::Echoes;
 use crate::projection::masking::project_output;
 use crate::types::Counts;
 
@@ -30,10 +32,12 @@ pub use changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, OutputChange, PlanWide, ResourceChange, Shown,
     VariableValue,
 };
-pub use echo::SensitiveText;
+pub use echo::{Secrets, SensitiveText};
+pub use outline::Outline;
 pub use redactions::Redactions;
 pub(crate) use rule_input::rule_input;
 pub use rule_input::{shape as rule_shape, type_of_address};
+pub use rules::Rules;
 pub use sensitive_texts::{sensitive_texts_of_plan, sensitive_texts_of_state, sensitive_texts_of_variable};
 pub use view::{ProjectionView, ViewError};
 
@@ -46,62 +50,83 @@ pub struct Projection {
 }
 
 impl Projection {
-    /// Projects a plan document in the newest format. The same document gives the same bytes on every machine.
+    /// Projects a plan document by the newest rules, in the newest format. The same document gives the same bytes on every
+    /// machine.
     #[must_use]
     pub fn of(document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
+        Self::by(Rules::NEWEST, FORMAT, document, redactions)
+    }
+
+    /// Projects a plan document by `rules`, in `format`. Rules 1 have only format 1.
+    #[must_use]
+    pub fn by(rules: Rules, format: u32, document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
+        let echoes = masked_strings(document, redactions, rules).into_echoes(&redactions.public);
+        Self::assemble(&echoes, format, document, redactions)
+    }
+
+    /// The projection, in `format` at most, whose digest the runner of the plan can confirm before the apply. `None` if that
+    /// would show something that the newest rules hide, or if the runner could not read an order with public values.
+    #[must_use]
+    pub fn for_runner(format: u32, document: &PlanDocument<'_>, redactions: &Redactions) -> Option<Self> {
+        let rules = Rules::of_runner(document.origin().map_or(1, |origin| origin.projection), format);
+        let mut echoes = masked_strings(document, redactions, rules).into_echoes(&redactions.public);
+        let projection = Self::assemble(&echoes, format, document, redactions);
+        if rules == Rules::NEWEST {
+            return Some(projection);
+        }
+        if rules == Rules::V2 {
+            let newest = Self::of(document, redactions);
+            let newest = String::from_utf8_lossy(newest.bytes());
+            let shown = variables::project(document, &echoes);
+            if shown
+                .iter()
+                .any(|one| matches!(one.value, Shown::Known(value) if !variables::is_harmless(value, &newest)))
+            {
+                return None;
+            }
+        }
+        echoes.newest = Secrets::of(document, redactions);
+        let is_strict = projection == Self::assemble(&echoes, format, document, redactions);
+        (is_strict && redactions.public.is_empty()).then_some(projection)
+    }
+
+    /// The projection with `digest` and its format, whichever release has made it.
+    #[must_use]
+    pub fn with_digest(digest: Digest, document: &PlanDocument<'_>, redactions: &Redactions) -> Option<(Self, u32)> {
+        [(Rules::V3, 2), (Rules::V3, 1), (Rules::V2, 2), (Rules::V1, 1)]
+            .into_iter()
+            .map(|(rules, format)| (Self::by(rules, format, document, redactions), format))
+            .find(|(projection, _)| projection.digest() == digest)
+    }
+
+    fn assemble(echoes: &Echoes, format: u32, document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
         let (planned, additions) = (document.planned(), document.additions());
-        let echoes = masked_strings(document, redactions).into_echoes();
+        let since_v2 = echoes.rules() >= Rules::V2;
+        let is_whole = since_v2 && format > 1;
         // Hidden instance keys are numbered in this order. The addresses of the resources come first, so that addresses
         // which only findings contain change no byte of the projection.
         let rows = planned.rows.iter().map(|row| row.address.as_ref());
-        let previous = planned.rows.iter().filter_map(|row| row.details.as_ref()?.previous.as_deref());
+        let previous =
+            planned.rows.iter().filter(|_| since_v2).filter_map(|row| row.details.as_ref()?.previous.as_deref());
         let checks = document.facts().failed_checks.iter().map(AsRef::as_ref);
-        let addresses =
-            DisplayedAddresses::of(rows.chain(previous).chain(additions.addresses()).chain(checks), &echoes);
+        let addresses = DisplayedAddresses::of(rows.chain(previous).chain(additions.addresses()).chain(checks), echoes);
 
         let counts = count(planned.rows.iter().map(|row| &row.actions));
-        let assembler = Assembler { echoes: &echoes, redactions, addresses: &addresses };
+        let assembler = Assembler { echoes, redactions, addresses: &addresses };
         let parsed = ParsedAdditions::of(document);
-        let plan = assembler.plan_wide(document, &parsed);
+        let plan = if is_whole { assembler.plan_wide(document, &parsed) } else { PlanWide::default() };
         let mut bytes = Vec::new();
-        write::open(&mut bytes, FORMAT, counts, &plan);
-        write::outputs(&mut bytes, planned.outputs.iter().map(|output| project_output(output, &echoes)));
-        let changed = planned.rows.iter().filter(|row| !row.is_unchanged());
+        write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan);
+        let outputs = planned.outputs.iter().map(|output| project_output(output, echoes));
+        write::outputs(&mut bytes, outputs.map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }));
+        let changed =
+            planned.rows.iter().filter(|row| !if is_whole { row.is_unchanged() } else { row.actions.is_no_op() });
         write::resources(&mut bytes, changed, |out, row| {
             let change = row.change();
-            write::resource(out, &assembler.resource(row, &change));
+            let resource = assembler.resource(row, &change);
+            write::resource(out, &if is_whole { resource } else { resource.into_format_1() });
         });
         write::close(&mut bytes, &plan);
-        Self { bytes, counts, addresses }
-    }
-
-    /// Projects a plan document as the previous release does, in format 1. The runner of that release computes the digest again
-    /// before the apply, so its runs need the same bytes.
-    #[must_use]
-    pub fn of_first_rules(document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
-        let planned = document.planned();
-        let mut masked = MaskedStrings::new(Rules::First);
-        collect_from_rows(planned.rows.iter(), redactions, &mut masked);
-        for output in planned.outputs.iter().filter(|output| !output.after_sensitive.is_clear()) {
-            output.after.iter().for_each(|after| masked.add_at("", after));
-        }
-        let echoes = masked.into_echoes();
-        let rows = planned.rows.iter().map(|row| row.address.as_ref());
-        let checks = document.facts().failed_checks.iter().map(AsRef::as_ref);
-        let addresses = DisplayedAddresses::of(rows.chain(document.additions().addresses()).chain(checks), &echoes);
-
-        let changed = || planned.rows.iter().filter(|row| !row.actions.is_no_op());
-        let counts = count(changed().map(|row| &row.actions));
-        let assembler = Assembler { echoes: &echoes, redactions, addresses: &addresses };
-        let nothing = PlanWide::<Value<'_>>::default();
-        let mut bytes = Vec::new();
-        write::open(&mut bytes, 1, counts, &nothing);
-        write::outputs(&mut bytes, planned.outputs.iter().map(|output| project_output(output, &echoes)));
-        write::resources(&mut bytes, changed(), |out, row| {
-            let change = row.change();
-            write::resource(out, &ResourceChange { details: Details::default(), ..assembler.resource(row, &change) });
-        });
-        write::close(&mut bytes, &nothing);
         Self { bytes, counts, addresses }
     }
 

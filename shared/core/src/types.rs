@@ -201,6 +201,12 @@ pub enum VariableSource {
 }
 
 impl VariableSource {
+    /// Whether somebody gave the value to plangate on purpose, and not as a secret.
+    #[must_use]
+    pub const fn is_explicit(self) -> bool {
+        matches!(self, Self::Proposal | Self::Workspace)
+    }
+
     /// The name, as it is stored.
     #[must_use]
     pub const fn as_str(self) -> &'static str {
@@ -221,7 +227,7 @@ pub struct PlanVariable {
     pub name: String,
     /// The source of the value that the engine used.
     pub source: VariableSource,
-    /// The value. Absent if the configuration declares the variable as sensitive or ephemeral, or if it is a secret.
+    /// The value. Present only if it was given explicitly, is no secret, and reaches no provider block.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub value: Option<serde_json::Value>,
 }

@@ -21,7 +21,7 @@ use std::path::Path;
 use folder::documents;
 use plangate_core::plan::document::PlanDocument;
 use plangate_core::projection::{Projection, Redactions};
-use planted::{Dice, ordinary_row, secret_row};
+use planted::{Dice, copies, ordinary_row, secret, secret_row};
 use serde_json::{Value, json};
 
 /// What the projections of some documents show and hide.
@@ -52,7 +52,8 @@ impl Rates {
                     Value::Object(masks) => masks.get(name).is_some_and(marks),
                     mask => marks(mask),
                 });
-                if is_masked {
+                // The test of pieces checks outlines.
+                if is_masked || path.ends_with(" (outline)") {
                     continue;
                 }
                 let is_hidden = sides.as_object().unwrap().values().any(|side| side.get("sensitive").is_some());
@@ -89,7 +90,7 @@ fn marks(mask: &Value) -> bool {
 }
 
 #[test]
-fn no_planted_secret_is_readable_and_no_word_hides_an_attribute() {
+fn no_planted_secret_is_readable_and_no_exception_hides_an_attribute() {
     let count = if std::env::var_os("PLANGATE_DEEP").is_some() { 5_000 } else { 200 };
     let mut rates = Rates::default();
     let mut dice = Dice(0x0065_6368_6f65_7321);
@@ -101,6 +102,47 @@ fn no_planted_secret_is_readable_and_no_word_hides_an_attribute() {
     rates.print("generated documents");
     rates.examples.truncate(20);
     assert_eq!((rates.secrets.1, rates.attributes.1), (0, 0), "{:#?}", rates.examples);
+}
+
+#[test]
+fn no_piece_of_a_planted_copy_is_left_in_the_readable_rest_of_a_text() {
+    // The lines of the copies that have nothing of the secret.
+    let around = [
+        "replicas: 3",
+        "size: 4",
+        "(sensitive value)",
+        "",
+        "files:",
+        "- path: /etc/key",
+        "content: |",
+        "next: 1",
+        "--verbose",
+        "</b>",
+    ];
+    let mut dice = Dice(3);
+    for _ in 0..200 {
+        let secret = secret(&mut dice);
+        for (encoding, copy) in copies(&secret) {
+            let after = json!({"marked": secret, "yaml": format!("replicas: 3\n{copy}\nsize: 4\n"), "json": json!([3, copy]).to_string()});
+            let document =
+                json!({"format_version": "1.2", "resource_changes": [{"address": "a.b", "type": "a", "change": {
+                "actions": ["create"], "after": after, "after_sensitive": {"marked": true}}}]})
+                .to_string();
+            let projection =
+                Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
+            let projection: Value = serde_json::from_slice(projection.bytes()).unwrap();
+            let outline = |key: &str| {
+                projection["resources"][0]["attributes"][key]["after"]["known"].as_str().unwrap_or_default()
+            };
+            assert_eq!(outline("json (outline)"), r#"[3,"(sensitive value)"]"#, "{encoding} of {secret}");
+            let yaml = outline("yaml (outline)");
+            assert!(
+                yaml.starts_with("replicas: 3") && yaml.ends_with("size: 4\n"),
+                "{encoding} of {secret}: {projection}"
+            );
+            assert!(yaml.lines().all(|line| around.contains(&line.trim())), "{encoding} of {secret}: {yaml}");
+        }
+    }
 }
 
 #[test]

@@ -11,7 +11,7 @@ use plangate_core::audit::archive::{
     EVENTS, TAMPERING, WITNESSES, parse_event_key, parse_place, parse_witness_key, place_key,
 };
 use plangate_core::audit::history::{ArchivedEvent, TableEvent};
-use plangate_core::audit::{Chain, ChainHead, EVENT_LIMIT, witness};
+use plangate_core::audit::{AuditEvent, Chain, ChainHead, EVENT_LIMIT, EventKind, witness};
 
 use super::export_folder::{Earlier, ExportFolder, ExportSchema, Head, Noticed, Store, Stray, Summary, Version};
 use super::objects::{self, CONCURRENCY};
@@ -21,7 +21,7 @@ use crate::console::Console;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
-use crate::{clock, credentials};
+use crate::{clock, credentials, old_masking};
 
 /// How often the events after the last one are read, while the head of the chain is ahead of them.
 const HEAD_ATTEMPTS: usize = 5;
@@ -34,7 +34,11 @@ const WITNESS_COPIES: &str = "witness-copies";
 /// # Errors
 /// A store does not respond or refuses, or a file cannot be written.
 pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliError> {
-    let summary = export_to(&ExportFolder::create(&args.folder)?, &args.stores, console)?;
+    let folder = ExportFolder::create(&args.folder)?;
+    let summary = export_to(&folder, &args.stores, console)?;
+    if let Some(warning) = warn_of_old_masking(&folder)? {
+        console.note(&warning);
+    }
     if console.json {
         console.out_json(&summary)?;
     } else {
@@ -43,6 +47,25 @@ pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliE
         console.out(&format!("exported to {place}: {events} from the table, {witnesses}\n"))?;
     }
     Ok(Exit::Success)
+}
+
+/// Lists the runs of release 0.2 in the export itself, so that the warning reaches whoever gets the folder.
+fn warn_of_old_masking(folder: &ExportFolder) -> Result<Option<String>, CliError> {
+    let mut warnings = Vec::new();
+    for chain in folder.chains()? {
+        let Chain::Run(run) = &chain else { continue };
+        // What cannot be read is a matter for `audit verify`.
+        let lines = folder.table(&chain)?.map_while(Result::ok);
+        let mut events = lines.filter_map(|line| serde_json::from_str::<AuditEvent>(&line.event).ok());
+        if events.any(|event| matches!(&event.what, EventKind::GuardrailsEvaluated { outcome, .. } if old_masking::is_affected(outcome))) {
+            warnings.push(serde_json::json!({"run": run, "warning": old_masking::WARNING}));
+        }
+    }
+    if warnings.is_empty() {
+        return Ok(None);
+    }
+    folder.append("warnings.jsonl", &warnings)?;
+    Ok(Some(format!("warning: warnings.jsonl names {} {}", count(warnings.len() as u64, "run"), old_masking::WARNING)))
 }
 
 /// Exports the stores to `folder`.
@@ -446,4 +469,27 @@ fn text(item: &HashMap<String, AttributeValue>, name: &str) -> String {
 fn table_event(item: &HashMap<String, AttributeValue>) -> Option<TableEvent> {
     let seq = parse_place(&text(item, "sk"))?;
     Some(TableEvent { seq, digest: text(item, "digest"), event: text(item, "event") })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_export_warns_of_the_runs_of_0_2_only() {
+        let examples: Vec<serde_json::Value> =
+            serde_json::from_str(include_str!("../../../../docs/schemas/examples/audit-event.v1.json")).unwrap();
+        let mut event = examples.into_iter().find(|event| event["what"]["type"] == "guardrails-evaluated").unwrap();
+        let chain: Chain = serde_json::from_value(event["chain"].clone()).unwrap();
+        let today = plangate_core::guardrails::Guardrails::rule_set().version;
+        for (version, warns) in [("3", false), ("6", true), (today, false)] {
+            let place = tempfile::tempdir().unwrap();
+            let folder = ExportFolder::create(&place.path().join("export")).unwrap();
+            event["what"]["outcome"]["rule_set"]["version"] = version.into();
+            let line = TableEvent { seq: 1, digest: String::new(), event: event.to_string() };
+            folder.append(&ExportFolder::file_of("table", &chain), &[line]).unwrap();
+            assert_eq!(warn_of_old_masking(&folder).unwrap().is_some(), warns, "{version}");
+            assert_eq!(place.path().join("export/warnings.jsonl").exists(), warns);
+        }
+    }
 }

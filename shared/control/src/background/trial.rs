@@ -4,14 +4,14 @@ use plangate_core::guardrails::policy::{CustomRules, Policy};
 use plangate_core::guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial};
 use plangate_core::ids::RunId;
 use plangate_core::plan::document::PlanDocument;
+use plangate_core::projection::{FORMAT, Projection, Rules};
 use plangate_core::types::GuardrailRecord;
 use plangate_wire::{NotJudged, TrialAnswer, TrialResult};
 
 use crate::configuration::documents::pinned_policy;
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::steps::guard::projection_of;
-use crate::steps::project::{StoredDocument, guard_context, read_document};
+use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::table::rows::RunRow;
 
 /// Judges the plan of `run` by the policy that it had and by `candidate`.
@@ -41,8 +41,10 @@ pub async fn try_policy(
     let Ok(document) = PlanDocument::parse_untrusted(&bytes) else { return not_judged(NotJudged::NoPlan) };
     let recorded = pinned_policy(store, &pinned.policy).await?;
     let guard_context = GuardContext { installation: Some(installation.clone()), ..guard_context(pinned) };
+    let format = if projected.format_1.is_some() { FORMAT } else { 1 };
     let judge = |policy: &Policy| -> Result<GuardrailRecord, NotJudged> {
-        let projection = projection_of(&document, projected, policy);
+        let projection =
+            redactions(pinned, policy).ok().map(|hidden| Projection::by(Rules::NEWEST, format, &document, &hidden));
         if projection.as_ref().is_some_and(|projection| projection.hides_instance_keys()) {
             return Err(NotJudged::HiddenAddress);
         }

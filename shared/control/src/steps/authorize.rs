@@ -208,6 +208,7 @@ fn apply_order(policy: &Policy, run: &Run, ordered_at: Timestamp) -> Result<Vec<
         artifact: plan.artifact.clone(),
         projection,
         withhold: policy.withhold.clone(),
+        public_values: policy.public_values.clone(),
         lock_file: plan.lock_file.clone(),
         state: plan.state.clone(),
     });

@@ -10,7 +10,7 @@ use plangate_core::run::approvers::add_people;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, PinnedWorkspace, Run};
 use plangate_core::time::Timestamp;
-use plangate_core::types::{GuardrailRecord, Kind, ProjectionRecord, RequiredApproval};
+use plangate_core::types::{GuardrailRecord, Kind, RequiredApproval};
 use serde::Serialize;
 
 use crate::configuration::documents::pinned_policy;
@@ -19,7 +19,7 @@ use crate::error::Error;
 use crate::ports::objects::Objects;
 use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
-use crate::steps::project::{StoredDocument, guard_context, read_document};
+use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
@@ -140,27 +140,17 @@ async fn evaluate(
         return Ok(not_evaluated(pinned, Some(&policy)));
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
-    let projection = parsed.as_ref().ok().and_then(|document| projection_of(document, recorded, &policy));
+    let projection = parsed.as_ref().ok().and_then(|document| {
+        Some(Projection::with_digest(recorded.object.digest, document, &redactions(pinned, &policy).ok()?)?.0)
+    });
     // The guardrails must evaluate the plan that people see.
-    if projection.as_ref().is_some_and(|projection| projection.digest() != recorded.object.digest) {
+    if parsed.is_ok() && projection.is_none() {
         return Ok(not_evaluated(pinned, Some(&policy)));
     }
     let context = GuardContext { installation: Some(installation.clone()), ..guard_context(pinned) };
     let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &context);
     let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
     Ok((record, outcome.approvals().to_vec()))
-}
-
-/// The projection of a run's plan, in the format of the recorded one.
-pub(crate) fn projection_of(
-    document: &PlanDocument<'_>,
-    recorded: &ProjectionRecord,
-    policy: &Policy,
-) -> Option<Projection> {
-    let withhold = policy.withhold().ok()?;
-    // The record has another format only if the runner can compute it.
-    let in_newest = recorded.format_1.is_some();
-    Some(if in_newest { Projection::of(document, &withhold) } else { Projection::of_first_rules(document, &withhold) })
 }
 
 /// The outcome if the guardrails could not be evaluated: ineligible (`R32`).

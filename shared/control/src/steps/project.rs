@@ -8,12 +8,12 @@ use plangate_core::guardrails::policy::Policy;
 use plangate_core::guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_core::ids::RunId;
 use plangate_core::plan::document::{DocumentError, PlanDocument, PlanOutcome};
-use plangate_core::projection::{FORMAT, Projection, ProjectionView};
+use plangate_core::projection::{FORMAT, Projection, ProjectionView, Redactions, Rules};
 use plangate_core::protocol::receipt::PhaseFailure;
 use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_core::types::{FormerProjection, GuardrailRecord, ProjectionRecord, StoredObject};
+use plangate_core::types::{FormerProjection, GuardrailRecord, Kind, ProjectionRecord, StoredObject};
 
 use crate::configuration::documents::pinned_policy;
 use crate::context::StepContext;
@@ -26,6 +26,9 @@ use crate::table::rows::RunRow;
 
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
+
+const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking of release 0.3; \
+    propose again, and if this recurs, ask an administrator to deploy the image of 0.3 (parameter RunnerImage)";
 
 /// The result of this step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -114,8 +117,8 @@ async fn render(
     policy: &Policy,
 ) -> Result<Rendered, Error> {
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
-    let invalid = |error: String| Error::RecordInvalid { what: "a pinned policy", error };
-    let withhold = policy.withhold().map_err(|error| invalid(error.to_string()))?;
+    let withhold = redactions(pinned, policy)?;
+    let format = if format.allows(Feature::Projection2) { FORMAT } else { 1 };
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
@@ -123,12 +126,14 @@ async fn render(
     let parsed = PlanDocument::parse_untrusted(&bytes);
     let projection = match parsed.and_then(|document| Ok((document.outcome(plan.exit_code)?, document))) {
         Ok((PlanOutcome::NoChanges, _)) => return Ok(Rendered::NoChanges),
-        Ok((PlanOutcome::Changes, document))
-            if format.allows(Feature::Projection2) && document.runner_projects(FORMAT) =>
-        {
-            Projection::of(&document, &withhold)
+        // No runner confirms the digest of a run that is never applied.
+        Ok((PlanOutcome::Changes, document)) if run.kind == Kind::PlanOnly => {
+            Projection::by(Rules::NEWEST, format, &document, &withhold)
         }
-        Ok((PlanOutcome::Changes, document)) => Projection::of_first_rules(&document, &withhold),
+        Ok((PlanOutcome::Changes, document)) => match Projection::for_runner(format, &document, &withhold) {
+            Some(projection) => projection,
+            None => return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None)),
+        },
         Err(error) => {
             let outcome: Outcome = Guardrails::evaluate(Err(&error), None, policy, &guard_context(pinned));
             let guardrails = outcome.record(pinned.policy, None);
@@ -149,6 +154,14 @@ async fn render(
     let key = projection_key(&run.workspace, &run.id);
     let object = store_projection(objects, run, key, projection.bytes()).await?;
     Ok(Rendered::Projection(Box::new(ProjectionRecord { object, counts: projection.counts(), format_1 })))
+}
+
+/// What the policy and the workspace add to the marks of a plan.
+pub(crate) fn redactions(pinned: &PinnedWorkspace, policy: &Policy) -> Result<Redactions, Error> {
+    let withhold = policy
+        .withhold()
+        .map_err(|error| Error::RecordInvalid { what: "a pinned policy", error: error.to_string() })?;
+    Ok(withhold.with_secret_variables(pinned.spec.secrets.iter().map(|secret| secret.variable.clone()).collect()))
 }
 
 /// Stores a projection, unless an earlier attempt has stored the same one.

@@ -188,6 +188,31 @@ async fn a_decision_may_name_format_1_unless_that_leaves_something_out() {
 }
 
 #[tokio::test]
+async fn a_run_whose_runner_would_show_a_secret_ends_before_anybody_is_asked() {
+    const COPIES: &str = r#"{"plangate_plan":{"projection":2},"format_version":"1.2","resource_changes":[{"address":"a.b","type":"a",
+        "change":{"actions":["create"],"after":{"login":"red apple","copy":"red apple"},"after_sensitive":{"login":true}}}]}"#;
+    for (kind, runner, continues) in
+        [(Kind::Applicable, ":2}", false), (Kind::Applicable, ":3}", true), (Kind::PlanOnly, ":2}", true)]
+    {
+        let world = World::new().await;
+        let run = world.propose(kind, 1).await;
+        world.admit(&run).await.unwrap();
+        world.prepare(&run).await.unwrap();
+        world.runner_plans(&run, &COPIES.replace(":2}", runner), PlanExit::Changes);
+        world.intake(&run).await.unwrap();
+        assert_eq!(world.project(&run).await.is_ok(), continues);
+        let record = world.run(&run).await;
+        if let Some(projection) = record.projection {
+            let stored = Objects::get(&world.objects, &projection.object.key, None, 1 << 20).await.unwrap().unwrap();
+            assert!(continues && !String::from_utf8(stored.bytes).unwrap().contains("apple"));
+        } else {
+            let detail = record.failure.unwrap().detail;
+            assert!(detail.contains("image is too old") && detail.contains("propose again"), "{detail}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn a_run_of_an_older_runner_keeps_the_first_format() {
     let world = World::new().await;
     let run = world.propose(Kind::Applicable, 1).await;

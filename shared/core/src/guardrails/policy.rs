@@ -181,6 +181,9 @@ pub struct Policy {
     /// Attributes that are always hidden.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withhold: Vec<RedactionRule>,
+    /// Values that are no secrets although a plan marks them. Their copies stay readable.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub public_values: Vec<String>,
     /// Patterns for resources of plangate and for this workspace's own roles, state and keys: names, ARNs, addresses. A
     /// change of a resource that contains a match makes the run ineligible.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -233,6 +236,7 @@ impl Default for Policy {
             access_widening: AccessWidening::Deny,
             tests: Vec::new(),
             withhold: Vec::new(),
+            public_values: Vec::new(),
             gate_resources: Vec::new(),
             own_rules: None,
             apply_hours: None,
@@ -313,6 +317,9 @@ impl Policy {
                 return Err(PolicyError::Field { field: "reassembly", problem });
             }
         }
+        let fit =
+            self.public_values.len() <= 100 && self.public_values.iter().all(|value| (1..=256).contains(&value.len()));
+        require(fit, "public_values", "has at most 100 values of 1 to 256 bytes")?;
         let complete = |rule: &RedactionRule| !rule.types.is_empty() && !rule.paths.is_empty();
         let patterns = self.withhold.iter().all(complete) && Redactions::of(&self.withhold).is_ok();
         require(patterns, "withhold", "names types and paths by patterns of 1 to 512 bytes")
@@ -332,9 +339,8 @@ impl Policy {
     /// # Errors
     /// If a pattern is invalid. This cannot happen for a validated policy.
     pub fn withhold(&self) -> Result<Redactions, PolicyError> {
-        Redactions::of(&self.withhold).map_err(|_| PolicyError::Field {
-            field: "withhold",
-            problem: "names types and paths by patterns of 1 to 512 bytes",
+        Redactions::of(&self.withhold).map(|hidden| hidden.with_public(&self.public_values)).map_err(|_| {
+            PolicyError::Field { field: "withhold", problem: "names types and paths by patterns of 1 to 512 bytes" }
         })
     }
 
@@ -444,6 +450,7 @@ mod tests {
             allowed_types: Some(Vec::new()),
             allowed_providers: Some(Vec::new()),
             tests: vec![TestCase { name: "n".to_owned(), changes: Vec::new(), findings: Vec::new() }],
+            public_values: vec!["acme".to_owned()],
             withhold: vec![RedactionRule { types: vec!["a".to_owned()], paths: vec!["b".to_owned()] }],
             gate_resources: vec![Pattern::new("g").unwrap()],
             own_rules: Some(CustomRules { modules: [("a.rego".to_owned(), "package main".to_owned())].into() }),

@@ -486,8 +486,8 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
     // If this test fails, the rules changed: increase their version, then write the new digest here.
     let rules = Guardrails::rule_set();
-    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "6"));
-    assert_eq!(rules.digest.to_string(), "sha256:dcdc3878b26f36c612719cd0c898c2d4eb43cce1374140e1d534be0e1bcfdb84");
+    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "7"));
+    assert_eq!(rules.digest.to_string(), "sha256:8e18d636ac0154b0eb149edab3eb1c2c102724327ec8ffe358bdced78b454f2b");
 }
 
 /// An engine that always returns the same result.

@@ -7,7 +7,8 @@ use crate::overview::compare::shown;
 use crate::overview::heading::because;
 use crate::overview::model::{Invocation, Line, Mark};
 use crate::plan::value::Value;
-use crate::projection::{ActionInvocation, DeferredChange, PlanWide, VariableValue};
+use crate::projection::{ActionInvocation, DeferredChange, PlanWide, Shown, VariableValue};
+use crate::types::VariableSource;
 
 /// What a reader must know before the changes.
 pub(super) fn before(plan: &PlanWide<'_, Value<'_>>) -> Vec<String> {
@@ -44,6 +45,10 @@ pub(super) fn deferred(change: &DeferredChange<'_>) -> String {
 
 /// A variable with its value and the source of the value.
 pub(super) fn variable(variable: &VariableValue<'_, Value<'_>>) -> Line {
-    let line = Line::value(Mark::None, &variable.name, shown(&variable.value));
+    let value = match variable.value {
+        Shown::Sensitive if variable.source != VariableSource::Secret => "(not shown)".to_owned(),
+        _ => shown(&variable.value),
+    };
+    let line = Line::value(Mark::None, &variable.name, value);
     Line { remark: Some(variable.source.as_str()), ..line }
 }

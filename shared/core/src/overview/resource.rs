@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use crate::display::{inert, inline};
 use crate::overview::compare::{self, UNKNOWN, borrow};
 use crate::overview::heading::{action, because, origin};
+use crate::overview::hidden;
 use crate::overview::model::{Content, Effect, Line, Mark, Member};
 use crate::plan::value::Value;
 use crate::projection::{Attribute, ResourceChange, Shown};
@@ -94,7 +95,10 @@ fn by_element(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usi
     }
     let mut unchanged = 0;
     for parts in attributes.chunk_by(|one, next| top(one) == top(next)) {
-        let whole = if parts.len() > 1 { compare::joined(parts) } else { None };
+        // An outline belongs to its path, and a joined value would lose what can be read of it.
+        let has_text =
+            parts.iter().filter_map(|part| part.outline.as_ref()).any(|outline| outline.is_partly_readable());
+        let whole = if parts.len() > 1 && !has_text { compare::joined(parts) } else { None };
         match whole.filter(|(before, after)| !compare::keeps_positions(before, after)) {
             Some((before, after)) => compare::change("", &before, &after, lines),
             None => unchanged += by_path(parts, lines),
@@ -123,7 +127,10 @@ fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize 
             }
         }
         if lines.len() == count {
-            compare::attribute(path, before, after, lines);
+            match &attribute.outline {
+                Some(outline) => hidden::attribute(path, outline, lines),
+                None => compare::attribute(path, before, after, lines),
+            }
         }
         unchanged += usize::from(lines.len() == count);
     }

@@ -41,7 +41,7 @@ fn a_plan_is_rendered_in_the_style_of_the_engine() {
 
   ~ module.a.aws_instance.web will be updated in place
       ~ ami         = "a" -> "b"
-        password    = (sensitive value, may change)
+      ~ password    = (sensitive value, changes)
       + ports[1]    = 443
       ~ tags.Name   = "x" -> "y"
       + tags["a.b"] = "2"

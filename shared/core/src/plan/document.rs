@@ -1,8 +1,8 @@
 //! The plan document, read into types that have no field for withheld data (`R23`, `R24`).
 //!
-//! The reader keeps three separate parts. [`PlannedChanges`] has the changes of resources and outputs, and [`Additions`]
+//! The reader keeps four separate parts. [`PlannedChanges`] has the changes of resources and outputs, and [`Additions`]
 //! what else an apply does. A projection is made of these fields only. [`GuardFacts`] has what the guardrails need in
-//! addition, and contains no attribute value. The reader skips everything else and never holds it in memory.
+//! addition, and contains no attribute value. [`Sources`] only tells what else to hide. The reader skips the rest.
 
 mod additions;
 mod configuration;
@@ -10,6 +10,7 @@ mod details;
 mod facts;
 mod origin;
 mod rows;
+mod sources;
 
 use std::fmt;
 
@@ -24,6 +25,7 @@ pub(crate) use facts::GuardFacts;
 pub(crate) use origin::ReadOrigin;
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub(crate) use rows::{OutputRow, PlannedChanges, Row, RowChange};
+use sources::Sources;
 
 /// Why a plan document has no projection or no outcome. It contains the position and no part of the text, because the
 /// text may be a secret.
@@ -107,6 +109,7 @@ pub struct PlanDocument<'a> {
     /// Absent if an older runner made the plan, or none.
     origin: Option<ReadOrigin<'a>>,
     facts: GuardFacts<'a>,
+    sources: Sources<'a>,
     errored: bool,
 }
 
@@ -128,6 +131,7 @@ impl<'a> PlanDocument<'a> {
         let mut planned = PlannedChanges::default();
         let mut additions = Additions::default();
         let mut origin = None;
+        let mut sources = Sources::default();
         let mut facts = GuardFacts::default();
         reader.object(|r, key| {
             let name = key.as_ref();
@@ -145,6 +149,11 @@ impl<'a> PlanDocument<'a> {
                 }
                 "resource_changes" => planned.read_rows(r, &mut facts),
                 "output_changes" => planned.read_outputs(r),
+                "variables" => r.source_of(Reader::skip).map(|text| sources.variables = text),
+                "prior_state" => r.source_of(Reader::skip).map(|text| sources.prior_state = text),
+                "configuration" => {
+                    r.source_of(|r| facts.read_section(name, r)).map(|text| sources.configuration = text)
+                }
                 ORIGIN_SECTION => {
                     origin = Some(ReadOrigin::read(r)?);
                     Ok(())
@@ -172,7 +181,7 @@ impl<'a> PlanDocument<'a> {
         if !is_plan {
             return not_a_plan("a JSON document that is not a plan");
         }
-        Ok(Self { planned, additions, origin, facts, errored })
+        Ok(Self { planned, additions, origin, facts, sources, errored })
     }
 
     /// The fields that a projection is made of.
@@ -190,11 +199,9 @@ impl<'a> PlanDocument<'a> {
         self.origin.as_ref()
     }
 
-    /// Whether the runner that made the plan can compute projections of `format`. Before the apply, it compares the
-    /// projection of the plan file with the approved one.
-    #[must_use]
-    pub fn runner_projects(&self, format: u32) -> bool {
-        self.origin.as_ref().is_some_and(|origin| origin.projection >= format)
+    /// Where secrets come from.
+    pub(crate) const fn sources(&self) -> &Sources<'a> {
+        &self.sources
     }
 
     /// The options of the plan, if the runner recorded them.

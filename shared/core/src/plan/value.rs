@@ -29,6 +29,14 @@ impl<'a> Value<'a> {
         Self::read_at(reader, 0, &mut Parts::default())
     }
 
+    /// The object or list of which `text` is the JSON.
+    pub(crate) fn of_document(text: &'a str) -> Option<Self> {
+        text.trim_start().starts_with(['{', '[']).then_some(())?;
+        let mut reader = Reader::of(text);
+        let value = Self::read(&mut reader).ok()?;
+        reader.end().ok().map(|()| value)
+    }
+
     fn read_at(reader: &mut Reader<'a>, depth: usize, parts: &mut Parts<'a>) -> ReadResult<Self> {
         let kind = reader.kind()?;
         if depth > MAX_DEPTH {

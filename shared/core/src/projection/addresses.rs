@@ -86,12 +86,13 @@ fn read_key(text: &str) -> (Cow<'_, str>, usize) {
 mod tests {
     use super::*;
     use crate::plan::value::Value;
-    use crate::projection::echo::{MaskedStrings, Rules};
+    use crate::projection::echo::MaskedStrings;
+    use crate::projection::rules::Rules;
 
     fn displayed(masked: &[&'static str], addresses: &[&str]) -> Vec<String> {
-        let mut strings = MaskedStrings::new(Rules::Current);
+        let mut strings = MaskedStrings::new(Rules::NEWEST);
         masked.iter().for_each(|text| strings.add_at("", &Value::String(Cow::Borrowed(text))));
-        let displayed = DisplayedAddresses::of(addresses.iter().copied(), &strings.into_echoes());
+        let displayed = DisplayedAddresses::of(addresses.iter().copied(), &strings.into_echoes(&[]));
         addresses.iter().map(|address| displayed.displayed(address).to_owned()).collect()
     }
 

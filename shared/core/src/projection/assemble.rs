@@ -5,12 +5,11 @@ use std::borrow::Cow;
 use crate::plan::document::{Additions, Import, Invocation, PlanDocument, Row, RowChange, RowDetails};
 use crate::plan::value::Value;
 use crate::projection::addresses::DisplayedAddresses;
-use crate::projection::changes::{
-    ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue,
-};
+use crate::projection::changes::{ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown};
 use crate::projection::echo::Echoes;
 use crate::projection::masking::ChangeProjector;
 use crate::projection::redactions::Redactions;
+use crate::projection::variables;
 use crate::types::PlanOptions;
 
 /// The attributes that identify an object. An object that is only moved or imported is shown with these.
@@ -101,7 +100,7 @@ impl<'s> Assembler<'s> {
         let additions = document.additions();
         let drift = parsed.drift.iter().map(|(row, change)| {
             let mut drifted = self.resource(row, change);
-            // Only what was changed outside the configuration. It is not known whether a hidden value was.
+            // Only what was changed outside the configuration. Of a hidden value, its outline tells that.
             drifted.attributes.retain(|one| one.before != one.after || one.after == Some(Shown::Sensitive));
             drifted
         });
@@ -116,15 +115,6 @@ impl<'s> Assembler<'s> {
             event: invocation.event.as_deref().map(Cow::Borrowed),
             resource: invocation.resource.as_deref().map(|address| self.address(address)),
         });
-        let variables = document.origin().map_or(&[][..], |origin| &origin.variables).iter();
-        let variables = variables.map(|variable| VariableValue {
-            name: variable.name.as_ref().into(),
-            source: variable.source,
-            value: match &variable.value {
-                Some(value) if !self.echoes.in_value(value) => Shown::Known(value),
-                _ => Shown::Sensitive,
-            },
-        });
         PlanWide {
             deferred: deferred.collect(),
             drift: drift.collect(),
@@ -132,7 +122,7 @@ impl<'s> Assembler<'s> {
             incomplete: additions.complete == Some(false),
             invocations: invocations.collect(),
             options: document.options().map(|options| self.options(options)).unwrap_or_default(),
-            variables: variables.collect(),
+            variables: variables::project(document, self.echoes),
         }
     }
 

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use crate::plan::actions::{Actions, Counted};
+use crate::projection::outline::Outline;
 use crate::types::{Counts, PlanOptions, VariableSource};
 
 /// The newest format of projections.
@@ -28,6 +29,8 @@ pub struct Attribute<V> {
     pub before: Option<Shown<V>>,
     /// The value after the change.
     pub after: Option<Shown<V>>,
+    /// What can be said of a hidden value. Always `None` in format 1.
+    pub outline: Option<Box<Outline>>,
 }
 
 /// The change of one resource.
@@ -44,6 +47,14 @@ pub struct ResourceChange<'a, V> {
     pub attributes: Vec<Attribute<V>>,
     /// What else happens to the object. Always empty in format 1.
     pub details: Details<'a, V>,
+}
+
+impl<V> ResourceChange<'_, V> {
+    /// The change without what format 1 lacks.
+    pub(super) fn into_format_1(mut self) -> Self {
+        self.attributes.iter_mut().for_each(|attribute| attribute.outline = None);
+        Self { details: Details::default(), ..self }
+    }
 }
 
 /// What an apply does with an object besides its actions, and why.

@@ -1,39 +1,76 @@
-//! Collects the strings that a plan document masks.
+//! Collects the values that a plan document masks.
 
-use crate::plan::document::{Additions, PlanDocument, Row};
-use crate::projection::echo::{MaskedStrings, Rules};
+use crate::plan::document::{Additions, PlanDocument, RowChange};
+use crate::projection::echo::{MaskedStrings, Secrets, is_plain_parameter};
 use crate::projection::masking::collect_masked_strings;
 use crate::projection::redactions::Redactions;
+use crate::projection::rules::Rules;
+use crate::types::VariableSource;
 
-/// Every string that the document masks anywhere.
-pub(super) fn masked_strings<'d>(document: &PlanDocument<'d>, redactions: &Redactions) -> MaskedStrings<'d> {
-    let mut masked = MaskedStrings::new(Rules::Current);
-    let Additions { drift, invocations, .. } = document.additions();
-    collect_from_rows(document.planned().rows.iter().chain(drift), redactions, &mut masked);
-    for output in document.planned().outputs.iter().filter(|output| output.is_masked()) {
-        masked.within(&output.name);
-        [&output.before, &output.after].into_iter().flatten().for_each(|value| masked.add_at("", value));
+impl Secrets {
+    /// The search for the secrets of a plan, by the newest rules.
+    #[must_use]
+    pub fn of(document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
+        masked_strings(document, redactions, Rules::NEWEST).into_echoes(&redactions.public).newest
     }
-    for invocation in invocations {
-        masked.within("");
-        collect_masked_strings(&invocation.change(), &[], &mut masked);
+}
+
+/// Every value that the document masks in a place that `rules` read.
+pub(super) fn masked_strings<'d>(
+    document: &PlanDocument<'d>,
+    redactions: &Redactions,
+    rules: Rules,
+) -> MaskedStrings<'d> {
+    let mut masked = MaskedStrings::new(rules);
+    let Additions { drift, invocations, .. } = document.additions();
+    let since_v2 = rules >= Rules::V2;
+    let mut collect = |kind: &str, change: &RowChange<'_, 'd>, redacted: &[_]| {
+        masked.within(kind, is_plain_parameter(kind, change.before.iter().chain(&change.after)));
+        collect_masked_strings(change, redacted, &mut masked);
+    };
+    let stored = if rules >= Rules::V3 { document.sources().masked_objects() } else { Vec::new() };
+    for row in document.planned().rows.iter().chain(drift.iter().filter(|_| since_v2)).chain(&stored) {
+        let redacted = redactions.paths_for(&row.kind);
+        if !redacted.is_empty() {
+            collect(&row.kind, &row.change(), &redacted);
+        } else if row.is_masked() {
+            collect(&row.kind, &row.masked_change(), &[]);
+        }
+    }
+    for invocation in invocations.iter().filter(|_| since_v2) {
+        collect("", &invocation.change(), &[]);
+    }
+    for output in &document.planned().outputs {
+        if !output.after_sensitive.is_clear() || (since_v2 && output.is_masked()) {
+            masked.within(&output.name, false);
+            output.before.iter().filter(|_| since_v2).chain(&output.after).for_each(|value| masked.add_at("", value));
+        }
+    }
+    if rules >= Rules::V3 {
+        collect_from_variables(document, redactions, &mut masked);
     }
     masked
 }
 
-/// Every string that these entries mask.
-pub(super) fn collect_from_rows<'r, 'd: 'r>(
-    rows: impl Iterator<Item = &'r Row<'d>>,
-    redactions: &Redactions,
-    masked: &mut MaskedStrings<'d>,
-) {
-    for row in rows {
-        let redacted = redactions.paths_for(&row.kind);
-        masked.within(&row.kind);
-        if !redacted.is_empty() {
-            collect_masked_strings(&row.change(), &redacted, masked);
-        } else if row.is_masked() {
-            collect_masked_strings(&row.masked_change(), &redacted, masked);
+/// The values of sensitive variables, and of those that a secret of the workspace sets, however they are declared.
+fn collect_from_variables<'d>(document: &PlanDocument<'d>, redactions: &Redactions, masked: &mut MaskedStrings<'d>) {
+    let variables = document.sources().variables();
+    if variables.is_empty() {
+        return;
+    }
+    let secrets: Vec<&str> = match document.origin() {
+        Some(origin) => {
+            let secrets = origin.variables.iter().filter(|variable| variable.source == VariableSource::Secret);
+            secrets.map(|variable| variable.name.as_ref()).collect()
+        }
+        None => redactions.secret_variables.iter().map(String::as_str).collect(),
+    };
+    let sensitive = document.sources().sensitive_variables();
+    for (name, value) in &variables {
+        if secrets.contains(&name.as_ref()) {
+            masked.add_withheld(value);
+        } else if sensitive.contains(name) {
+            masked.add_at("", value);
         }
     }
 }

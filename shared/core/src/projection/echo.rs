@@ -1,160 +1,153 @@
-//! Echoes: copies of masked strings in places that the engine or a provider does not mask.
-//!
-//! There are two rules. [`Rules::First`] belongs to the previous release and never changes, because the runs that it
-//! planned are checked with it.
+//! Echoes: copies of masked values in places that the engine or a provider does not mask.
 
 mod copies;
 mod encodings;
-mod first;
+mod exceptions;
+mod pieces;
 mod search;
-mod secrecy;
+mod v1;
+mod v2;
+mod v3;
 
 use crate::plan::mask::Mask;
 use crate::plan::value::Value;
-use crate::projection::echo::secrecy::Secrecy;
+use crate::projection::rules::Rules;
 
-/// A sensitive string that must not be repeated, in a log for instance.
-#[derive(Clone, PartialEq, Eq)]
-pub struct SensitiveText {
-    /// The string.
-    pub text: String,
-    /// Whether it is so short that only copies count which no letter and no digit touches.
-    pub is_word: bool,
-}
+pub(super) use encodings::unescaped;
+pub(super) use exceptions::{is_exempt, is_plain_parameter};
+pub(super) use pieces::Piece;
+pub use v3::{Secrets, SensitiveText};
 
-/// Shows no text: debug output ends in logs.
-impl std::fmt::Debug for SensitiveText {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("SensitiveText").field("is_word", &self.is_word).finish_non_exhaustive()
-    }
-}
-
-/// The rules for what a projection hides, and for how it shows a container with unknown parts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Rules {
-    /// Those of the previous release.
-    First,
-    /// Those of new runs.
-    Current,
-}
-
-/// The masked strings of a document.
+/// The masked strings of a document, by one version of the rules.
 pub(crate) enum MaskedStrings<'d> {
-    /// For [`Rules::First`].
-    First(first::MaskedStrings<'d>),
-    /// For [`Rules::Current`].
-    Current(copies::MaskedStrings<'d>),
+    V1(v1::MaskedStrings<'d>),
+    V2(v2::MaskedStrings<'d>),
+    V3(v3::MaskedStrings<'d>),
 }
 
 impl<'d> MaskedStrings<'d> {
     /// No masked strings yet.
     pub(crate) fn new(rules: Rules) -> Self {
         match rules {
-            Rules::First => Self::First(first::MaskedStrings::default()),
-            Rules::Current => Self::Current(copies::MaskedStrings::default()),
+            Rules::V1 => Self::V1(v1::MaskedStrings::default()),
+            Rules::V2 => Self::V2(v2::MaskedStrings::default()),
+            Rules::V3 => Self::V3(v3::MaskedStrings::default()),
         }
     }
 
-    /// The next values belong to a resource of this type, or to the output with this name.
-    pub(crate) fn within(&mut self, name: &str) {
+    /// The next values belong to a resource of this type, or to the output with this name. `is_plain`: see
+    /// [`is_plain_parameter`].
+    pub(crate) fn within(&mut self, name: &str, is_plain: bool) {
         match self {
-            Self::First(_) => {}
-            Self::Current(masked) => masked.within(name),
+            Self::V1(_) => {}
+            Self::V2(masked) => masked.within(name),
+            Self::V3(masked) => masked.in_plain_parameter = is_plain,
         }
     }
 
-    /// Adds all strings of the value at `path` of a resource, at any depth. Its name shows whether it is a password.
+    /// Adds the marked value at `path` of a resource, with all its parts.
     pub(crate) fn add_at(&mut self, path: &str, value: &Value<'d>) {
         match self {
-            Self::First(masked) => masked.add(value),
-            Self::Current(masked) => masked.add(path, value),
+            Self::V1(masked) => masked.add(value),
+            Self::V2(masked) => masked.add(path, value),
+            Self::V3(masked) => masked.add_marked(path, value),
         }
     }
 
-    /// Adds all strings of a value that the policy withholds.
+    /// Adds a value that the policy withholds, or a secret of the workspace.
     pub(crate) fn add_withheld(&mut self, value: &Value<'d>) {
         match self {
-            Self::First(masked) => masked.add(value),
-            Self::Current(masked) => masked.add_withheld(value),
+            Self::V1(masked) => masked.add(value),
+            Self::V2(masked) => masked.add_withheld(value),
+            Self::V3(masked) => masked.add_withheld(value),
         }
     }
 
-    /// The strings whose copies are secrets, not ordinary words. There are none by [`Rules::First`].
+    /// The strings that logs hide. Logs follow only the newest rules.
     pub(crate) fn into_texts(self) -> Vec<SensitiveText> {
-        let mut texts = Vec::new();
-        if let Self::Current(masked) = self {
-            masked.each(|text, rated| match rated {
-                Secrecy::Ordinary => {}
-                Secrecy::Delimited => texts.push(SensitiveText { text: text.to_owned(), is_word: true }),
-                Secrecy::Anywhere => texts.push(SensitiveText { text: text.to_owned(), is_word: false }),
-            });
+        match self {
+            Self::V1(_) | Self::V2(_) => Vec::new(),
+            Self::V3(masked) => masked.into_texts(),
         }
-        texts
     }
 
-    /// Builds the search for copies of these strings.
-    pub(crate) fn into_echoes(self) -> Echoes {
+    /// Builds the search for copies of these strings. The policy declares the values `public`.
+    pub(crate) fn into_echoes(self, public: &[String]) -> Echoes {
         match self {
-            Self::First(masked) => Echoes::First(masked.into_echoes()),
-            Self::Current(masked) => Echoes::Current(masked.into_echoes()),
+            Self::V1(masked) => Echoes { older: Some(Older::V1(masked.into_echoes())), newest: Secrets::default() },
+            Self::V2(masked) => Echoes { older: Some(Older::V2(masked.into_echoes())), newest: Secrets::default() },
+            Self::V3(masked) => Echoes { older: None, newest: masked.into_secrets(public) },
         }
     }
 }
 
-/// Finds copies of masked strings.
-pub(crate) enum Echoes {
-    /// By [`Rules::First`].
-    First(first::Echoes),
-    /// By [`Rules::Current`].
-    Current(copies::Echoes),
+/// Finds copies of masked strings by older rules, by the newest ones, or by both.
+pub(crate) struct Echoes {
+    older: Option<Older>,
+    pub(super) newest: Secrets,
+}
+
+enum Older {
+    V1(v1::Echoes),
+    V2(Box<copies::Copies>),
 }
 
 impl Echoes {
-    /// The rules that this search follows.
+    /// The rules that decide how values are laid out.
     pub(crate) const fn rules(&self) -> Rules {
-        match self {
-            Self::First(_) => Rules::First,
-            Self::Current(_) => Rules::Current,
+        match self.older {
+            Some(Older::V1(_)) => Rules::V1,
+            Some(Older::V2(_)) => Rules::V2,
+            None => Rules::V3,
         }
     }
 
     /// Whether there is nothing to find.
     pub(crate) fn is_empty(&self) -> bool {
-        match self {
-            Self::First(echoes) => echoes.is_empty(),
-            Self::Current(echoes) => echoes.is_empty(),
-        }
+        self.newest.is_empty()
+            && self.older.as_ref().is_none_or(|older| match older {
+                Older::V1(echoes) => echoes.is_empty(),
+                Older::V2(copies) => copies.is_empty(),
+            })
     }
 
     /// Whether `text` is or contains a copy.
     pub(crate) fn in_text(&self, text: &str) -> bool {
-        match self {
-            Self::First(echoes) => echoes.in_text(text),
-            Self::Current(echoes) => echoes.in_text(text),
-        }
+        self.newest.is_in(text)
+            || self.older.as_ref().is_some_and(|older| match older {
+                Older::V1(echoes) => echoes.in_text(text),
+                Older::V2(copies) => copies.in_text(text),
+            })
+    }
+
+    fn in_number(&self, digits: &str) -> bool {
+        self.newest.is_in_number(digits)
+            || self.older.as_ref().is_some_and(|older| match older {
+                Older::V1(echoes) => echoes.in_number(digits),
+                Older::V2(copies) => digits.len() >= v2::MIN_DIGITS && copies.is_plain_in(digits),
+            })
     }
 
     /// Whether the text, the digits or a key of `value` itself contains a copy. Parts of `value` are not searched.
     pub(crate) fn in_node(&self, value: &Value<'_>) -> bool {
-        match self {
-            Self::First(echoes) => echoes.in_node(value),
-            Self::Current(echoes) => echoes.in_node(value),
+        match value {
+            Value::String(text) => self.in_text(text),
+            Value::Number(digits) => self.in_number(digits),
+            Value::Object(fields) => fields.iter().any(|(key, _)| self.in_text(key)),
+            _ => false,
         }
     }
 
     /// Whether a key of a mask is or contains a copy. Only the mask has the keys of an unknown value.
     pub(crate) fn in_keys(&self, mask: &Mask<'_>) -> bool {
-        match self {
-            Self::First(echoes) => echoes.in_keys(mask),
-            Self::Current(echoes) => echoes.in_keys(mask),
-        }
+        mask.keys().iter().any(|(key, _)| self.in_text(key))
     }
 
     /// Whether `value` or any part of it contains a copy.
     pub(crate) fn in_value(&self, value: &Value<'_>) -> bool {
-        match self {
-            Self::First(echoes) => echoes.in_value(value),
-            Self::Current(echoes) => echoes.in_value(value),
-        }
+        !self.is_empty()
+            && (self.in_node(value)
+                || value.elements().iter().any(|item| self.in_value(item))
+                || value.fields().iter().any(|(_, field)| self.in_value(field)))
     }
 }

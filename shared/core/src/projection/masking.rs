@@ -6,10 +6,12 @@ use std::borrow::Cow;
 use crate::pattern::Pattern;
 use crate::plan::document::{OutputRow, RowChange};
 use crate::plan::mask::{CLEAR, Mask};
-use crate::plan::path::{self, PathStep};
+use crate::plan::path::{self, OwnedPathStep, PathStep};
 use crate::plan::value::Value;
 use crate::projection::changes::{Attribute, OutputChange, Shown};
-use crate::projection::echo::{Echoes, MaskedStrings, Rules};
+use crate::projection::echo::{Echoes, MaskedStrings};
+use crate::projection::outline::Outline;
+use crate::projection::rules::Rules;
 
 type Side<'m, 'd> = Option<&'m Value<'d>>;
 static NULL: Value<'static> = Value::Null;
@@ -77,18 +79,28 @@ impl<'m, 'd> DiffNode<'m, 'd> {
         }
         let sides = [self.before, self.after].into_iter().flatten();
         let longest = sides.map(|value| value.elements().len()).max().unwrap_or_default();
-        let elements = (0..longest).map(|position| {
-            let node = Self {
-                before: self.before.and_then(|value| value.element(position)),
-                after: self.after.and_then(|value| value.element(position)),
-                before_sensitive: self.before_sensitive.element(position),
-                after_sensitive: self.after_sensitive.element(position),
-                unknown: self.unknown.element(position),
-            };
-            (PathStep::Position(position), node)
-        });
-        children.extend(elements);
+        children.extend((0..longest).map(|position| (PathStep::Position(position), self.element(position))));
         children
+    }
+
+    fn field(&self, key: &str) -> Self {
+        Self {
+            before: self.before.and_then(|value| value.field(key)),
+            after: self.after.and_then(|value| value.field(key)),
+            before_sensitive: self.before_sensitive.field(key),
+            after_sensitive: self.after_sensitive.field(key),
+            unknown: self.unknown.field(key),
+        }
+    }
+
+    fn element(&self, position: usize) -> Self {
+        Self {
+            before: self.before.and_then(|value| value.element(position)),
+            after: self.after.and_then(|value| value.element(position)),
+            before_sensitive: self.before_sensitive.element(position),
+            after_sensitive: self.after_sensitive.element(position),
+            unknown: self.unknown.element(position),
+        }
     }
 
     /// The values on both sides. Equal ones come once.
@@ -198,7 +210,41 @@ impl<'l> ChangeProjector<'l> {
             }
         }
         out.sort_unstable_by(|one, other| one.path.cmp(&other.path));
+        if self.echoes.rules() >= Rules::V3 {
+            for attribute in out.iter_mut().filter(|one| one.before.or(one.after) == Some(Shown::Sensitive)) {
+                attribute.outline = self.outline_of(root, attribute).filter(Outline::says_something).map(Box::new);
+            }
+        }
         out
+    }
+
+    /// The outline of a hidden attribute. It has none if a part of it is unknown.
+    fn outline_of<V>(&self, root: DiffNode<'_, '_>, attribute: &Attribute<V>) -> Option<Outline> {
+        let node = path::parse(&attribute.path)?.iter().fold(root, |node, step| match step {
+            OwnedPathStep::Key(key) => node.field(key),
+            OwnedPathStep::Position(position) => node.element(*position),
+        });
+        let node = if attribute.after.is_some() { node } else { node.before_only() };
+        node.unknown.is_clear().then(|| self.outline(node, &mut attribute.path.clone()))
+    }
+
+    fn outline(&self, node: DiffNode<'_, '_>, path: &mut String) -> Outline {
+        let whole = || Outline::of_whole(node.before, node.after);
+        if path.is_empty() || node.before == node.after || node.is_sensitive() || is_redacted(self.redacted, path) {
+            return whole();
+        }
+        if self.hides(&node, path) {
+            return Outline::of_texts(node.before, node.after, &self.echoes.newest).unwrap_or_else(whole);
+        }
+        // A container has one entry if all its parts are hidden.
+        let length = path.len();
+        let mut parts = Vec::new();
+        for (step, child) in node.children() {
+            path::push(path, step);
+            parts.push((step, self.outline(child, path)));
+            path.truncate(length);
+        }
+        Outline::of_parts(&parts).unwrap_or_else(whole)
     }
 
     /// Whether the id or the identity of an imported object is hidden: `value` repeats a masked string, or the object has
@@ -240,8 +286,8 @@ impl<'l> ChangeProjector<'l> {
 
         // The form of a side that has no children of its own: a scalar, an empty container, or an unknown value.
         let before = node.before.filter(|value| children.is_empty() || is_leaf(value));
-        // If all parts of an empty container are unknown, the container is not shown as empty. The first rules showed it.
-        let fills = self.echoes.rules() == Rules::Current && !visited.unknown.is_clear();
+        // If all parts of an empty container are unknown, the container is not shown as empty. Rules 1 showed it.
+        let fills = self.echoes.rules() >= Rules::V2 && !visited.unknown.is_clear();
         let after = visited.after.filter(|value| children.is_empty() || (is_leaf(value) && !fills));
         let before_form = before.map(|_| Shown::Known(()));
         let after_form = if unknown { Some(Shown::Unknown) } else { after.map(|_| Shown::Known(())) };
@@ -291,7 +337,7 @@ fn push<'m, 'd>(
 ) {
     // Both are `None` if both values are null and a mask marks them.
     if before.is_some() || after.is_some() {
-        out.push(Attribute { path: path.to_owned(), before, after });
+        out.push(Attribute { path: path.to_owned(), before, after, outline: None });
     }
 }
 
@@ -335,11 +381,11 @@ impl Forms {
 }
 
 /// Projects an output as a whole. Both values are sensitive if any part of one is. A value is unknown if any part of it is.
-/// By the first rules, the value before the apply has no influence.
+/// By rules 1, the value before the apply has no influence.
 pub(super) fn project_output<'m, 'd>(output: &'m OutputRow<'d>, echoes: &Echoes) -> OutputChange<'m, &'m Value<'d>> {
     let (is_masked, before) = match echoes.rules() {
-        Rules::First => (!output.after_sensitive.is_clear(), None),
-        Rules::Current => (output.is_masked(), output.before.as_ref()),
+        Rules::V1 => (!output.after_sensitive.is_clear(), None),
+        Rules::V2 | Rules::V3 => (output.is_masked(), output.before.as_ref()),
     };
     let shown = |value: &'m Value<'d>| match is_masked || echoes.in_value(value) {
         true => Shown::Sensitive,

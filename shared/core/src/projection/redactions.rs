@@ -1,21 +1,25 @@
-//! Attributes that a policy withholds.
+//! What a policy and a workspace add to the marks of a plan.
 
 use crate::pattern::{Pattern, PatternError};
 use crate::types::RedactionRule;
 
-/// Attributes that a workspace always hides, in addition to those that the engine marks as sensitive. A redaction can
-/// only hide a value and never reveal one.
+/// Attributes that a workspace always hides, in addition to those that the engine marks as sensitive. Nothing here
+/// reveals a marked place.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Redactions {
     /// Patterns of resource types, each with patterns of paths.
     rules: Vec<(Vec<Pattern>, Vec<Pattern>)>,
+    /// Marked values whose copies stay readable.
+    pub(super) public: Vec<String>,
+    /// The variables that secrets of the workspace set. Only the runner of release 0.1 does not record them.
+    pub(super) secret_variables: Vec<String>,
 }
 
 impl Redactions {
     /// No redactions: only values that the engine marks as sensitive are hidden.
     #[must_use]
     pub const fn nothing() -> Self {
-        Self { rules: Vec::new() }
+        Self { rules: Vec::new(), public: Vec::new(), secret_variables: Vec::new() }
     }
 
     /// The redactions of a policy or a work order.
@@ -25,7 +29,7 @@ impl Redactions {
     pub fn of(rules: &[RedactionRule]) -> Result<Self, PatternError> {
         let patterns = |texts: &[String]| texts.iter().map(Pattern::new).collect::<Result<Vec<_>, _>>();
         let rules = rules.iter().map(|rule| Ok((patterns(&rule.types)?, patterns(&rule.paths)?)));
-        Ok(Self { rules: rules.collect::<Result<_, _>>()? })
+        Ok(Self { rules: rules.collect::<Result<_, _>>()?, ..Self::nothing() })
     }
 
     /// Adds a rule. It selects resources by their type (`types`), and hides each path in them that matches one of `paths`, with
@@ -34,6 +38,18 @@ impl Redactions {
     pub fn and(mut self, types: Vec<Pattern>, paths: Vec<Pattern>) -> Self {
         self.rules.push((types, paths));
         self
+    }
+
+    /// Leaves the copies of these values readable, unless they are withheld or secrets of the workspace.
+    #[must_use]
+    pub fn with_public(self, values: &[String]) -> Self {
+        Self { public: values.to_vec(), ..self }
+    }
+
+    /// Names the variables that secrets of the workspace set.
+    #[must_use]
+    pub fn with_secret_variables(self, secret_variables: Vec<String>) -> Self {
+        Self { secret_variables, ..self }
     }
 
     /// The path patterns for resources of the type `kind`.

@@ -1,30 +1,30 @@
 //! The sensitive strings of a plan, a state and a variable, for hiding them where the engine and its providers repeat them, as in
-//! a log. An ordinary word is not among them ([`crate::projection::echo`] has the rule).
+//! a log. The exceptions of projections hold here too.
 
 use crate::plan::document::PlanDocument;
 use crate::plan::json::{ReadResult, Reader};
 use crate::plan::path::{self, PathStep};
 use crate::plan::value::Value;
 use crate::projection::collect::masked_strings;
-use crate::projection::echo::{MaskedStrings, Rules, SensitiveText};
+use crate::projection::echo::{MaskedStrings, SensitiveText, is_plain_parameter};
 use crate::projection::redactions::Redactions;
+use crate::projection::rules::Rules;
 
-/// The strings that a plan document marks as sensitive.
+/// The strings that a plan document marks as sensitive, and those that are withheld.
 #[must_use]
-pub fn sensitive_texts_of_plan(document: &PlanDocument<'_>) -> Vec<SensitiveText> {
-    masked_strings(document, &Redactions::nothing()).into_texts()
+pub fn sensitive_texts_of_plan(document: &PlanDocument<'_>, redactions: &Redactions) -> Vec<SensitiveText> {
+    masked_strings(document, redactions, Rules::NEWEST).into_texts()
 }
 
 /// The strings that a state marks as sensitive, in the format in which engines store it. What cannot be read has none.
 #[must_use]
 pub fn sensitive_texts_of_state(state: &[u8]) -> Vec<SensitiveText> {
-    let mut masked = MaskedStrings::new(Rules::Current);
+    let mut masked = MaskedStrings::new(Rules::NEWEST);
     let read = Reader::new(state).and_then(|mut reader| {
         reader.object(|reader, key| match key.as_ref() {
-            "outputs" => reader.object(|reader, name| {
+            "outputs" => reader.object(|reader, _| {
                 let output = Value::read(reader)?;
                 if output.field("sensitive") == Some(&Value::Bool(true)) {
-                    masked.within(&name);
                     output.field("value").into_iter().for_each(|value| masked.add_at("", value));
                 }
                 Ok(())
@@ -40,22 +40,23 @@ pub fn sensitive_texts_of_state(state: &[u8]) -> Vec<SensitiveText> {
 
 /// The strings in the value of a sensitive variable. `value` is JSON.
 #[must_use]
-pub fn sensitive_texts_of_variable(name: &str, value: &[u8]) -> Vec<SensitiveText> {
-    let mut masked = MaskedStrings::new(Rules::Current);
-    masked.within(name);
+pub fn sensitive_texts_of_variable(value: &[u8]) -> Vec<SensitiveText> {
+    let mut masked = MaskedStrings::new(Rules::NEWEST);
     if let Ok(value) = Reader::new(value).and_then(|mut reader| Value::read(&mut reader)) {
-        masked.add_at(name, &value);
+        masked.add_at("", &value);
     }
     masked.into_texts()
 }
 
 fn read_resource<'d>(reader: &mut Reader<'d>, masked: &mut MaskedStrings<'d>) -> ReadResult<()> {
     // Engines write the type first.
+    let mut kind = "".into();
     reader.object(|reader, key| match key.as_ref() {
-        "type" => reader.string().map(|kind| masked.within(&kind)),
+        "type" => reader.string().map(|read| kind = read),
         "instances" => reader.array(|reader, _| {
             let instance = Value::read(reader)?;
             let attributes = instance.field("attributes").unwrap_or(&Value::Null);
+            masked.within(&kind, is_plain_parameter(&kind, [attributes]));
             let marked = instance.field("sensitive_attributes").map(Value::elements).unwrap_or_default();
             marked.iter().for_each(|steps| add_marked(attributes, steps.elements(), masked));
             Ok(())
@@ -68,6 +69,7 @@ fn read_resource<'d>(reader: &mut Reader<'d>, masked: &mut MaskedStrings<'d>) ->
 fn add_marked<'d>(attributes: &Value<'d>, steps: &[Value<'d>], masked: &mut MaskedStrings<'d>) {
     let (mut path, mut marked) = (String::new(), attributes);
     for step in steps {
+        marked = without_type(marked);
         let next = match step.field("value") {
             Some(Value::String(name)) => marked.field(name).map(|field| (PathStep::Key(name), field)),
             // The key of a list or a map has its type beside it.
@@ -85,7 +87,15 @@ fn add_marked<'d>(attributes: &Value<'d>, steps: &[Value<'d>], masked: &mut Mask
         path::push(&mut path, step);
         marked = part;
     }
-    masked.add_at(&path, marked);
+    masked.add_at(&path, without_type(marked));
+}
+
+/// A state stores a value of a dynamic type together with that type, and words like `string` are no secrets.
+fn without_type<'v, 'd>(stored: &'v Value<'d>) -> &'v Value<'d> {
+    let [(first, kind), (second, value)] = stored.fields() else { return stored };
+    let name = kind.element(0).unwrap_or(kind).text();
+    let is_type = matches!(name, Some("string" | "number" | "bool" | "list" | "set" | "map" | "tuple" | "object"));
+    if first == "type" && second == "value" && is_type { value } else { stored }
 }
 
 #[cfg(test)]
@@ -97,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn a_state_gives_what_it_marks_and_no_ordinary_word() {
+    fn a_state_gives_what_it_marks_and_no_exception() {
         let state = br#"{"version":4,"serial":3,"lineage":"l","outputs":{"shown":{"value":"n0t-a-s3cret-1","type":"string"},
             "url":{"value":"0utput-s3cret-2","type":"string","sensitive":true}},
             "resources":[{"mode":"managed","type":"aws_db_instance","name":"a","instances":[{"schema_version":1,
@@ -118,9 +128,9 @@ mod tests {
     }
 
     #[test]
-    fn the_value_of_a_variable_is_rated_by_its_name() {
-        assert_eq!(texts(sensitive_texts_of_variable("db_password", br#""dragon""#)), ["dragon"]);
-        assert!(sensitive_texts_of_variable("region", br#""eu-central-1""#).is_empty());
-        assert!(sensitive_texts_of_variable("flags", br#"[true,1,"eu","true"]"#).is_empty());
+    fn the_value_of_a_variable_is_secret_unless_it_is_an_exception() {
+        assert_eq!(texts(sensitive_texts_of_variable(br#""dragon""#)), ["dragon"]);
+        assert!(sensitive_texts_of_variable(br#""eu-central-1""#).is_empty());
+        assert!(sensitive_texts_of_variable(br#"[true,1,"eu","true"]"#).is_empty());
     }
 }

@@ -9,6 +9,7 @@ use crate::projection::changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, OutputChange, PlanWide, ResourceChange, Shown,
     VariableValue, count,
 };
+use crate::projection::outline::{self, Outline, SUFFIX};
 use crate::projection::write;
 use crate::types::Counts;
 
@@ -97,6 +98,14 @@ impl<'a> ProjectionView<'a> {
         out
     }
 
+    /// The bytes of the same projection for rules, which must not take an outline for a known value.
+    pub(crate) fn without_outlines(mut self) -> Vec<u8> {
+        let resources = self.resources.iter_mut().chain(&mut self.plan.drift).flat_map(|one| &mut one.attributes);
+        let invocations = self.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
+        resources.chain(invocations).for_each(|attribute| attribute.outline = None);
+        self.to_bytes()
+    }
+
     /// The bytes of the same projection in format 1, for programs that know only that format.
     #[must_use]
     pub fn to_format_1(&self) -> Vec<u8> {
@@ -106,7 +115,7 @@ impl<'a> ProjectionView<'a> {
         write::outputs(&mut out, self.outputs.iter().map(|output| OutputChange { before: None, ..output.clone() }));
         let changed = self.resources.iter().filter(|resource| !resource.actions.is_no_op());
         write::resources(&mut out, changed, |out, resource| {
-            write::resource(out, &ResourceChange { details: Details::default(), ..resource.clone() });
+            write::resource(out, &resource.clone().into_format_1());
         });
         write::close(&mut out, &nothing);
         out
@@ -119,7 +128,13 @@ impl<'a> ProjectionView<'a> {
             resource.details.import.is_some() || resource.details.previous_address.is_some()
         };
         let writes_drift = self.plan.options.refresh_only && !self.plan.drift.is_empty();
-        self.resources.iter().any(relocated) || !self.plan.invocations.is_empty() || writes_drift
+        // What an object contained says nothing more about its destruction.
+        let kept = self.resources.iter().filter(|resource| resource.actions != Actions::Delete);
+        let mut outlines = kept.flat_map(|resource| &resource.attributes).filter_map(|one| one.outline.as_deref());
+        outlines.any(Outline::is_partly_readable)
+            || self.resources.iter().any(relocated)
+            || !self.plan.invocations.is_empty()
+            || writes_drift
     }
 }
 
@@ -253,9 +268,23 @@ fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<VariableValue<'a, Va
 }
 
 fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Value<'a>>>> {
-    let mut attributes = Vec::new();
+    let mut attributes: Vec<Attribute<Value<'a>>> = Vec::new();
     reader.object(|r, path| {
-        attributes.push(read_attribute(r, path)?);
+        let entry = read_attribute(r, path)?;
+        if !entry.path.ends_with(SUFFIX) {
+            attributes.push(entry);
+            return Ok(());
+        }
+        // Another path or another form is written back differently, and so is not canonical.
+        let [before, after] = [entry.before, entry.after].map(|side| match side {
+            Some(Shown::Known(value)) => outline::owned(&value),
+            _ => None,
+        });
+        let hidden = attributes
+            .last_mut()
+            .filter(|last| last.before.iter().chain(&last.after).all(|side| *side == Shown::Sensitive));
+        hidden.ok_or_else(|| r.error("an outline of no hidden value"))?.outline =
+            Some(Box::new(Outline { before, after }));
         Ok(())
     })?;
     Ok(attributes)
@@ -275,7 +304,7 @@ fn read_attribute<'a>(reader: &mut Reader<'a>, path: Cow<'a, str>) -> ReadResult
     if before.is_none() && after.is_none() {
         return Err(reader.error("a field is missing"));
     }
-    Ok(Attribute { path: path.into_owned(), before, after })
+    Ok(Attribute { path: path.into_owned(), before, after, outline: None })
 }
 
 fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value<'a>>> {

@@ -9,6 +9,7 @@ use crate::plan::value::Value;
 use crate::projection::changes::{
     ActionInvocation, Attribute, DeferredChange, OutputChange, PlanWide, ResourceChange, Shown, VariableValue,
 };
+use crate::projection::outline::SUFFIX;
 use crate::types::Counts;
 
 /// Starts the document, up to the outputs.
@@ -123,14 +124,24 @@ fn text(out: &mut Vec<u8>, name: &str, value: Option<&str>) {
 fn attributes<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribute<V>]) {
     out.push(b'{');
     write_list(out, attributes, |out, attribute| {
-        write_string(out, &attribute.path);
-        out.extend_from_slice(b":{");
-        let sides = [("\"after\":", &attribute.after), ("\"before\":", &attribute.before)];
-        write_list(out, sides.into_iter().filter_map(|(key, side)| Some((key, side.as_ref()?))), |out, (key, side)| {
-            out.extend_from_slice(key.as_bytes());
-            shown(out, side);
-        });
-        out.push(b'}');
+        entry(out, &attribute.path, attribute.before.as_ref(), attribute.after.as_ref());
+        // An outline has the shape of an attribute, so every reader of format 2 shows it. Its key is the next in byte order.
+        if let Some(outline) = &attribute.outline {
+            let [before, after] = [&outline.before, &outline.after].map(|side| side.as_ref().map(Shown::Known));
+            out.push(b',');
+            entry(out, &format!("{}{SUFFIX}", attribute.path), before.as_ref(), after.as_ref());
+        }
+    });
+    out.push(b'}');
+}
+
+fn entry<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, key: &str, before: Option<&Shown<V>>, after: Option<&Shown<V>>) {
+    write_string(out, key);
+    out.extend_from_slice(b":{");
+    let sides = [("\"after\":", after), ("\"before\":", before)];
+    write_list(out, sides.into_iter().filter_map(|(key, side)| Some((key, side?))), |out, (key, side)| {
+        out.extend_from_slice(key.as_bytes());
+        shown(out, side);
     });
     out.push(b'}');
 }

@@ -119,6 +119,9 @@ pub struct ApprovedPlan {
     pub projection: Digest,
     /// The redaction rules of that projection. They are needed to create the same projection again.
     pub withhold: Vec<RedactionRule>,
+    /// The values that the policy declares public. Runs with an older runner than 0.3 have none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub public_values: Vec<String>,
     /// The dependency lock file (`R11`).
     pub lock_file: LockFile,
     /// The state that the plan was made against (`R12`).

@@ -65,16 +65,16 @@ pub fn rules_of(binding: &ReviewerBinding) -> Option<CustomRules> {
     Some(own_or_default(modules))
 }
 
-/// The input of the rules: exactly what a model would get.
+/// The input of the rules: what a model would get, without outlines.
 ///
 /// # Errors
-/// The projection is not a text.
+/// The projection cannot be read.
 pub fn input(projection: &[u8], policy: &str) -> Result<Vec<u8>, Cause> {
-    std::str::from_utf8(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
     let mut input = br#"{"policy":"#.to_vec();
     write_string(&mut input, policy);
     input.extend_from_slice(br#","projection":"#);
-    input.extend_from_slice(projection);
+    input.extend(view.without_outlines());
     input.push(b'}');
     Ok(input)
 }

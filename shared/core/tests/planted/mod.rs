@@ -43,9 +43,9 @@ fn capitalized(word: &str) -> String {
 }
 
 /// A secret as people choose it or as programs generate it.
-fn secret(dice: &mut Dice) -> String {
+pub(crate) fn secret(dice: &mut Dice) -> String {
     let word = dice.pick(&CHOSEN);
-    match dice.below(12) {
+    match dice.below(18) {
         0 => format!("{}20{}{}!", capitalized(word), dice.below(3), dice.below(10)),
         1 => format!("{word}{}", 1 + dice.below(99)),
         2 => format!("{word}!"),
@@ -59,6 +59,13 @@ fn secret(dice: &mut Dice) -> String {
             format!("-----BEGIN MADE UP KEY-----\n{}\n-----END MADE UP KEY-----\n", lines.join("\n"))
         }
         9 => format!("x{}{}", dice.text(LOWER, 1), dice.text("0123456789", 12)),
+        10 => word.to_owned(),
+        11 => format!("{word}{0}{1}{0}{2}", dice.pick(&["-", " ", "&", "."]), dice.pick(&PHRASE), dice.below(9999)),
+        12 => format!("Our{}Pass", capitalized(word)),
+        13 => format!("https://chat.example.org/hooks/{word}/{}", dice.below(9999)),
+        14 => (7000 + dice.below(2999)).to_string(),
+        15 => format!("{word}-größe-ключ"),
+        16 => format!("{word} one\n{} two", dice.pick(&PHRASE)),
         _ => format!("k9{}", dice.text(ALL, 14)),
     }
 }
@@ -84,7 +91,7 @@ fn wrapped(text: &str, width: usize) -> String {
 }
 
 /// Texts from which a reader gets the secret.
-fn copies(secret: &str) -> Vec<(&'static str, String)> {
+pub(crate) fn copies(secret: &str) -> Vec<(&'static str, String)> {
     let json = serde_json::to_string(&json!({"user": "svc", "password": secret})).unwrap();
     let url = format!("postgres://svc:{}@db/orders", percent_encoded(secret, true));
     let indented: String = secret.lines().map(|line| format!("    {line}\n")).collect();
@@ -121,17 +128,30 @@ pub(crate) fn secret_row(dice: &mut Dice, number: usize) -> Value {
     let secret = secret(dice);
     let mut after: Map<String, Value> =
         copies(&secret).into_iter().map(|(name, text)| (name.to_owned(), text.into())).collect();
-    let name = dice.pick(&["password", "value", "input", "ami"]);
+    let name = dice.pick(&[
+        "password",
+        "value",
+        "input",
+        "ami",
+        "username",
+        "login",
+        "key",
+        "endpoint",
+        "region",
+        "arn",
+        "id",
+        "description",
+    ]);
     after.insert(name.to_owned(), secret.into());
     json!({"address": format!("planted.secret{number}"), "type": "planted", "change": {
         "actions": ["create"], "before": null, "after": after, "after_sensitive": {name: true}}})
 }
 
-/// A resource with a masked user name, masked tags and masked places. Its other attributes contain the same words.
+/// A resource with masked values that are exceptions. Its other attributes contain the same words.
 pub(crate) fn ordinary_row(dice: &mut Dice) -> Value {
     let company =
         dice.pick(&["acme-corp", "example-corp", "initech", "umbrella", "contoso", "globex", "northwind traders"]);
-    let user = dice.pick(&["postgres", "admin", "root", "orders", "deploy", "readonly"]);
+    let user = dice.pick(&["postgres", "admin", "root", "mysql"]);
     let region = dice.pick(&["eu-central-1", "us-east-1", "ap-southeast-2"]);
     let stage = dice.pick(&["production", "staging", "dev"]);
     let number = dice.below(20);
@@ -141,8 +161,8 @@ pub(crate) fn ordinary_row(dice: &mut Dice) -> Value {
         "before": {"family": format!("{user}{number}")},
         "after": {
             "username": user,
-            "login": {"user": user, "host": format!("db.{stage}.{slug}.example"), "port": "5432", "region": region},
-            "tags": {"Owner": company, "Stage": stage, "Region": region, "Team": "orders"},
+            "login": {"user": user, "port": "5432", "region": region},
+            "tags": {"Stage": stage, "Region": region},
             "engine": user,
             "family": format!("{user}{}", number + 1),
             "bucket": format!("{slug}-invoices-{stage}"),

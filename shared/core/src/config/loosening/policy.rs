@@ -48,6 +48,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         deny_program_execution,
         access_widening,
         withhold,
+        public_values,
         gate_resources,
         own_rules,
         apply_hours,
@@ -73,6 +74,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
         ),
         // Approvers and custom rules do not see what is withheld, and everybody sees what no longer is.
         ("withhold", after.withhold == *withhold),
+        ("public_values", after.public_values.iter().all(|value| public_values.contains(value))),
         ("gate_resources", gate_resources.iter().all(|pattern| is_included(pattern, &after.gate_resources))),
         // Modules can change each other's results, so only the first ones are certain to add denials.
         ("own_rules", own_rules.is_none() || after.own_rules == *own_rules),

@@ -14,7 +14,7 @@ pub const ORIGIN_SECTION: &str = "plangate_plan";
 /// The content of the section.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct PlanOrigin {
-    /// The newest format of projections that the runner can compute.
+    /// The newest version of the projection's rules that the runner knows.
     pub projection: u32,
     /// The options of the plan.
     #[serde(skip_serializing_if = "PlanOptions::is_default")]

@@ -52,6 +52,19 @@ struct RawSides<'a> {
 }
 
 impl<'a> Row<'a> {
+    /// An object of the state, as an entry without an address and without a change.
+    pub(super) fn stored(kind: Cow<'a, str>, before: Option<RawValue<'a>>, before_sensitive: Mask<'a>) -> Self {
+        let masks = Some(Box::new(Masks { before_sensitive, ..Masks::default() }));
+        Self {
+            address: "".into(),
+            kind,
+            actions: Actions::NoOp,
+            details: None,
+            masks,
+            sides: RawSides { before, after: None },
+        }
+    }
+
     /// Whether the apply leaves the object and its entry in the state as they are.
     pub(crate) fn is_unchanged(&self) -> bool {
         self.actions.is_no_op() && !self.is_relocated()
@@ -67,11 +80,12 @@ impl<'a> Row<'a> {
         self.change_with(RawValue::parse)
     }
 
-    /// The change with the values of those attributes that a sensitivity mask marks.
+    /// The change with the values of those attributes that a sensitivity mask marks, and of `type`, which tells what kind
+    /// of parameter it is.
     pub(crate) fn masked_change(&self) -> RowChange<'_, 'a> {
         let masks = self.masks();
         let marked = |key: &str| masks.before_sensitive.marks_field(key) || masks.after_sensitive.marks_field(key);
-        self.change_with(|side| side.parse_fields(marked))
+        self.change_with(|side| side.parse_fields(|key| key == "type" || marked(key)))
     }
 
     fn change_with(&self, parse: impl Fn(RawValue<'a>) -> ReadResult<Value<'a>>) -> RowChange<'_, 'a> {

@@ -12,6 +12,8 @@ use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 
 /// The length of the shortest Base64 that is decoded, in characters.
 const MIN_ENCODED: usize = 12;
+/// A line that ends in this many digits of base64 or hex can be wrapped.
+const MIN_WRAPPED: usize = 16;
 /// Escapes can be escaped again, this many times.
 const MAX_ESCAPED: usize = 3;
 
@@ -30,7 +32,7 @@ pub(super) fn is_marked(text: &str) -> bool {
 }
 
 /// The text without the escapes of JSON, HTML and URLs. `None` if there are none.
-pub(super) fn unescaped(text: &str) -> Option<String> {
+pub(crate) fn unescaped(text: &str) -> Option<String> {
     let mut current = unescaped_once(text)?;
     for _ in 1..MAX_ESCAPED {
         match unescaped_once(&current) {
@@ -130,6 +132,28 @@ fn hex_digits(text: &[u8], count: usize) -> Option<u32> {
 pub(super) fn joined(text: &str) -> Option<String> {
     let is_wrapped = text.bytes().fold(false, |found, byte| found | (byte == b'\n') | (byte == b'\r'));
     is_wrapped.then(|| without_white_space(text))
+}
+
+/// Whether base64 or hex at the end of `line` can continue in `next`.
+pub(super) fn is_wrapped(line: &str, next: &str) -> bool {
+    let is_digit = |c: char| c.is_ascii_alphanumeric() || "+/-_".contains(c);
+    let (line, next) = (line.trim_end().trim_end_matches('\\'), next.trim());
+    let behind = next.trim_start_matches(is_digit);
+    // What follows the first word tells an encoding from a key, a command or an element of a list.
+    let ends_there = !behind.starts_with(':') && !behind.trim_start_matches(['=', ' ']).starts_with(is_digit);
+    line.len() - line.trim_end_matches(is_digit).len() >= MIN_WRAPPED
+        && behind.len() < next.len()
+        && (ends_there || next.len() - behind.len() >= MIN_WRAPPED && !behind.starts_with(':'))
+}
+
+/// The text with each wrapped encoding on one line.
+pub(super) fn unwrapped(text: &str) -> String {
+    let (mut out, mut last) = (String::with_capacity(text.len()), "");
+    for line in text.lines() {
+        out.extend([if is_wrapped(last, line) { "" } else { "\n" }, line.trim().trim_end_matches('\\')]);
+        last = line;
+    }
+    out
 }
 
 /// The text without white space.

@@ -4,10 +4,12 @@
 //! a plan are short, so starting a search must cost nothing. Memory grows with the number of strings and not with their
 //! length.
 
+use std::ops::Range;
+
 /// The number of bytes that are looked up at once.
 const BLOCK: usize = 4;
 /// Every long string has at least this many bytes.
-const MIN_LONG: usize = 6;
+pub(super) const MIN_LONG: usize = 6;
 /// The table covers at most this many bytes at the start of a string. The more it covers, the more can be skipped.
 const MAX_WINDOW: usize = 8;
 
@@ -79,24 +81,31 @@ impl LongStrings {
     }
 
     pub(super) fn is_in(&self, text: &str) -> bool {
+        self.find_in(text).next().is_some()
+    }
+
+    /// For each position at which strings start, the place of the shortest.
+    pub(super) fn find_in(&self, text: &str) -> impl Iterator<Item = Range<usize>> {
         let bytes = text.as_bytes();
         let mut from = 0;
-        while !self.is_empty()
-            && let Some(start) = self.starts.next(bytes, from)
-        {
-            let here = bytes.get(start..).unwrap_or_default();
-            let after = self.strings.partition_point(|one| one.as_bytes() <= here);
-            let candidate = after.checked_sub(1).and_then(|last| self.strings.get(last));
-            if candidate.is_some_and(|one| here.starts_with(one.as_bytes())) {
-                return true;
+        std::iter::from_fn(move || {
+            while !self.is_empty()
+                && let Some(start) = self.starts.next(bytes, from)
+            {
+                from = start + 1;
+                let here = bytes.get(start..).unwrap_or_default();
+                let after = self.strings.partition_point(|one| one.as_bytes() <= here);
+                let candidate = after.checked_sub(1).and_then(|last| self.strings.get(last));
+                if let Some(found) = candidate.filter(|one| here.starts_with(one.as_bytes())) {
+                    return Some(start..start + found.len());
+                }
             }
-            from = start + 1;
-        }
-        false
+            None
+        })
     }
 }
 
-/// Finds short strings that no letter and no digit touches.
+/// Finds short strings.
 pub(super) struct ShortStrings {
     starts: Starts,
     /// Sorted.
@@ -121,7 +130,8 @@ impl ShortStrings {
         self.strings.is_empty()
     }
 
-    pub(super) fn is_in(&self, text: &str) -> bool {
+    /// With `as_word`, a string counts only where no letter and no digit touches it.
+    pub(super) fn is_in(&self, text: &str, as_word: bool) -> bool {
         let mut from = 0;
         while !self.is_empty()
             && let Some(start) = self.starts.next(text.as_bytes(), from)
@@ -129,7 +139,7 @@ impl ShortStrings {
             let is_found = |length: &usize| {
                 text.get(start..start + length).is_some_and(|here| {
                     self.strings.binary_search_by(|one| one.as_str().cmp(here)).is_ok()
-                        && is_delimited(text, start, start + length)
+                        && (!as_word || is_delimited(text, start, start + length))
                 })
             };
             if self.lengths.iter().any(is_found) {
@@ -176,10 +186,10 @@ mod tests {
     fn short_strings_are_whole_words() {
         let search = ShortStrings::of(["hunter2", "k7!tue", "wxyz", "wxyz9"].map(str::to_owned).to_vec());
         for text in ["hunter2", "redis://:k7!tue@cache", "a wxyz.", "wxyz9", "wxyz wxyzw", "wxyzw wxyz"] {
-            assert!(search.is_in(text), "{text}");
+            assert!(search.is_in(text, true), "{text}");
         }
         for text in ["hunter24", "awxyz", "wxyzw", "éwxyz", "wxy"] {
-            assert!(!search.is_in(text), "{text}");
+            assert!(!search.is_in(text, true), "{text}");
         }
     }
 }

@@ -1,5 +1,4 @@
-//! Compares the projections of the first rules with those of the previous release. Runs that it planned are checked with
-//! these rules before their apply.
+//! Compares the projections of rules 1 and 2 with those of releases 0.1 and 0.2, whose runners confirm their digests.
 
 #![allow(
     clippy::unwrap_used,
@@ -12,16 +11,23 @@ use std::fs;
 use std::path::Path;
 
 use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
+use plangate_core::projection::{Projection, Redactions, Rules};
 use plangate_core::types::RedactionRule;
 
-/// For the cases of `vectors/` that have a projection: the name, and the digest that the previous release computed.
-const DIGESTS: &str = include_str!("first_rules.txt");
+#[test]
+fn rules_1_give_the_bytes_of_release_0_1() {
+    compare(Rules::V1, 1, include_str!("rules_1.txt"));
+}
 
 #[test]
-fn the_first_rules_give_the_bytes_of_the_previous_release() {
+fn rules_2_give_the_bytes_of_release_0_2() {
+    compare(Rules::V2, 2, include_str!("rules_2.txt"));
+}
+
+/// Each line of `digests` has the name of a case of `vectors/`, and the digest that the release computed.
+fn compare(rules: Rules, format: u32, digests: &str) {
     let vectors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../vectors");
-    for line in DIGESTS.lines() {
+    for line in digests.lines() {
         let (name, digest) = line.split_once(' ').unwrap();
         let read = |file: &str| fs::read(vectors.join(name).join(file)).unwrap();
         let case: serde_json::Value = serde_json::from_slice(&read("case.json")).unwrap();
@@ -29,7 +35,7 @@ fn the_first_rules_give_the_bytes_of_the_previous_release() {
             case.get("withhold").map_or_else(Vec::new, |rules| serde_json::from_value(rules.clone()).unwrap());
         let bytes = read("document.json");
         let document = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::of_first_rules(&document, &Redactions::of(&withheld).unwrap());
+        let projection = Projection::by(rules, format, &document, &Redactions::of(&withheld).unwrap());
         assert_eq!(projection.digest().to_string(), digest, "{name}");
     }
 }

@@ -1,7 +1,4 @@
-//! Echoes: copies of masked strings in places that the engine or a provider does not mask.
-//!
-//! A string that is masked anywhere in a document is hidden wherever it occurs. This is a second line of defence; the
-//! masks of the engine are the first.
+//! Rules 1, of release 0.1. They never change: they only confirm the digests of its runners and functions.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -9,7 +6,6 @@ use std::collections::BTreeSet;
 use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
 
 use crate::plan::canonical::write_string;
-use crate::plan::mask::Mask;
 use crate::plan::value::Value;
 
 /// A masked string with at least this many characters is also hidden inside longer strings.
@@ -152,29 +148,9 @@ impl Echoes {
         self.whole.contains(text) || self.whole.contains(text.trim()) || self.substrings.is_in(text)
     }
 
-    /// Whether the text, the digits or a key of `value` itself contains a masked string. Parts of `value` are not
-    /// searched.
-    pub(crate) fn in_node(&self, value: &Value<'_>) -> bool {
-        match value {
-            Value::String(text) => self.in_text(text),
-            // A masked string may occur as a number. Short numbers are too common to hide.
-            Value::Number(digits) => digits.len() >= MIN_SUBSTRING_CHARS && self.substrings.is_in(digits),
-            Value::Object(fields) => fields.iter().any(|(key, _)| self.in_text(key)),
-            _ => false,
-        }
-    }
-
-    /// Whether a key of a mask is or contains a masked string. Only the mask has the keys of an unknown value.
-    pub(crate) fn in_keys(&self, mask: &Mask<'_>) -> bool {
-        mask.keys().iter().any(|(key, _)| self.in_text(key))
-    }
-
-    /// Whether `value` or any part of it contains a masked string.
-    pub(crate) fn in_value(&self, value: &Value<'_>) -> bool {
-        !self.is_empty()
-            && (self.in_node(value)
-                || value.elements().iter().any(|item| self.in_value(item))
-                || value.fields().iter().any(|(_, field)| self.in_value(field)))
+    /// Whether a masked string occurs as a number. Short numbers are too common to hide.
+    pub(crate) fn in_number(&self, digits: &str) -> bool {
+        digits.len() >= MIN_SUBSTRING_CHARS && self.substrings.is_in(digits)
     }
 }
 

@@ -1,7 +1,4 @@
-//! Decides whether a masked string looks like a secret or like an ordinary word.
-//!
-//! Engines mask whole containers, so a masked string is often a user name, a region or the name of a company. Its copies
-//! are no secret. A string counts as ordinary only if all of it is words, short numbers and the punctuation of names.
+//! How release 0.2 guessed which masked strings are secrets. The guess misses chosen passwords, and decides nothing today.
 
 use std::collections::HashSet;
 use std::sync::LazyLock;

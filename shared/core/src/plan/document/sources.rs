@@ -1,0 +1,106 @@
+//! The sections from which secrets come into a plan. They are read only to hide copies, and nothing of them is shown.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+use crate::plan::document::rows::Row;
+use crate::plan::json::{JsonKind, MAX_DEPTH, ReadResult, Reader};
+use crate::plan::mask::Mask;
+use crate::plan::value::{RawValue, Value};
+
+/// The text of each section. It is empty if the section is missing.
+#[derive(Default)]
+pub(crate) struct Sources<'a> {
+    pub(super) variables: &'a str,
+    pub(super) prior_state: &'a str,
+    pub(super) configuration: &'a str,
+}
+
+impl<'a> Sources<'a> {
+    /// The variables of the root module, with their values.
+    pub(crate) fn variables(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
+        let entries = entries(self.variables, &[]).into_iter();
+        entries.filter_map(|(name, variable)| Some((name, variable.field("value")?.clone()))).collect()
+    }
+
+    /// The names of those that are declared as sensitive.
+    pub(crate) fn sensitive_variables(&self) -> BTreeSet<Cow<'a, str>> {
+        let declared = entries(self.configuration, &["root_module", "variables"]).into_iter();
+        declared.filter(|(_, one)| one.field("sensitive") == Some(&Value::Bool(true))).map(|(name, _)| name).collect()
+    }
+
+    /// The names of those to which provider blocks refer. `None` if any variable may reach one, because a plan document does
+    /// not say what a local value is made of.
+    pub(crate) fn variables_of_providers(&self) -> Option<BTreeSet<String>> {
+        fn add(value: &Value<'_>, is_root: bool, names: &mut BTreeSet<String>) -> Option<()> {
+            for reference in value.field("references").map(Value::elements).unwrap_or_default() {
+                let name = reference.text()?.strip_prefix("var.").filter(|_| is_root)?;
+                names.extend(name.split(['.', '[']).next().map(str::to_owned));
+            }
+            let mut parts = value.elements().iter().chain(value.fields().iter().map(|(_, field)| field));
+            parts.try_for_each(|part| add(part, is_root, names))
+        }
+        let mut names = BTreeSet::new();
+        for (_, provider) in entries(self.configuration, &["provider_config"]) {
+            add(&provider, provider.field("module_address").is_none(), &mut names)?;
+        }
+        Some(names)
+    }
+
+    /// The objects with a sensitive value in the state before the plan. Only there is what data sources have read.
+    pub(crate) fn masked_objects(&self) -> Vec<Row<'a>> {
+        let mut rows = Vec::new();
+        visit(self.prior_state, &["values", "root_module"], |reader| read_module(reader, 0, &mut rows));
+        rows
+    }
+}
+
+/// Calls `read` at `path` of a section. A shape that no engine writes ends the reading and does not prevent a projection.
+fn visit<'a>(section: &'a str, path: &[&str], mut read: impl FnMut(&mut Reader<'a>) -> ReadResult<()>) {
+    fn descend<'a>(
+        reader: &mut Reader<'a>,
+        path: &[&str],
+        read: &mut impl FnMut(&mut Reader<'a>) -> ReadResult<()>,
+    ) -> ReadResult<()> {
+        let Some((step, rest)) = path.split_first() else { return read(reader) };
+        reader.object(|r, key| if key == *step { descend(r, rest, read) } else { r.skip() })
+    }
+    drop(descend(&mut Reader::of_checked(section), path, &mut read));
+}
+
+/// The fields of the object at `path` of a section.
+fn entries<'a>(section: &'a str, path: &[&str]) -> Vec<(Cow<'a, str>, Value<'a>)> {
+    let mut entries = Vec::new();
+    visit(section, path, |reader| {
+        reader.object(|r, name| {
+            // One value that is too deep must not end the search for the others.
+            let source = r.source_of(Reader::skip)?;
+            entries.extend(Value::read(&mut Reader::of(source)).ok().map(|value| (name, value)));
+            Ok(())
+        })
+    });
+    entries
+}
+
+fn read_module<'a>(reader: &mut Reader<'a>, depth: usize, rows: &mut Vec<Row<'a>>) -> ReadResult<()> {
+    reader.object(|r, key| match (key.as_ref(), r.kind()?) {
+        ("child_modules", JsonKind::Array) if depth < MAX_DEPTH => r.array(|r, _| read_module(r, depth + 1, rows)),
+        ("resources", JsonKind::Array) => r.array(|r, _| {
+            let (mut kind, mut values, mut mask) = (Cow::Borrowed(""), "", Mask::Clear);
+            r.object(|r, key| {
+                match key.as_ref() {
+                    "type" => kind = r.string()?,
+                    "values" => values = r.source_of(Reader::skip)?,
+                    "sensitive_values" => mask = Mask::read(r)?,
+                    _ => r.skip()?,
+                }
+                Ok(())
+            })?;
+            if !mask.is_clear() {
+                rows.extend(RawValue::read(&mut Reader::of(values)).ok().map(|values| Row::stored(kind, values, mask)));
+            }
+            Ok(())
+        }),
+        _ => r.skip(),
+    })
+}

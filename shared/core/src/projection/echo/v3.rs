@@ -1,0 +1,214 @@
+//! Rules 3: every marked value is a secret, whatever it looks like, unless it is a listed exception.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use crate::plan::value::Value;
+use crate::projection::echo::copies::{Copies, MAX_COMPARED_BYTES, MAX_ENCODED_BYTES, prefix};
+use crate::projection::echo::encodings::{in_base64, in_hex, password_of_address, unescaped, without_white_space};
+use crate::projection::echo::exceptions::{PORTS, is_exempt, is_too_short};
+use crate::projection::echo::search::MIN_LONG;
+use crate::projection::rules::Rules;
+
+/// A line of a secret is searched for alone if it has this many bytes and no white space, like a line of a key.
+const MIN_LINE: usize = 8;
+/// In a secret that is a JSON document, fields whose names end so are searched for alone too.
+const CREDENTIALS: [&str; 5] = ["password", "pass", "secret", "token", "key"];
+
+/// A sensitive string that must not be repeated, in a log for instance.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SensitiveText {
+    /// The string.
+    pub text: String,
+    /// Whether it is so short that only copies count which no letter and no digit touches.
+    pub is_word: bool,
+}
+
+/// Shows no text: debug output ends in logs.
+impl std::fmt::Debug for SensitiveText {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("SensitiveText").field("is_word", &self.is_word).finish_non_exhaustive()
+    }
+}
+
+/// The masked strings and numbers of a document.
+#[derive(Default)]
+pub(crate) struct MaskedStrings<'d> {
+    /// Each with whether it is withheld: then no exception but the length covers it.
+    strings: BTreeMap<Cow<'d, str>, bool>,
+    pub(super) in_plain_parameter: bool,
+}
+
+impl<'d> MaskedStrings<'d> {
+    pub(super) fn add_marked(&mut self, path: &str, value: &Value<'d>) {
+        // Any other mark on the same value still makes it a secret.
+        if !(self.in_plain_parameter && path == "value") {
+            self.add(value, false);
+        }
+    }
+
+    pub(super) fn add_withheld(&mut self, value: &Value<'d>) {
+        self.add(value, true);
+    }
+
+    fn add(&mut self, value: &Value<'d>, is_withheld: bool) {
+        match value {
+            Value::String(text) => *self.strings.entry(text.clone()).or_default() |= is_withheld,
+            Value::Number(digits) => *self.strings.entry(Cow::Borrowed(digits)).or_default() |= is_withheld,
+            Value::Array(items) => items.iter().for_each(|item| self.add(item, is_withheld)),
+            Value::Object(fields) => fields.iter().for_each(|(_, field)| self.add(field, is_withheld)),
+            Value::Null | Value::Bool(_) => {}
+        }
+    }
+
+    /// The secrets with their parts, and the exceptions.
+    fn divide(self, public: &[String]) -> (Vec<SensitiveText>, BTreeSet<String>) {
+        let public: BTreeSet<&str> = public.iter().map(|text| text.trim()).collect();
+        let (mut secrets, mut exempt) = (Vec::new(), BTreeSet::new());
+        for (text, is_withheld) in self.strings {
+            let mut add = |text: &str| {
+                let is_secret =
+                    if is_withheld { !is_too_short(text) } else { !is_exempt(text) && !public.contains(text) };
+                if is_secret {
+                    secrets
+                        .push(SensitiveText { text: text.to_owned(), is_word: !is_withheld && text.len() < MIN_LONG });
+                } else if !text.is_empty() {
+                    exempt.insert(text.to_owned());
+                }
+                is_secret
+            };
+            // A secret that was read from a file ends in a newline, and a copy of it often does not.
+            if add(text.trim()) {
+                for part in parts(text.trim()) {
+                    add(&part);
+                }
+            }
+        }
+        (secrets, exempt)
+    }
+
+    pub(super) fn into_texts(self) -> Vec<SensitiveText> {
+        self.divide(&[]).0
+    }
+
+    pub(super) fn into_secrets(self, public: &[String]) -> Secrets {
+        let (secrets, exempt) = self.divide(public);
+        Secrets::new(&secrets, exempt)
+    }
+}
+
+/// The parts of a secret that are often copied alone.
+fn parts(text: &str) -> Vec<String> {
+    let mut parts: Vec<String> = password_of_address(text).map(Cow::into_owned).into_iter().collect();
+    if let Some(document) = Value::of_document(text) {
+        credentials(&document, &mut parts);
+    } else {
+        let is_token = |line: &&str| {
+            (MIN_LINE..text.len()).contains(&line.len())
+                && !line.contains(char::is_whitespace)
+                && !line.ends_with(':')
+                && !line.starts_with("#!/")
+        };
+        parts.extend(text.lines().map(str::trim).filter(is_token).map(str::to_owned));
+    }
+    parts
+}
+
+fn credentials(value: &Value<'_>, found: &mut Vec<String>) {
+    value.elements().iter().for_each(|item| credentials(item, found));
+    for (name, field) in value.fields() {
+        let name = name.to_ascii_lowercase();
+        if CREDENTIALS.iter().any(|ending| name.ends_with(ending)) {
+            found.extend(field.text().map(|text| text.trim().to_owned()));
+        }
+        credentials(field, found);
+    }
+}
+
+/// Finds copies of secrets in all known encodings.
+pub struct Secrets {
+    copies: Copies,
+    /// The secrets in their full length without white space, sorted. They tell where a copy ends.
+    whole: Vec<String>,
+}
+
+impl Default for Secrets {
+    fn default() -> Self {
+        Self::of_texts(&[])
+    }
+}
+
+impl std::fmt::Debug for Secrets {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Secrets").finish_non_exhaustive()
+    }
+}
+
+impl Secrets {
+    /// The search for these texts.
+    #[must_use]
+    pub fn of_texts(texts: &[SensitiveText]) -> Self {
+        Self::new(texts, BTreeSet::new())
+    }
+
+    fn new(texts: &[SensitiveText], exempt: BTreeSet<String>) -> Self {
+        let (mut delimited, mut anywhere, mut whole) = (Vec::new(), Vec::new(), Vec::new());
+        for SensitiveText { text, is_word } in texts {
+            for form in [Some(text.clone()), unescaped(text)].into_iter().flatten() {
+                let forms = if *is_word { &mut delimited } else { &mut anywhere };
+                let start = prefix(&form, MAX_COMPARED_BYTES);
+                if start.contains(char::is_whitespace) {
+                    forms.extend([without_white_space(start), start.replace(' ', "+")]);
+                }
+                forms.push(start.to_owned());
+                whole.push(without_white_space(&form));
+            }
+            let start = prefix(text, MAX_ENCODED_BYTES);
+            anywhere.extend(in_hex(start).into_iter().chain(in_base64(start)));
+        }
+        whole.sort_unstable();
+        let (long, short) = anywhere.into_iter().partition(|form| form.len() >= MIN_LONG);
+        Self { copies: Copies::new(Rules::V3, exempt, delimited, short, long), whole }
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.copies.is_empty()
+    }
+
+    /// Whether `text` is or contains a copy.
+    #[must_use]
+    pub fn is_in(&self, text: &str) -> bool {
+        !self.is_empty() && self.copies.in_text(text)
+    }
+
+    pub(super) fn is_in_number(&self, digits: &str) -> bool {
+        // Of the short secrets, only the withheld ones are searched for anywhere.
+        if PORTS.contains(&digits) { self.copies.short.is_in(digits, false) } else { self.is_in(digits) }
+    }
+
+    /// Where long copies stand in a text without white space. `None` if they overlap so often that measuring them would take
+    /// more than linear time.
+    pub(super) fn spans(&self, text: &str) -> Option<Vec<Span>> {
+        let (mut spans, mut budget) = (Vec::new(), 16 * text.len());
+        for found in self.copies.long.find_in(text) {
+            let here = text.as_bytes().get(found.start..)?;
+            // Of all sorted strings, a neighbour has the longest beginning in common with the text.
+            let at = self.whole.partition_point(|form| form.as_bytes() <= here);
+            let neighbours = self.whole.iter().skip(at.saturating_sub(1)).take(2);
+            let common = |form: &String| form.bytes().zip(here).take_while(|(one, other)| one == *other).count();
+            let plain = neighbours.map(common).max().unwrap_or(0);
+            let length = plain.max(found.len());
+            budget = budget.checked_sub(length)?;
+            spans.push(Span { range: found.start..found.start + length, is_encoded: plain < found.len() });
+        }
+        Some(spans)
+    }
+}
+
+/// The place of a copy.
+pub(super) struct Span {
+    pub(super) range: Range<usize>,
+    /// Of an encoded copy, the range can be only the beginning.
+    pub(super) is_encoded: bool,
+}
