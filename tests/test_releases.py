@@ -1,0 +1,26 @@
+"""The documents of releases 0.1 and 0.2 open in this one. `tests/e2e/test_old_clients.py` tests the other direction."""
+
+import json
+import pathlib
+
+import pytest
+
+from test_schemas import WITHOUT_READER, problems, read, text
+
+RELEASES = pathlib.Path(__file__).resolve().parents[1] / "releases"
+
+
+@pytest.fixture(params=["0.1", "0.2"])
+def examples(request):
+    found = [(path.name, document) for path in sorted((RELEASES / request.param / "examples").iterdir()) for document in json.loads(path.read_text())]
+    assert found
+    return found
+
+
+def test_old_documents_are_valid_under_todays_schemas(examples):
+    assert [(name, found) for name, document in examples if (found := problems(name, document))] == []
+
+
+def test_todays_readers_open_old_documents(examples):
+    questions = [(name, text(document)) for name, document in examples if name not in WITHOUT_READER]
+    assert [(question, why) for question, why in zip(questions, read(questions), strict=True) if why] == []

@@ -1,0 +1,75 @@
+"""The published releases, from the history of the repository.
+
+    python -m tests.upgrade.history NAME    writes releases/NAME
+"""
+
+import json
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+from local.programs import stripped
+from local.stack import ROOT
+
+COMMITS = {"0.1": "5492dec51109887b2292024bd91536e4bd16db38", "0.2": "8ed77ee86ab69e94fa28e2a1a1a06380f8e621bd"}
+# What cargo builds of each. Release 0.2 has one program with all functions.
+TARGETS = {"0.1": ["--bins"], "0.2": ["--bin", "plangate", "--bin", "plangate-runner", "--bin", "plangate-functions", "--example", "reader"]}
+TARGET = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
+
+
+def checkout(name: str) -> pathlib.Path:
+    """The folder with the source of a release."""
+    folder = TARGET / "releases" / name
+    if not folder.exists():
+        archive = subprocess.run(["git", "archive", COMMITS[name]], cwd=ROOT, capture_output=True)
+        if archive.returncode:
+            raise RuntimeError(f"this clone lacks the commit of release {name}: run `git fetch --unshallow`")
+        fresh = folder.with_name(f"{name}.new")
+        fresh.mkdir(parents=True, exist_ok=True)
+        subprocess.run(["tar", "-xm"], input=archive.stdout, cwd=fresh, check=True)
+        fresh.rename(folder)
+    return folder
+
+
+def programs(name: str) -> pathlib.Path:
+    """The folder with the programs of a release. They are built once."""
+    source = checkout(name)
+    folder, fresh = source / "programs", source / "programs.new"
+    if not folder.exists():
+        # The releases share compiled dependencies. Cargo takes their own crates for the same ones too, unless their files are newer.
+        for path in source.rglob("*.rs"):
+            path.touch()
+        environment = {**os.environ, "CARGO_TARGET_DIR": str(TARGET / "releases/target"), "CARGO_INCREMENTAL": "0"}
+        command = ["cargo", "build", "--locked", "--workspace", "--message-format", "json-render-diagnostics", *TARGETS[name]]
+        built = subprocess.run(command, cwd=source, env=environment, stdout=subprocess.PIPE, check=True)
+        fresh.mkdir(exist_ok=True)
+        for line in built.stdout.splitlines():
+            if program := json.loads(line).get("executable"):
+                shutil.copy2(stripped(pathlib.Path(program)), fresh)
+        fresh.rename(folder)
+    return folder
+
+
+def published(name: str) -> dict[str, str]:
+    """The files of releases/NAME."""
+    docs = checkout(name) / "docs"
+    files = {f"{path.parent.name}/{path.name}": path.read_text() for path in (docs / "schemas").rglob("*.json")}
+    api = json.loads((docs / "openapi.json").read_text())
+    paths = {
+        path: {method: {"responses": {status: answer for status, answer in operation["responses"].items() if status.startswith("2")}}
+               for method, operation in item.items() if "responses" in operation}
+        for path, item in api["paths"].items() if path.startswith("/v1/")}
+
+    def lines(entries: dict[str, object]) -> str:
+        return "{\n" + ",\n".join(f"  {json.dumps(key)}: {json.dumps(value)}" for key, value in entries.items()) + "\n}"
+
+    return {**files, "openapi.json": f'{{"paths": {lines(paths)}, "components": {{"schemas": {lines(api["components"]["schemas"])}}}}}\n'}
+
+
+if __name__ == "__main__":
+    for file, text in published(sys.argv[1]).items():
+        path = ROOT / "releases" / sys.argv[1] / file
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
