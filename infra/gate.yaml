@@ -46,6 +46,11 @@ Parameters:
     Default: "1"
     AllowedValues: ["1", "2", "3"]
     Description: Newest format of records that the functions write. Release 0.1 reads format 1, release 0.2 also format 2, release 0.3 also format 3. Raising it closes the way back to a release that cannot read it. `make deploy` sets this.
+  OldestClient:
+    Type: String
+    Default: "0.2"
+    AllowedValues: ["0.1", "0.2"]
+    Description: Release whose answers a client gets that states none, as the command lines of 0.1 and 0.2 do. `make deploy` sets 0.1 in an update from release 0.1.
   EarlierTaskDefinitions:
     Type: CommaDelimitedList
     Default: ""
@@ -195,7 +200,7 @@ Parameters:
     Type: String
     Default: ENABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of earlier releases have such roles (docs/upgrade.md). `make deploy` disables this for a new control plane.
+    Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/upgrade.md). `make deploy` disables this for a new control plane.
   LongestPlanExpirySeconds:
     Type: Number
     Default: 604800
@@ -1559,6 +1564,7 @@ Resources:
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]
           PLANGATE_FORGES: !If [HasForge, !Join [",", [!If [HasGitHub, !Ref GitHubHost, !Ref AWS::NoValue], !If [HasGitLab, !Select [0, !Split [":", !Select [2, !Split ["/", !Ref GitLabUrl]]]], !Ref AWS::NoValue]]], !Ref AWS::NoValue]
+          PLANGATE_OLDEST_CLIENT: !Ref OldestClient
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
 
   # page: shows the change of a run to people who have its link. It verifies the link before it reads anything, and writes nothing.
@@ -2827,7 +2833,7 @@ Resources:
           Action: ecs:TagResource
           Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${Cluster}/*
           Condition: {StringEquals: {ecs:CreateAction: RunTask}}
-        # FollowTheRunner and HearOfItsEnd are for executions that wait for the end of the task (runTask.sync): those of the previous release, and with record format 1.
+        # FollowTheRunner and HearOfItsEnd are for executions that wait for the end of the task (runTask.sync): those of release 0.1, and with record format 1.
         - Sid: FollowTheRunner
           Effect: Allow
           Action: [ecs:DescribeTasks, ecs:StopTask]
@@ -2927,7 +2933,7 @@ Resources:
         RequestApprovalFunction: !GetAtt RequestApprovalFunction.Arn
         AuthorizeFunction: !GetAtt AuthorizeFunction.Arn
         ConcludeFunction: !GetAtt ConcludeFunction.Arn
-        # The functions of the previous release do not resume an execution that waits for a receipt.
+        # The functions of release 0.1 do not resume an execution that waits for a receipt.
         TaskPattern: !If [HasRecordFormat2, waitForTaskToken, sync]
         Cluster: !GetAtt Cluster.Arn
         TaskDefinition: !Ref TaskDefinition
@@ -2952,7 +2958,7 @@ Resources:
         RequestApprovalFunction: !GetAtt RequestApprovalFunction.Arn
         AuthorizeFunction: !GetAtt AuthorizeFunction.Arn
         ConcludeFunction: !GetAtt ConcludeFunction.Arn
-        # The functions of the previous release do not resume an execution that waits for a receipt.
+        # The functions of release 0.1 do not resume an execution that waits for a receipt.
         TaskPattern: !If [HasRecordFormat2, waitForTaskToken, sync]
         Cluster: !GetAtt Cluster.Arn
         TaskDefinition: !Ref TaskDefinition

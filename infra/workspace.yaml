@@ -23,7 +23,7 @@ Parameters:
     AllowedPattern: "|[a-z][a-z0-9]{1,15}"
     Description: >-
       Parameter GateName of the control plane's stack. It is a part of the paths and names of the plan role and the apply role, so that no other
-      control plane of the account can use them. If empty, the roles have the shared paths of earlier releases. A change replaces both
+      control plane of the account can use them. If empty, the roles have the shared paths of release 0.1. A change replaces both
       roles: see docs/upgrade.md.
   ExchangeBucket: {Type: String, Description: Output ExchangeBucket of the control plane's stack.}
   DocumentKeyArn: {Type: String, Description: Output DocumentKeyArn of the control plane's stack.}

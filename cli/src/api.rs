@@ -4,12 +4,14 @@ pub(crate) mod address;
 mod http_client;
 mod signer;
 
+use std::sync::Once;
 use std::time::{Duration, SystemTime};
 
 use http::{Method, Uri};
 use plangate_core::digest::Digest;
 use plangate_core::ids::RunId;
-use plangate_wire::{ApiError, Reason, RunAnswer, RunView};
+use plangate_core::protocol::receipt::PhaseFailure;
+use plangate_wire::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -39,6 +41,8 @@ pub(crate) struct Api<'a> {
     client: HttpClient,
     signer: Signer,
     console: &'a Console,
+    /// Says once that the control plane is newer.
+    outdated: Once,
 }
 
 impl<'a> Api<'a> {
@@ -48,7 +52,7 @@ impl<'a> Api<'a> {
     /// There is no region or no credential provider.
     pub(crate) fn new(base: BaseAddress, console: &'a Console) -> Result<Self, CliError> {
         let signer = Signer::from_chain(base.region())?;
-        Ok(Self { base, client: HttpClient::new(), signer, console })
+        Ok(Self { base, client: HttpClient::new(), signer, console, outdated: Once::new() })
     }
 
     /// Sends a `GET` request.
@@ -56,7 +60,7 @@ impl<'a> Api<'a> {
     /// # Errors
     /// The API refuses, does not respond, or responds with another type.
     pub(crate) fn get<T: DeserializeOwned>(&self, path: &[&str], query: &[(&str, &str)]) -> Result<T, CliError> {
-        self.decode(&self.get_raw(path, query)?)
+        self.decode(&Method::GET, path, &self.get_raw(path, query)?)
     }
 
     /// Sends a `GET` request and returns the exact bytes of the response.
@@ -82,7 +86,10 @@ impl<'a> Api<'a> {
     /// # Errors
     /// As [`Api::get`].
     pub(crate) fn run(&self, run: &RunId) -> Result<RunView, CliError> {
-        self.get::<RunAnswer>(&["v1", "runs", run.as_str()], &[]).map(|answer| answer.run)
+        let mut view = self.get::<RunAnswer>(&["v1", "runs", run.as_str()], &[])?.run;
+        // Control planes before release 0.3 do not do this themselves.
+        view.run.failure = view.run.failure.map(PhaseFailure::explained);
+        Ok(view)
     }
 
     /// Sends a request with a JSON body.
@@ -97,7 +104,7 @@ impl<'a> Api<'a> {
         retry: RetryPolicy,
     ) -> Result<T, CliError> {
         let body = serde_json::to_vec(body).map_err(|error| CliError::Machine(error.to_string()))?;
-        self.decode(&self.request(method, &self.base.join(path, &[])?, &body, retry)?)
+        self.decode(method, path, &self.request(method, &self.base.join(path, &[])?, &body, retry)?)
     }
 
     /// Sends a `DELETE` request with an id of its own.
@@ -105,7 +112,8 @@ impl<'a> Api<'a> {
     /// # Errors
     /// As [`Api::get`].
     pub(crate) fn delete<T: DeserializeOwned>(&self, path: &[&str], query: &[(&str, &str)]) -> Result<T, CliError> {
-        self.decode(&self.request(&Method::DELETE, &self.base.join(path, query)?, &[], RetryPolicy::Idempotent)?)
+        let body = self.request(&Method::DELETE, &self.base.join(path, query)?, &[], RetryPolicy::Idempotent)?;
+        self.decode(&Method::DELETE, path, &body)
     }
 
     /// Uploads `bytes` to a presigned address, with the headers that its signature covers. `progress` receives the
@@ -152,13 +160,20 @@ impl<'a> Api<'a> {
         }
     }
 
-    /// Parses a response.
-    ///
-    /// # Errors
-    /// The response is not of the type.
-    pub(crate) fn decode<T: DeserializeOwned>(&self, body: &[u8]) -> Result<T, CliError> {
+    /// Parses a response. One of a later release is read without what this program does not know.
+    fn decode<T: DeserializeOwned>(&self, method: &Method, path: &[&str], body: &[u8]) -> Result<T, CliError> {
         // Through a `Value`, because serde cannot read arbitrary-precision numbers directly into flattened records.
-        serde_json::from_slice(body).and_then(serde_json::from_value::<T>).map_err(|error| self.unexpected(&error))
+        let mut answer: serde_json::Value = self.decode_exact(body)?;
+        if let Ok(known) = T::deserialize(&answer) {
+            return Ok(known);
+        }
+        let unknown = Shapes::current().fit_answer(method.as_str(), path, &mut answer);
+        let fitted = T::deserialize(&answer).map_err(|error| self.unexpected(&error))?;
+        if let Some(first) = unknown.iter().find(|unknown| unknown.code.is_some()).or(unknown.first()) {
+            let note = format!("the control plane is newer: update this command line to see {first}");
+            self.outdated.call_once(|| self.console.note(&inert(&note)));
+        }
+        Ok(fitted)
     }
 
     /// Parses a response whose parts keep their exact bytes.
@@ -183,6 +198,7 @@ impl<'a> Api<'a> {
             let headers: &[_] = if body.is_empty() { &[] } else { &[JSON] };
             let mut signed = self.signer.headers(method, uri, headers, body, SystemTime::now())?;
             signed.extend(headers.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
+            signed.push((RELEASE_HEADER.to_owned(), Release::CURRENT.to_string()));
             Ok(self.client.call(method, uri, &signed, body))
         };
         // Each attempt has a new signature, because a signature expires after minutes. Signing can fail too; that is
@@ -192,7 +208,7 @@ impl<'a> Api<'a> {
             Ok(outcome) => outcome,
             Err(error) => {
                 failure = Some(error);
-                Ok(Response { status: 0, body: Vec::new() })
+                Ok(Response { status: 0, release: None, body: Vec::new() })
             }
         })?;
         if let Some(error) = failure {
@@ -262,10 +278,24 @@ fn pause(attempt: u32) -> Duration {
 
 /// The error for a response that is not a success.
 fn refusal(response: &Response) -> CliError {
-    if let Ok(error) = serde_json::from_slice::<ApiError>(&response.body) {
-        return CliError::Refused(Box::new(error.error));
-    }
     let status = response.status;
+    if let Ok(ApiError { mut error }) = serde_json::from_slice(&response.body) {
+        if response.release < Some(Release::CURRENT) && is_about_something_unknown(&error) {
+            let release = response.release.map_or_else(|| "0.2 or 0.1".to_owned(), |release| release.to_string());
+            error.message = format!(
+                "the control plane has release {release}, which is too old for what is new in this command line ({}), and needs \
+                 an update for that (docs/upgrade.md): {}",
+                Release::CURRENT,
+                error.message
+            );
+        }
+        return CliError::Refused(Box::new(error));
+    }
+    let body: serde_json::Value = serde_json::from_slice(&response.body).unwrap_or_default();
+    let text = |pointer| body.pointer(pointer).and_then(serde_json::Value::as_str).map(inert);
+    if let (Some(reason), Some(message)) = (text("/error/reason"), text("/error/message")) {
+        return CliError::UnknownRefusal { status, reason, message };
+    }
     let message = gateway_message(&response.body);
     let next = match status {
         401 | 403 => "check the credentials, the permission execute-api:Invoke, the region and this machine's clock",
@@ -274,6 +304,13 @@ fn refusal(response: &Response) -> CliError {
         _ => "check PLANGATE_API and this program's version",
     };
     CliError::RequestRefused { status, message, next }
+}
+
+/// Whether the control plane does not know a route, a parameter, a field or a value of the request.
+fn is_about_something_unknown(error: &ApiErrorBody) -> bool {
+    let words = ["unknown field", "unknown variant", "unknown query parameter", "has a parameter besides"];
+    error.reason == Reason::NoSuchRoute
+        || error.reason.status() == 400 && words.iter().any(|words| error.message.contains(words))
 }
 
 fn presigned(address: &str) -> Result<Uri, CliError> {

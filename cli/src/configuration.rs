@@ -53,7 +53,7 @@ pub(crate) fn all(api: &Api<'_>, kind: DocumentKind) -> Result<Vec<Document>, Cl
 /// As [`all`].
 pub(crate) fn workspaces_with_status(api: &Api<'_>) -> Result<Vec<Document>, CliError> {
     match list(api, DocumentKind::Workspace, &[("status", "true")]) {
-        // A control plane of an earlier release refuses the parameter.
+        // A control plane of release 0.1 refuses the parameter.
         Err(error) if error.is(Reason::InvalidRequest) => all(api, DocumentKind::Workspace),
         documents => documents,
     }
@@ -93,7 +93,7 @@ fn list_once(
     }
 }
 
-/// The workspaces that a parameter selects. A control plane of an earlier release refuses the parameter, and lists all.
+/// The workspaces that a parameter selects. A control plane of release 0.1 refuses the parameter, and lists all.
 fn selected(api: &Api<'_>, parameter: (&str, &str)) -> Result<Vec<Document>, CliError> {
     match api.get::<DocumentsAnswer>(&["v1", collection(DocumentKind::Workspace)], &[parameter]) {
         Err(error) if error.is(Reason::InvalidRequest) => all(api, DocumentKind::Workspace),

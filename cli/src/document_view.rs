@@ -74,7 +74,7 @@ fn comment(line: &str, paint: Paint) -> String {
 
 /// Documents of one kind in a table.
 pub(crate) fn documents(kind: DocumentKind, documents: &[Document], now: Timestamp, paint: Paint) -> String {
-    // Control planes of earlier releases do not return the status.
+    // Control planes of release 0.1 do not return the status.
     let with_status = documents.iter().any(|document| document.status.is_some());
     let columns: &[&str] = match kind {
         DocumentKind::Workspace if with_status => &["ID", "OWNER", "NAME", "ENGINE", "LOCK", "LAST RUN"],

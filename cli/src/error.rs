@@ -20,6 +20,16 @@ pub(crate) enum CliError {
     /// The API refused; its message contains the next step.
     #[error("{}", refusal(.0))]
     Refused(Box<ApiErrorBody>),
+    /// The API refused for a reason of a later release.
+    #[error("{message} ({reason})")]
+    UnknownRefusal {
+        /// The HTTP status.
+        status: u16,
+        /// The code, with control characters escaped.
+        reason: String,
+        /// The message, with control characters escaped.
+        message: String,
+    },
     /// AWS refused the request before it reached plangate: a missing permission or an invalid signature.
     #[error("the request was refused with status {status}{}; {next}", in_parentheses(.message))]
     RequestRefused {
@@ -104,7 +114,9 @@ pub(crate) enum CliError {
         found: Digest,
     },
     /// The projection cannot be read.
-    #[error("the projection cannot be read: {0}; report this to the operators of plangate")]
+    #[error(
+        "the projection cannot be read: {0}; update this command line if the control plane is newer, or else report this to the operators of plangate"
+    )]
     Projection(String),
     /// The digests of the audit chain do not fit together.
     #[error("the audit chain is broken: {0}; report this to the operators of plangate")]
@@ -207,18 +219,20 @@ impl CliError {
             Self::Usage(_) => Exit::Usage,
             Self::Refused(body) if body.reason == Reason::ApprovalsMissing => Exit::Waiting,
             Self::Refused(body) if body.reason.status() < 500 => Exit::Refused,
-            Self::RequestRefused { status: 400..500, .. } | Self::DigestMismatch { .. } | Self::Bundle(_) => {
-                Exit::Refused
-            }
+            Self::UnknownRefusal { status: 400..500, .. }
+            | Self::RequestRefused { status: 400..500, .. }
+            | Self::DigestMismatch { .. }
+            | Self::Bundle(_) => Exit::Refused,
             _ => Exit::Error,
         }
     }
 
     /// The stable reason code for `--json`: that of the API, of the bundle, or of the kind of error.
-    pub(crate) fn reason(&self) -> &'static str {
+    pub(crate) fn reason(&self) -> &str {
         match self {
             Self::Usage(_) => "usage",
             Self::Refused(body) => body.reason.code(),
+            Self::UnknownRefusal { reason, .. } => reason,
             Self::RequestRefused { .. } => "request-refused",
             Self::UnexpectedResponse { .. } => "answer-not-understood",
             Self::NoResponse { .. } | Self::Store { .. } => "no-answer",

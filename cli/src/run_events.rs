@@ -3,7 +3,7 @@
 use plangate_core::audit::{self, AuditEvent, Chain, ChainHead, EventKind};
 use plangate_core::ids::RunId;
 use plangate_core::run::Run;
-use plangate_wire::{AnnotationView, AuditAnswer, EventView};
+use plangate_wire::{AnnotationView, AuditAnswer, EventView, Shapes};
 
 use crate::api::Api;
 use crate::error::CliError;
@@ -35,12 +35,11 @@ pub(crate) fn verify(run: &Run, events: &[EventView]) -> Result<Option<ChainHead
     let pairs = events.iter().map(|view| (view.event.get(), view.digest));
     let head = audit::verify(&Chain::Run(run.id.clone()), pairs)?;
     // A chain without its last events is still valid. The record shows which event must be there.
-    let has_status =
-        |view: &EventView| match serde_json::from_str::<AuditEvent>(view.event.get()).map(|event| event.what) {
-            Ok(EventKind::RunEnded { status, .. }) => status == run.status,
-            Ok(EventKind::RunProposed { .. }) => !run.status.is_terminal(),
-            _ => false,
-        };
+    let has_status = |view: &EventView| match read(view).map(|event| event.what) {
+        Ok(EventKind::RunEnded { status, .. }) => status == run.status,
+        Ok(EventKind::RunProposed { .. }) => !run.status.is_terminal(),
+        _ => false,
+    };
     if events.iter().any(has_status) { Ok(head) } else { Err(CliError::ChainCut { status: run.status }) }
 }
 
@@ -52,11 +51,23 @@ pub(crate) fn annotations(api: &Api<'_>, run: &Run) -> Result<Vec<AnnotationView
     let events = fetch(api, &run.id)?;
     verify(run, &events)?;
     let annotation = |view: &EventView| {
-        let AuditEvent { seq, at, actor: by, what, .. } = serde_json::from_str(view.event.get()).ok()?;
+        let AuditEvent { seq, at, actor: by, what, .. } = read(view).ok()?;
         match what {
             EventKind::RunAnnotated { note, corrects } => Some(AnnotationView { seq, by, at, note, corrects }),
             _ => None,
         }
     };
     Ok(events.iter().filter_map(annotation).collect())
+}
+
+/// Reads an event. One of a later release is read without what this program does not know.
+///
+/// # Errors
+/// It is no event.
+pub(crate) fn read(view: &EventView) -> serde_json::Result<AuditEvent> {
+    serde_json::from_str(view.event.get()).or_else(|_| {
+        let mut event = serde_json::from_str(view.event.get())?;
+        Shapes::current().fit_document("audit-event", &mut event);
+        serde_json::from_value(event)
+    })
 }

@@ -82,6 +82,7 @@ functions:
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
     - PLANGATE_FORGES
+    - PLANGATE_OLDEST_CLIENT
     - PLANGATE_CONFIGURATION_REVIEW
   page:
     description: shows the change of a run to people who have its link. It verifies the link before it reads anything, and writes nothing.
@@ -218,6 +219,7 @@ variables:
   PLANGATE_LONGEST_PLAN_EXPIRY: "!Ref LongestPlanExpirySeconds"
   PLANGATE_MACHINE_APPLICABLE: "!Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable"
   PLANGATE_MACHINE_PLAN_ONLY: "!Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only"
+  PLANGATE_OLDEST_CLIENT: "!Ref OldestClient"
   PLANGATE_ORDER_KEY: "!If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]"
   PLANGATE_PAGES: '!If [HasPages, !GetAtt Api.ApiEndpoint, ""]'
   PLANGATE_PAGE_KEY: "!GetAtt PageKey.Arn"

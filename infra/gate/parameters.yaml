@@ -27,6 +27,11 @@ RecordFormat:
   Default: "1"
   AllowedValues: ["1", "2", "3"]
   Description: Newest format of records that the functions write. Release 0.1 reads format 1, release 0.2 also format 2, release 0.3 also format 3. Raising it closes the way back to a release that cannot read it. `make deploy` sets this.
+OldestClient:
+  Type: String
+  Default: "0.2"
+  AllowedValues: ["0.1", "0.2"]
+  Description: Release whose answers a client gets that states none, as the command lines of 0.1 and 0.2 do. `make deploy` sets 0.1 in an update from release 0.1.
 EarlierTaskDefinitions:
   Type: CommaDelimitedList
   Default: ""
@@ -176,7 +181,7 @@ SharedRolePaths:
   Type: String
   Default: ENABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of earlier releases have such roles (docs/upgrade.md). `make deploy` disables this for a new control plane.
+  Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/upgrade.md). `make deploy` disables this for a new control plane.
 LongestPlanExpirySeconds:
   Type: Number
   Default: 604800

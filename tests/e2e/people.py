@@ -38,6 +38,8 @@ class Answer:
 class Person:
     """Somebody with an IAM role of their own, which may call the API and nothing else."""
 
+    release = {"plangate-release": "0.3"}
+
     def __init__(self, world, name, session_name=None):
         self.world, self.name = world, name
         self.session = world.gate.person(name, session_name) if name != "administrator" else world.gate.admin()
@@ -69,7 +71,7 @@ class Person:
         """
         content = body if isinstance(body, bytes) else b"" if body is None else json.dumps(body).encode()
         url = urllib.parse.urlsplit(self.world.gate.api)
-        request = botocore.awsrequest.AWSRequest(method, f"{self.world.gate.api}{path}", data=content, headers={"content-type": "application/json"})
+        request = botocore.awsrequest.AWSRequest(method, f"{self.world.gate.api}{path}", data=content, headers={"content-type": "application/json", **self.release})
         botocore.auth.SigV4Auth(self.session.get_credentials(), "execute-api", REGION).add_auth(request)
         connection = http.client.HTTPConnection("127.0.0.1", url.port, timeout=60)
         try:

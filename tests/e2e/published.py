@@ -132,11 +132,17 @@ class Stored:
         if wrong:
             raise Unpublished("\n".join(wrong[:5]))
 
+    def documents(self):
+        """Place, schema and content of all that was looked at and not judged yet."""
+        return [(place, *each) for place, (schema, content) in self._found.items() for each in self._documents(place, schema, content)]
+
     @staticmethod
     def _documents(place, schema, content):
         value = json.loads(content)
         if schema == "events":
             return [("audit-event.v1.json", json.loads(value["event"]["S"]))]
+        if schema == "projection.v2.json" and value.get("format") == 1:
+            return [("projection.v1.json", value)]
         if schema != "items":
             return [(schema, value)]
         if "body" not in value:

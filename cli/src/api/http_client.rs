@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use http::{Method, Request, Uri};
+use plangate_wire::{RELEASE_HEADER, Release};
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 use ureq::{Agent, Error, Proxy, SendBody, Timeout};
@@ -26,6 +27,8 @@ const MINIMUM_RATE: u64 = 10_000;
 pub(crate) struct Response {
     /// The HTTP status.
     pub(crate) status: u16,
+    /// The release of the control plane, if it states one.
+    pub(crate) release: Option<Release>,
     /// The body.
     pub(crate) body: Vec<u8>,
 }
@@ -191,11 +194,12 @@ impl HttpClient {
         }
         let mut response = self.agent.run(configured.build()).map_err(failed)?;
         let status = response.status().as_u16();
+        let release = response.headers().get(RELEASE_HEADER).and_then(|text| Release::parse(text.to_str().ok()?));
         let body = response.body_mut().with_config().limit(limit).read_to_vec().map_err(|error| {
             // The server has received the request, so only the response is lost.
             SendError { reached: true, ..failed(error) }
         })?;
-        Ok(Response { status, body })
+        Ok(Response { status, release, body })
     }
 }
 

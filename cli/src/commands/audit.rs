@@ -9,7 +9,7 @@ mod signed_approvals;
 mod signed_receipts;
 pub(crate) mod verify;
 
-use plangate_core::audit::{AuditEvent, ChainHead, EventKind};
+use plangate_core::audit::{ChainHead, EventKind};
 use plangate_core::run::approvers::in_words;
 use plangate_core::run::{Actor, Choice, DecisionRecord, Surface};
 use plangate_wire::EventView;
@@ -64,7 +64,7 @@ fn events_table(events: &[EventView], paint: Paint) -> String {
     let rows: Vec<Vec<String>> = events
         .iter()
         .enumerate()
-        .map(|(index, view)| match serde_json::from_str::<AuditEvent>(view.event.get()) {
+        .map(|(index, view)| match run_events::read(view) {
             Ok(event) => vec![event.seq.to_string(), moment(event.at), actor(&event.actor), description(&event.what)],
             Err(_) => vec![(index + 1).to_string(), "?".to_owned(), "?".to_owned(), "cannot be read".to_owned()],
         })

@@ -280,7 +280,7 @@ fn an_export_has_the_signatures_and_verify_names_who_signed() {
         write(&approvals, &changed);
         assert_eq!(finding(&folder), (of_run.clone(), "approval-not-signed".to_owned()));
     }
-    // As an earlier release has exported it.
+    // As release 0.1 has exported it.
     std::fs::remove_file(&approvers).unwrap();
     let old = verify(&folder, &["--json"]);
     assert_eq!((old.code, &old.json()["approvals"]), (0, &Value::Null), "{old:?}");
@@ -353,7 +353,7 @@ fn runs_need_no_signatures_after_enough_people_have_ended_the_requirement() {
 #[test]
 fn an_export_without_parameter_store_has_the_rest() {
     let cases = [
-        ("AccessDeniedException", 0, "auditors of a control plane of an earlier release may not read it"),
+        ("AccessDeniedException", 0, "auditors of a control plane of release 0.1 may not read it"),
         ("ValidationException", 1, "The export has everything else"),
     ];
     for (error, code, reason) in cases {

@@ -203,7 +203,7 @@ fn receipts_are_verified_with_the_keys_of_their_phases_and_compared_with_the_eve
 
     write(&folder, "receipt-keys.jsonl", &[json!({"workspace": workspace_id(), "value": "{}"})]);
     assert!(verify(&folder, &[]).out.contains(&format!("`ws/{}` has a receipt", workspace_id())));
-    // As an earlier release has exported it.
+    // As release 0.1 has exported it.
     std::fs::remove_file(folder.join("receipt-keys.jsonl")).unwrap();
     let said = verify(&folder, &["--json"]);
     assert_eq!((said.code, &said.json()["receipts"]), (0, &Value::Null));

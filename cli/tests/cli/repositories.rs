@@ -47,7 +47,7 @@ fn document(number: u8, name: &str) -> Value {
         "spec": {"name": name, "pull_requests": rules}})
 }
 
-/// A gate that plans everything. `published` is its answer to reports; an earlier release does not have them.
+/// A gate that plans everything. `published` is its answer to reports; release 0.1 does not have them.
 fn planning(published: Option<bool>) -> Gate {
     Gate::answering(move |request, _| answer(request, published))
 }

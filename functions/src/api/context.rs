@@ -11,6 +11,7 @@ use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_core::record_format::RecordFormat;
 use plangate_core::time::Timestamp;
+use plangate_wire::Release;
 
 /// The interfaces to AWS, the settings of this installation, and the time of the request.
 #[derive(Clone, Copy)]
@@ -40,6 +41,8 @@ pub(crate) struct RequestContext<'a> {
     pub(crate) rules: ConfigurationRules,
     /// What may be written.
     pub(crate) format: RecordFormat,
+    /// The release of clients that state none.
+    pub(crate) oldest_client: Release,
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
     pub(crate) now: Timestamp,

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use plangate_control::Refusal;
 use plangate_control::configuration::access::CallerIdentity;
 use plangate_core::untrusted;
-use plangate_wire::{ApiError, ApiErrorBody, Reason};
+use plangate_wire::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -72,6 +72,7 @@ impl HttpAnswer {
             ("content-type", "application/json"),
             ("cache-control", "no-store"),
             ("x-content-type-options", "nosniff"),
+            (RELEASE_HEADER, plangate_release::VERSION),
         ]);
         Self { status_code, headers, body }
     }

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_core::time::Timestamp;
+use plangate_wire::Release;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_events};
@@ -16,6 +17,7 @@ mod decode;
 mod document_list;
 mod freezes;
 mod held_changes;
+mod old_clients;
 mod policy_tests;
 mod pull_requests;
 mod reading;
@@ -76,6 +78,7 @@ async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp)
         longest_plan_expiry: *longest_plan_expiry,
         rules: clients.configuration_rules(),
         format: clients.format,
+        oldest_client: Release::parse(&optional_env("PLANGATE_OLDEST_CLIENT")).unwrap_or(Release::V0_1),
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
         now,
     };

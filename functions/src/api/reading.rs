@@ -18,10 +18,11 @@ use plangate_core::protocol::log_parts::{MAX_PARTS, names_next_part};
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::types::Phase;
-use plangate_wire::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, RunAnswer, RunView};
+use plangate_wire::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, Release, RunAnswer, RunView};
 use serde_json::value::RawValue;
 
 use crate::api::context::RequestContext;
+use crate::api::old_clients::fit_chain;
 use crate::api::runs::id;
 use crate::api::waiting;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
@@ -174,7 +175,7 @@ impl Place {
         Some(Self { part: part.parse().ok().filter(|part| (2..=MAX_PARTS).contains(part))?, line: line.parse().ok()? })
     }
 
-    /// The cursor. Clients of earlier releases know that of the first part.
+    /// The cursor. Clients of release 0.1 know that of the first part.
     fn cursor(self) -> String {
         if self.part == 1 { format!("line:{}", self.line) } else { format!("part:{}:{}", self.part, self.line) }
     }
@@ -211,7 +212,16 @@ pub(crate) async fn audit(
         Some(text) => text.parse::<u64>().map_err(|_| invalid())?,
     };
     let run = readable(context, caller, run, Action::Read).await?;
-    let mut stored = context.store.events(&Chain::Run(run.id), from, EVENTS).await?;
+    let (chain, release) = (Chain::Run(run.id), event.release(context.oldest_client));
+    let mut stored = if release > Release::V0_2 {
+        context.store.events(&chain, from, EVENTS).await?
+    } else {
+        // The digest of a fitted event depends on all events before it.
+        let before = u32::try_from(from.saturating_sub(1)).unwrap_or(u32::MAX) as usize;
+        let mut events = context.store.events(&chain, 1, before + EVENTS).await?;
+        fit_chain(&chain, &mut events, release);
+        events.into_iter().filter(|event| event.seq >= from).take(EVENTS).collect()
+    };
     let texts: Vec<&str> = stored.iter().map(|event| event.bytes.as_str()).collect();
     let fits = within(&texts, EVENTS);
     let more = fits < stored.len() || stored.len() == EVENTS;

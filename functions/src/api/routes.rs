@@ -19,10 +19,11 @@ use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 /// Answers a request.
 pub(crate) async fn answer(context: &RequestContext<'_>, event: &HttpRequest) -> HttpAnswer {
-    match authenticated(context, event).await {
+    let answer = match authenticated(context, event).await {
         Ok(answer) => answer,
         Err(error) => refuse(context.store, context.refused_callers, "api", event, error, context.now).await,
-    }
+    };
+    answer.fitted(event, context.oldest_client)
 }
 
 /// Identifies the caller, and answers the request.

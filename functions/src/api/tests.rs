@@ -217,6 +217,7 @@ impl World {
             forges: "GitHub.com, https://gitlab.example.com:8443",
             longest_plan_expiry: 7200,
             rules: ConfigurationRules { second_person: false },
+            oldest_client: plangate_wire::Release::CURRENT,
             format: RecordFormat::of_parameter(&self.record_format.to_string()),
             pages: Some(PageLinks { key: &Keys, api: "https://gate.example" }),
             now: step.now,

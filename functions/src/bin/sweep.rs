@@ -81,7 +81,7 @@ async fn after_receipt(clients: &Clients, key: &str) -> Result<bool, Error> {
     if token.is_none()
         && let Some((run, phase)) = receipt_of_key(key)
     {
-        // Runners of earlier releases do not store the token with the receipt.
+        // Runners of release 0.1 do not store the token with the receipt.
         token = clients.tasks.awaited(&run, phase).await?.map(|task| task.token);
     }
     let token = token.filter(|token| token != NO_TASK_TOKEN);

@@ -15,7 +15,7 @@ use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_core::record_format::{Feature, RecordFormat};
 use plangate_core::time::Timestamp;
-use plangate_wire::{PurgeRequest, RunAnswer, RunView};
+use plangate_wire::{PurgeRequest, Release, RunAnswer, RunView};
 use serde::{Deserialize, Serialize};
 
 use crate::api::refusals::refuse;
@@ -62,7 +62,7 @@ async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Resu
                 Ok(answer) => answer,
                 Err(error) => refuse(store, &REFUSED_CALLERS, "purge", &request, error, now).await,
             };
-            Ok(Answer::Request(answer))
+            Ok(Answer::Request(answer.fitted(&request, Release::V0_2)))
         }
         Event::Schedule(Schedule {}) => Ok(Answer::Schedule(expire_bundles(store, objects, now).await?)),
     }

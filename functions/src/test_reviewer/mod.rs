@@ -13,6 +13,7 @@ use plangate_control::refused_callers::RefusedCallers;
 use plangate_core::ids::{RunId, WorkspaceId};
 use plangate_core::time::Timestamp;
 use plangate_rules::Sandbox;
+use plangate_wire::Release;
 
 use crate::api::refusals::refuse;
 use crate::api::routes::no_such_route;
@@ -33,10 +34,11 @@ async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp)
     add_request_to_log(request.request_id());
     let Clients { store, administrator, .. } = clients;
     let reviewers = clients.reviewers(Box::new(Sandbox::of_this_program()));
-    Ok(match answer(store, &reviewers, administrator, &request, now).await {
+    let answer = match answer(store, &reviewers, administrator, &request, now).await {
         Ok(answer) => answer,
         Err(error) => refuse(store, &REFUSED_CALLERS, "test-reviewer", &request, error, now).await,
-    })
+    };
+    Ok(answer.fitted(&request, Release::V0_2))
 }
 
 /// `POST /v1/workspaces/{id}/test-reviewer`.

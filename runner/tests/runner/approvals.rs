@@ -189,7 +189,7 @@ fn a_list_that_is_broken_or_cannot_be_read_never_means_that_no_signature_is_need
             let (reason, detail) = refused(&stage);
             assert_eq!(reason, FailureReason::ApproversInvalid, "{detail}");
             assert!(detail.contains(expected), "{detail}");
-            // Functions of the previous release know neither the reason nor a list of approvers.
+            // Functions of release 0.1 know neither the reason nor a list of approvers.
             if stage.order["phase"] == "apply" {
                 stage.record_format = "1";
                 stage.memory.delete(EXCHANGE, &format!("receipts/{WS}/{RUN}/apply.json"));
@@ -213,7 +213,7 @@ fn the_receipt_of_a_plan_names_the_people_who_can_sign() {
     assert_eq!((approvers.version, approvers.required), (11, 2));
     assert_eq!(approvers.approvers[1].key, keys()[1].public());
     assert_eq!(planned(0, "2").approvers, None);
-    assert_eq!(planned(1, "1").approvers, None, "functions of the previous release cannot read it");
+    assert_eq!(planned(1, "1").approvers, None, "functions of release 0.1 cannot read it");
 }
 
 /// A configuration with a program that the projection leaves out.

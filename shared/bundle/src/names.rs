@@ -18,7 +18,7 @@ pub(crate) enum Fate {
     Keep,
     /// A build passes over it; an archive that has it is refused.
     LeaveOut(&'static str),
-    /// A build passes over it; an archive may have it, because earlier releases put it there.
+    /// A build passes over it; an archive may have it, because release 0.1 put it there.
     Needless,
     /// It is refused on both sides.
     Refuse(&'static str),

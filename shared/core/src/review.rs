@@ -99,7 +99,7 @@ coded_enum! {
 }
 
 impl Cause {
-    /// The cause that a record of format 1 has instead. Functions of earlier releases know no others.
+    /// The cause that a record of format 1 has instead. Functions of release 0.1 know no others.
     #[must_use]
     pub const fn in_format_1(self) -> Self {
         match self {

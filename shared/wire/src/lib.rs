@@ -1,6 +1,6 @@
 //! The words of the API: requests, answers and refusals, as the command line sends and the gate reads them.
 //!
-//! Requests deny unknown fields; answers are open to new ones, so that an older command line goes on working.
+//! Requests deny unknown fields; [`Shapes`] lets programs of other releases read the answers.
 
 mod audit;
 mod bundles;
@@ -14,8 +14,10 @@ mod locks;
 mod logs;
 mod pull_requests;
 mod reason;
+mod release;
 mod reviewer_test;
 mod runs;
+mod shapes;
 mod state;
 mod trial;
 mod waiting;
@@ -38,8 +40,10 @@ pub use locks::{AcknowledgeRequest, Evidence, LockView, SuggestedCommand};
 pub use logs::LogAnswer;
 pub use pull_requests::{MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, ReportedResult, ReportedWorkspace};
 pub use reason::{ApiError, ApiErrorBody, Reason};
+pub use release::{RELEASE_HEADER, Release};
 pub use reviewer_test::ReviewerTest;
 pub use runs::{CancelRequest, ProjectionAnswer, ProposeRequest, RunAnswer, RunView, RunsAnswer, WholeProjection};
+pub use shapes::{Shapes, Unknown};
 pub use state::{AdoptAnswer, AdoptRequest, KnownView, OutsideView};
 pub use trial::{NotJudged, TrialAnswer, TrialRequest, TrialResult};
 pub use waiting::{ApplyHoursView, FreezeScope, FreezeView, LockHolder, QuarantineView, QueueView};

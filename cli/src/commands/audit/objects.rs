@@ -63,7 +63,7 @@ pub(super) fn report_missing(
 ) -> Result<(), CliError> {
     match &exported {
         Err(CliError::Store { place, detail }) if refusals.contains(&detail.as_str()) => {
-            let reason = "auditors of a control plane of an earlier release may not read it";
+            let reason = "auditors of a control plane of release 0.1 may not read it";
             console.note(&format!("{part} are not exported: `{place}` is refused. {reason}"));
             Ok(())
         }

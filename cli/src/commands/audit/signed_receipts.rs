@@ -167,7 +167,7 @@ fn examine(line: &RunReceipt, keys: &ReceiptKeys, events: &RunEvents, began_at: 
         return unsigned("another receipt is in the place");
     }
     let Some(signature) = &line.signature else {
-        // A run keeps the runner that it began with, which may be of an earlier release. The unsigned receipt cannot prove its own time.
+        // A run keeps the runner that it began with, which may be of release 0.1. The unsigned receipt cannot prove its own time.
         let first = keys.of(phase).map(|key| key.since).min();
         let is_older = first.zip(events.proposed_at).is_none_or(|(since, at)| at < since.plus_seconds(TOLERANCE));
         return if is_older { Ok(false) } else { unsigned("no signature") };

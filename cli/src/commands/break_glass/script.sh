@@ -74,7 +74,7 @@ if [ -n "$estate" ]; then
   printf 'The infrastructure is in another account. The providers get the role %s.\n' "$estate" >&2
   given=$(aws sts assume-role --role-arn "$estate" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
     --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $estate.
-If an earlier release created the stacks of this workspace, update both: the workspace's stack (make onboard), and infra/estate.yaml in
+If release 0.1 created the stacks of this workspace, update both: the workspace's stack (make onboard), and infra/estate.yaml in
 the target account. Until then, use your own access to that account. See docs/accounts.md"
   profile() { printf '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\naws_session_token = %s\n' "$@"; }
   {

@@ -50,7 +50,7 @@ pub(super) fn send(
     let report = PullRequestReport { pull_request: pull_request.clone(), commit: change.commit.clone(), workspaces };
     match api.send::<PullRequestAnswer>(&Method::PUT, &["v1", "pull-requests"], &report, RetryPolicy::Idempotent) {
         Ok(answer) => Ok(answer.published),
-        // An earlier release has no pull requests.
+        // Release 0.1 has no pull requests.
         Err(CliError::RequestRefused { status: 404, .. }) => Ok(false),
         Err(error) if error.is(Reason::NoSuchRoute) => Ok(false),
         Err(error @ (CliError::Refused(_) | CliError::RequestRefused { .. })) => {

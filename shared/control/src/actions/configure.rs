@@ -112,8 +112,8 @@ async fn attempt(
         change.check_source(&wanted.source)?;
     }
     change.check_etag(wanted.etag.as_deref())?;
-    change.check_format(context.format)?;
     let spec = change.after.as_ref().map(checked).transpose()?;
+    change.check_format(context.format)?;
 
     let needs_effects = validate_only || rules.second_person || right == WriteRight::WithSecondPerson;
     let effects = match needs_effects {

@@ -36,7 +36,7 @@ impl S3Objects {
         Self { client, bucket }
     }
 
-    /// The token of the execution that waits for the receipt with this key. Runners of earlier releases write none.
+    /// The token of the execution that waits for the receipt with this key. Runners of release 0.1 write none.
     ///
     /// # Errors
     /// The bucket does not answer, or the receipt does not exist.

@@ -250,7 +250,7 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
 
 /// Identifies the person who has an account of GitHub or GitLab, by its number, which the forge's API or a signed message names. The
 /// person has the same permissions as in the API (`R48`, `R50`). Only installations with record format 2 may let the caller act, because
-/// the previous release's functions cannot read [`Actor::Forge`].
+/// release 0.1's functions cannot read [`Actor::Forge`].
 ///
 /// # Errors
 /// The account has no principal, or the table does not answer.

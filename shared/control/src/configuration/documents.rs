@@ -42,13 +42,9 @@ pub(crate) struct StoredDocument {
 }
 
 impl StoredDocument {
-    /// Whether the functions of the previous release can read the document.
-    pub(crate) fn is_readable_by_previous_release(&self) -> bool {
-        let grant = Some(&self.spec).filter(|_| self.kind == DocumentKind::Grant);
-        let grant: Option<GrantSpec> = grant.and_then(|spec| serde_json::from_value(spec.clone()).ok());
-        let has_new_fields =
-            grant.is_some_and(|grant| !grant.namespaces.is_empty() || grant.until.is_some() || grant.limits.is_some());
-        self.source.is_default() && self.profile.is_none() && self.kind != DocumentKind::Profile && !has_new_fields
+    /// Whether a folder or a profile manages the document.
+    pub(crate) fn is_managed(&self) -> bool {
+        !self.source.is_default() || self.profile.is_some()
     }
 }
 

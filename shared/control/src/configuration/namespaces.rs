@@ -92,7 +92,7 @@ pub(crate) async fn writes(
     Ok(writes)
 }
 
-/// The writes that correct the lists of the namespaces that a grant names anew. Earlier releases do not keep these lists. There can be more
+/// The writes that correct the lists of the namespaces that a grant names anew. Release 0.1 does not keep these lists. There can be more
 /// of them than fit in one transaction: call this again until there are none, and write the grant only then.
 ///
 /// # Errors

@@ -3,9 +3,11 @@
 use plangate_core::config::workspace::WorkspaceSpec;
 use plangate_core::digest::Digest;
 use plangate_core::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, WorkOrder};
+use plangate_core::protocol::receipt::NEW_IMAGE;
 use plangate_core::run::{PinnedWorkspace, Run};
 use plangate_core::time::Timestamp;
 use plangate_core::types::Phase;
+use plangate_wire::{Release, Shapes};
 use serde::Serialize;
 
 use crate::error::Error;
@@ -91,6 +93,19 @@ pub(crate) fn unapproved(
         sealed: Sealed { bucket: spec.sealed_bucket.clone(), key_arn: spec.sealed_key.clone() },
         approved: None,
     }
+}
+
+/// What the plan order of a run has that an older runner refuses, as advice. Such a runner ends without a receipt.
+pub(crate) fn needs_newer_runner(run: &Run) -> Option<String> {
+    let order = unapproved(run, run.pinned.as_ref()?, Phase::Plan, run.updated_at, run.updated_at);
+    let mut order = serde_json::to_value(order).ok()?;
+    Shapes::back_to(Release::V0_1).find_map(|shapes| {
+        let unknown = shapes.fit_document("work-order", &mut order).into_iter().next()?;
+        let release = shapes.release();
+        Some(format!(
+            "a runner image of release {release} is too old for the {unknown} of this run: with one, {NEW_IMAGE}"
+        ))
+    })
 }
 
 /// The bytes of an order, whose digest is recorded.

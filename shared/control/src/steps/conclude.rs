@@ -16,6 +16,7 @@ use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::objects::{Objects, PutOutcome, claim_key, receipt_key, result_key};
 use crate::ports::tasks::{TaskState, Tasks};
+use crate::runs::orders::needs_newer_runner;
 use crate::runs::receipts::{is_log_of, verify_receipt};
 use crate::runs::terminate::{TerminatedRun, Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
@@ -88,10 +89,14 @@ fn failed_plan(run: &Run, caught: Option<&str>, actor: &Actor) -> Termination {
     if let Some(cancel) = &run.cancel {
         return canceled(cancel);
     }
+    let task_failed = |detail: &str| {
+        let advice = needs_newer_runner(run).map_or_else(String::new, |advice| format!("; {advice}"));
+        failure(FailureReason::PlanTaskFailed, format!("{detail}{advice}"))
+    };
     let failure = match caught {
-        Some("NoReceipt") => failure(FailureReason::PlanTaskFailed, "the plan task ended without a receipt"),
+        Some("NoReceipt") => task_failed("the plan task ended without a receipt"),
         Some("States.Timeout") => failure(FailureReason::PlanTimedOut, "the plan task exceeded its time limit"),
-        Some(name) => failure(FailureReason::PlanTaskFailed, format!("no receipt of the plan was recorded: {name}")),
+        Some(name) => task_failed(&format!("no receipt of the plan was recorded: {name}")),
         None => failure(FailureReason::ExecutionAborted, "the run's execution ended during the plan"),
     };
     Termination::failed(failure, actor.clone())

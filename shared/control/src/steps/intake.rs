@@ -116,7 +116,7 @@ fn verify_plan(run: &Run, receipt: Receipt) -> Result<(Receipt, Planned), PhaseF
     let invalid = |problem: &str| failure(FailureReason::ReceiptInvalid, problem);
     verify_receipt(run, Phase::Plan, run.plan_order, &receipt).map_err(invalid)?;
     if let Some(failure) = receipt.failure {
-        return Err(failure);
+        return Err(failure.explained());
     }
     let planned = receipt.planned.clone().ok_or_else(|| invalid("the receipt has neither a plan nor a failure"))?;
     let sealed = run.pinned.as_ref().map(|pinned| pinned.spec.sealed_bucket.as_str());

@@ -141,7 +141,7 @@ async fn workspaces_that_an_earlier_release_has_written_belong_to_their_namespac
     for number in 101..=160 {
         assert!(is_written(&world, "administrator", &workspace(number)).await);
     }
-    // The earlier release has moved one workspace, and kept no lists.
+    // Release 0.1 has moved one workspace, and kept no lists.
     let entry = |namespace: &str, number| Key::new(namespace_partition(namespace), id(number).to_string());
     for number in 102..=160 {
         let version = world.get(&entry("payments", number)).await.unwrap().unwrap().version;

@@ -72,7 +72,7 @@ async fn last_runs(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTre
     let noted = |workspace: &WorkspaceId| ledgers.get(workspace)?.attributes.get(LAST_RUN)?.parse::<RunId>().ok();
     let mut runs: BTreeMap<WorkspaceId, RunId> =
         workspaces.iter().filter_map(|workspace| Some((workspace.clone(), noted(workspace)?))).collect();
-    // Ledgers of earlier releases do not name the last run. The last applied one is known.
+    // Ledgers of release 0.1 do not name the last run. The last applied one is known.
     let others: Vec<WorkspaceId> = workspaces.iter().filter(|id| !runs.contains_key(*id)).cloned().collect();
     for (workspace, item) in read(store, &others, state_tracker_key).await? {
         runs.extend(parsed::<StateTracker>(&item).and_then(|tracker| Some((workspace, tracker.applied?))));

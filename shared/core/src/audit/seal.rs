@@ -1,6 +1,6 @@
 //! Events in the form in which they are stored: canonical bytes, linked by digests.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::audit::chain::{Chain, ChainHead};
 use crate::audit::event::{AuditEvent, EVENT_LIMIT, EventKind, EventSchema};
@@ -106,9 +106,12 @@ pub fn verify<'a>(
     let mut head: Option<ChainHead> = None;
     for (bytes, recorded) in events {
         let seq = head.as_ref().map_or(1, |head| head.seq + 1);
-        let event: AuditEvent = untrusted::parse("audit event", bytes.as_bytes(), EVENT_LIMIT)
-            .map_err(|error| ChainError::Unreadable { seq, error })?;
-        if event.seq != seq || event.chain != *chain || event.previous != head.map(|head| head.digest) {
+        // Only the links are interpreted, so that the events of later releases verify too.
+        let unreadable = |error| ChainError::Unreadable { seq, error };
+        let event: serde_json::Value =
+            untrusted::parse("audit event", bytes.as_bytes(), EVENT_LIMIT).map_err(unreadable)?;
+        let links: Links = untrusted::parse("audit event", bytes.as_bytes(), EVENT_LIMIT).map_err(unreadable)?;
+        if links.seq != seq || links.chain != *chain || links.previous != head.map(|head| head.digest) {
             return Err(ChainError::Broken { seq });
         }
         let digest = Digest::of(bytes.as_bytes());
@@ -118,6 +121,14 @@ pub fn verify<'a>(
         head = Some(ChainHead { seq, digest });
     }
     Ok(head)
+}
+
+/// The place of an event in its chain.
+#[derive(Deserialize)]
+struct Links {
+    chain: Chain,
+    seq: u64,
+    previous: Option<Digest>,
 }
 
 #[cfg(test)]

@@ -71,6 +71,24 @@ pub struct PhaseFailure {
     pub detail: String,
 }
 
+/// What to do about a runner's image that is too old.
+pub const NEW_IMAGE: &str = "an administrator has to run `make image PUSH=1` and `make deploy`; then propose again";
+
+impl PhaseFailure {
+    /// Names the real cause if a runner of release 0.1 has refused a link that the command line adds to the bundle.
+    #[must_use]
+    pub fn explained(mut self) -> Self {
+        if self.reason == FailureReason::BundleRefused
+            && self.detail.contains("`.terraform/planned` may not be in a bundle")
+        {
+            self.detail = format!(
+                "the runner image of release 0.1 is too old for files outside the proposed folder: {NEW_IMAGE}"
+            );
+        }
+        self
+    }
+}
+
 /// The result of a plan phase.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

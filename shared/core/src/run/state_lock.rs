@@ -11,7 +11,7 @@ const BY: &str = " by ";
 
 impl OrphanedLock {
     /// Adds the owner to the operation: `OperationTypeApply by ana@laptop`. It has no field of its own, because the functions of
-    /// an earlier release refuse a receipt with an unknown field.
+    /// release 0.1 refuse a receipt with an unknown field.
     #[must_use]
     pub fn owned_by(mut self, owner: &str) -> Self {
         if !owner.is_empty() {

@@ -6,7 +6,7 @@ use plangate_core::config::grant::Action;
 use plangate_core::config::source::Source;
 use plangate_core::config::workspace::WorkspaceSpec;
 use plangate_core::record_format::{Feature, FormatTooOld, RecordFormat};
-use plangate_wire::{Document, Reason};
+use plangate_wire::{Document, Reason, Release, Shapes};
 
 use crate::actions::configure::spec::parsed;
 use crate::configuration::configure_rights::{self, WriteRight};
@@ -102,11 +102,14 @@ impl Change {
 
     /// Requires that all functions can read the change.
     pub(super) fn check_format(&self, format: RecordFormat) -> Result<(), FormatTooOld> {
-        let is_new = |document: &StoredDocument| !document.is_readable_by_previous_release();
-        if self.after.is_none() || self.before().into_iter().chain(&self.after).any(is_new) {
+        if self.after.is_none() || self.before().into_iter().chain(&self.after).any(StoredDocument::is_managed) {
             format.require(Feature::ManagedDocuments)?;
         }
-        Ok(())
+        let (Some(after), Some(shapes)) = (&self.after, Shapes::back_to(Release::of_format(format)).last()) else {
+            return Ok(());
+        };
+        let unknown = shapes.fit_document(self.kind.as_str(), &mut after.spec.clone());
+        unknown.first().map_or(Ok(()), |unknown| Err(FormatTooOld { what: unknown.to_string(), format }))
     }
 
     /// The write that stores or deletes the document, and its new version, or the last one if it is deleted.

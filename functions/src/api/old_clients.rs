@@ -1,0 +1,98 @@
+//! The edge of the API: answers get the shapes of the release that the client understands.
+
+use plangate_control::ports::store::StoredEvent;
+use plangate_core::audit::{self, Chain};
+use plangate_core::digest::Digest;
+use plangate_wire::{RELEASE_HEADER, Reason, Release, Shapes};
+use serde_json::Value;
+
+use crate::events::api_gateway::{HttpAnswer, HttpRequest};
+
+impl HttpRequest {
+    /// The release that the client states, or else `unstated`.
+    pub(crate) fn release(&self, unstated: Release) -> Release {
+        self.header(RELEASE_HEADER).and_then(Release::parse).unwrap_or(unstated)
+    }
+}
+
+impl HttpAnswer {
+    /// The answer as the client of `request` can read it.
+    pub(crate) fn fitted(mut self, request: &HttpRequest, unstated: Release) -> Self {
+        let (release, path) = (request.release(unstated), request.path());
+        // Digests cover the exact bytes of these.
+        let is_exact = self.status_code == 200 && matches!(path.as_slice(), ["v1", "runs", _, "projection" | "audit"]);
+        if is_exact || release >= Release::CURRENT {
+            return self;
+        }
+        let Ok(mut body) = serde_json::from_str::<Value>(&self.body) else { return self };
+        if Shapes::back_to(release).flat_map(|shapes| shapes.fit_answer(request.method(), &path, &mut body)).count() > 0
+        {
+            let reason = body.pointer("/error/reason").and_then(Value::as_str).and_then(Reason::of_code);
+            self.status_code = reason.map_or(self.status_code, Reason::status);
+            self.body = body.to_string();
+        }
+        self
+    }
+}
+
+/// Fits the events of a chain, from its first one, and links them again: the command lines of 0.1 and 0.2 take an event with
+/// anything unknown for tampering. A broken chain stays as it is, so that they still report it.
+pub(crate) fn fit_chain(chain: &Chain, events: &mut [StoredEvent], release: Release) {
+    if audit::verify(chain, events.iter().map(|event| (event.bytes.as_str(), event.digest))).is_err() {
+        return;
+    }
+    let mut previous = Value::Null;
+    for stored in events {
+        let mut event: Value = serde_json::from_str(&stored.bytes).unwrap_or_default();
+        for shapes in Shapes::back_to(release) {
+            shapes.fit_document("audit-event", &mut event);
+        }
+        if let Some(link) = event.get_mut("previous") {
+            *link = previous;
+        }
+        stored.bytes = event.to_string();
+        stored.digest = Digest::of(stored.bytes.as_bytes());
+        previous = stored.digest.to_string().into();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use plangate_core::audit::{EventKind, SealedEvent};
+    use plangate_core::run::Actor;
+
+    use super::*;
+
+    /// Three events. Release 0.1 does not know the actor of the second.
+    fn events() -> Vec<StoredEvent> {
+        let forge = Actor::Forge { person: "bob".parse().unwrap(), host: "github.com".to_owned(), user: 7 };
+        let (mut head, at) = (None, "2026-11-30T05:00:00Z".parse().unwrap());
+        let seal = |actor| {
+            let event =
+                SealedEvent::next(Chain::Gate, head.as_ref(), at, actor, EventKind::RunQueued { place: 1 }).unwrap();
+            head = Some(event.head());
+            StoredEvent { seq: event.seq, bytes: event.bytes, digest: event.digest }
+        };
+        [Actor::Automatic, forge, Actor::Automatic].map(seal).into()
+    }
+
+    fn fitted(mut events: Vec<StoredEvent>, release: Release) -> Vec<StoredEvent> {
+        fit_chain(&Chain::Gate, &mut events, release);
+        events
+    }
+
+    #[test]
+    fn a_chain_keeps_its_digests_until_an_event_is_fitted() {
+        assert_eq!(fitted(events(), Release::V0_2), events());
+        let old = fitted(events(), Release::V0_1);
+        assert!(old[0] == events()[0] && !old[1].bytes.contains("github.com"));
+        audit::verify(&Chain::Gate, old.iter().map(|event| (event.bytes.as_str(), event.digest))).unwrap();
+    }
+
+    #[test]
+    fn a_changed_event_gets_no_new_digest() {
+        let mut changed = events();
+        changed[1].bytes = changed[1].bytes.replace("bob", "eve");
+        assert_eq!(fitted(changed.clone(), Release::V0_1), changed);
+    }
+}

@@ -1,0 +1,87 @@
+"""Real answers and records against the frozen schemas of 0.1 and 0.2. `make test-upgrade` runs the programs of these releases."""
+
+import pytest
+
+import frozen
+from auditor import sealed
+from gate import Person, gate_of_its_own
+from local.stack import ACCOUNT
+from runs import ACTIONS
+
+POLICY = {"schema": "plangate.policy.v1"}
+
+
+@pytest.fixture(scope="module")
+def world():
+    with gate_of_its_own("old-clients") as world:
+        yield world
+        world.scan_for_secrets()
+
+
+def client(world, release):
+    person = Person(world, "bob")
+    person.release = {"plangate-release": release} if release else {}
+    return person
+
+
+def problems(person, release, runs):
+    paths = ["/v1/runs", *(f"/v1/runs/{run.id}{part}" for run in runs for part in ("", "/audit", "/projection", "/log/plan"))]
+    return [f"{path}: {problem}" for path in paths for problem in frozen.of_answer(release, "GET", path, *person.call("GET", path))]
+
+
+def applied_and_failed(shop, *approvers):
+    """Two runs of a bot, for a person without a principal."""
+    run = shop.propose("--on-behalf-of", "emil", "-m", "Why", by="pipeline").wait("awaiting_approval")
+    for name in approvers:
+        run.decision(by=name)
+    run.ended_well("applied")
+    shop.configure('output "broken" { value = local.missing }\n', "broken.tf")
+    failed = shop.propose("--on-behalf-of", "emil", by="pipeline").ended_well("failed", "plan-errored")
+    (shop.folder / "broken.tf").unlink()
+    return [run, failed]
+
+
+def test_each_release_can_read_its_records_and_its_answers(world, workspace):
+    def waits_for_the_format(kind, identity, spec, what, etag=None):
+        message = world.document(kind, identity, spec, etag, expect=503)["error"]["message"]
+        assert what in message and "run `make deploy` once more" in message
+
+    world.person("pipeline")
+    etag = world.admin.ask("GET", "/v1/principals/pipeline")["document"]["etag"]
+    world.document("principal", "pipeline", {"person": "pipeline", "bot": True, "iam": [{"account": ACCOUNT, "role": "pipeline"}]}, etag)
+    shop = workspace(grants=dict.fromkeys(["alice", "bob", "carol", "pipeline"], ACTIONS))
+    two_people = {**POLICY, "protect": [{"types": ["*"], "on": ["any"]}], "approvals": [{"people": 2}]}
+    settings = {"plan_minutes": 30, "task_size": {"cpu": 2048, "memory": 8192}, "reviewer": {"binding": "rules"}}
+
+    world.gate.update(RecordFormat="1", OldestClient="0.1")
+    runs = applied_and_failed(shop, "bob")
+    for name, value in settings.items():
+        waits_for_the_format("workspace", shop.id, {**shop.spec, name: value}, name, shop.etag)
+    waits_for_the_format("policy", "two", two_people, "`approvals`")
+    waits_for_the_format("group", "security", {"members": ["bob"]}, "group")
+    waits_for_the_format("grant", "destroy", {"person": "bob", "workspaces": ["*"], "actions": ["propose", "destroy"]}, "`actions: destroy`")
+    proposal = {"request_id": "with-options", "workspace": shop.id, "kind": "plan-only", "bundle": runs[0].record["bundle"]["digest"]}
+    assert world.person("alice").refused("POST", "/v1/runs", {**proposal, "options": {"replace": ["terraform_data.shop"]}}) == (503, "unavailable")
+    assert frozen.of_records("0.1", world) == []
+
+    world.gate.update(RecordFormat="2")
+    world.document("policy", "two", two_people)
+    shop.change(policy="two", **settings)
+    shop.edit("replicas = 2", "replicas = 3")
+    runs += applied_and_failed(shop, "bob", "carol")
+    waits_for_the_format("policy", "public", {**POLICY, "public_values": ["orders"]}, "`public_values`")
+    assert frozen.of_records("0.2", world) == []
+    assert frozen.of_records("0.1", world), "format 2 has more"
+
+    unstated = client(world, None)
+    assert problems(unstated, "0.1", runs) == []
+    events = unstated.ask("GET", f"/v1/runs/{runs[2].id}/audit")["events"]
+    assert [each["event"]["previous"] for each in events[1:]] == [sealed(each["event"])[1] for each in events[:-1]]
+    assert unstated.ask("GET", f"/v1/runs/{runs[2].id}/audit?cursor=9")["events"] == events[8:]
+    assert problems(client(world, "0.2"), "0.1", runs), "a stated release counts"
+
+    world.gate.update(RecordFormat="3", OldestClient="0.2")
+    shop.edit("replicas = 3", "replicas = 4")
+    runs += applied_and_failed(shop, "bob", "carol")
+    assert problems(unstated, "0.2", runs) == problems(client(world, "0.1"), "0.1", runs) == []
+    assert unstated.ask("GET", f"/v1/runs/{runs[-1].id}")["run"]["proposer"]["unknown_person"]
