@@ -11,7 +11,7 @@ import dataclasses
 import pathlib
 import sys
 
-from . import DeployError, changes
+from . import DeployError, changes, record_format
 from .account import Account, agreed, say
 from .in_flight import InFlight
 from .onboard import NAME, stacks
@@ -30,6 +30,7 @@ class Deployment:
     account: Account
     settings: Settings
     release: Release
+    keep_format: bool = False
 
     @property
     def bucket(self):
@@ -59,9 +60,7 @@ class Deployment:
         template = (self.release.folder / "gate.yaml").read_text()
         if "\n  RunnerEngines:" in template:
             given["RunnerEngines"] = ",".join(f"{engine['name']} {engine['version']}" for engine in self.settings.image.get("engines", []))
-        if "\n  RecordFormat:" in template:
-            # During an update, functions of both releases run. Those of a release without the parameter read only format 1.
-            given["RecordFormat"] = "2" if not stands or "RecordFormat" in stands else "1"
+        given = {**record_format.parameters(stands, self.release, self.keep_format), **given}
         if "\n  SharedRolePaths:" in template:
             # Workspaces of an earlier release have roles in the shared paths; a new control plane has no such workspace.
             given.setdefault("SharedRolePaths", stands.get("SharedRolePaths", "ENABLED") if stands else "DISABLED")
@@ -107,12 +106,14 @@ class Deployment:
 KEEPERS = ("AWS::DynamoDB::Table", "AWS::S3::Bucket")
 
 
-def deploy(account, settings, release, yes=False, retire=False, anyway=False):
+def deploy(account, settings, release, yes=False, retire=False, anyway=False, keep_format=False):
     """The whole of `make deploy`; gives the outputs of the stack. Nothing is changed before the change set was agreed to."""
-    one, cloudformation = Deployment(account, settings, release), account.client("cloudformation")
+    one, cloudformation = Deployment(account, settings, release, keep_format), account.client("cloudformation")
     found = changes.describe(cloudformation, settings.stack)
     say(f"plangate {release.told}, release {release.digest[:16]}, for {release.manifest['architecture']}")
     say(f"into account {account.number}, {account.region}, as {account.caller['Arn']}")
+    if found and not anyway:
+        record_format.require_readable(changes.parameters(found), release)
     put = one.upload()
     say(f"uploaded {put} files to s3://{one.bucket}/{release.prefix}/" if put else f"s3://{one.bucket}/{release.prefix}/ is there already")
     flying = one.in_flight(found)
@@ -126,6 +127,8 @@ def deploy(account, settings, release, yes=False, retire=False, anyway=False):
         if not anyway:
             changes.discard(cloudformation, change_set)
             raise DeployError("nothing was changed. Wait until those runs have ended, or cancel them; --anyway carries it out, and they fail")
+    if warning := record_format.closes(change_set.before, change_set.parameters):
+        say(f"\n{warning}")
     if change_set.pending and not (yes or agreed("\nCarry this out?", "yes")):
         changes.discard(cloudformation, change_set)
         raise DeployError("nothing was changed")
@@ -134,8 +137,8 @@ def deploy(account, settings, release, yes=False, retire=False, anyway=False):
         say("\nECS has its role in this account now; it had none")
     outputs = changes.outputs(changes.execute(cloudformation, change_set, account.pause))
     tell(settings, change_set, outputs)
-    if change_set.parameters.get("RecordFormat") == "1":
-        say("\nrun make deploy once more: plangate then also records why a run is proposed, and shows moves, imports and the other parts of format 2 of the projection (docs/upgrade.md)")
+    for step in record_format.next_steps(change_set.parameters, release):
+        say(f"\n{step}")
     return outputs
 
 
@@ -158,6 +161,7 @@ def main():
     parser.add_argument("--yes", action="store_true", help="carry the change set out without asking")
     parser.add_argument("--retire-runners", action="store_true", help="allow no earlier revision of the runner, even if runs name it: see docs/key-rotation.md")
     parser.add_argument("--anyway", action="store_true", help="carry out an update that takes something from runs in flight")
+    parser.add_argument("--keep-format", action="store_true", help="do not raise RecordFormat, so that the way back stays open")
     parser.add_argument("--unchecked", action="store_true", help="deploy even if the checks before it find a problem")
     parser.add_argument("--pause", type=float, default=5, help=argparse.SUPPRESS)
     arguments = parser.parse_args()
@@ -166,7 +170,7 @@ def main():
         account = Account.of(settings.region, arguments.pause)
         if not arguments.unchecked:
             checks.require(account, settings, release.folder / "gate.yaml", release.folder / "run.asl.json")
-        deploy(account, settings, release, arguments.yes, arguments.retire_runners, arguments.anyway)
+        deploy(account, settings, release, arguments.yes, arguments.retire_runners, arguments.anyway, arguments.keep_format)
     except DeployError as error:
         sys.exit(f"error: {error}")
 

@@ -1,0 +1,63 @@
+"""Which format of records a deployment lets the functions write, and which clients they expect (docs/upgrade.md)."""
+
+from . import DeployError, template
+from .release import Release
+
+# The first release that reads each format.
+READERS = {1: "0.1", 2: "0.2", 3: "0.3"}
+
+
+def of_stack(parameters: dict[str, str]) -> int:
+    """The format of a stack. Release 0.1 has no such parameter."""
+    return int(parameters.get("RecordFormat", 1))
+
+
+def _declared(release: Release) -> dict[str, dict]:
+    return template.read((release.folder / "gate.yaml").read_text())["Parameters"]
+
+
+def newest(release: Release) -> int:
+    """The newest format that a release reads."""
+    return max(map(int, _declared(release).get("RecordFormat", {}).get("AllowedValues", [1])))
+
+
+def parameters(before: dict[str, str], release: Release, keep: bool) -> dict[str, str]:
+    """`RecordFormat` and `OldestClient`, as far as the release has them. `before` are the parameters of the stack, if it exists."""
+    # Functions of both releases run during an update, so only a deployment that keeps the release raises the format.
+    raises = not before or (before.get("CodePrefix") == release.prefix and not keep)
+    chosen = {
+        "RecordFormat": str(newest(release) if raises else min(of_stack(before), newest(release))),
+        "OldestClient": before.get("OldestClient", "0.1" if before and of_stack(before) == 1 else "0.2")}
+    return {name: chosen[name] for name in chosen.keys() & _declared(release).keys()}
+
+
+def require_readable(before: dict[str, str], release: Release) -> None:
+    """Refuses a release that cannot read the stored records."""
+    stored, readable = of_stack(before), newest(release)
+    if stored > readable:
+        raise DeployError(
+            f"nothing was changed: the records have format {stored} (RecordFormat), and release {READERS[readable]} cannot read them, so lists of runs would "
+            "fail. The way back to it is closed: deploy a release that reads this format (docs/upgrade.md#go-back)")
+
+
+def _way_back(old: int, new: int) -> str:
+    return "closes the way back to release " + " and ".join(name for number, name in READERS.items() if old <= number < new)
+
+
+def closes(before: dict[str, str], after: dict[str, str]) -> str | None:
+    """The warning for an update that raises the format."""
+    old, new = of_stack(before), of_stack(after)
+    if not before or new <= old:
+        return None
+    return f"this raises RecordFormat from {old} to {new}, and {_way_back(old, new)}. `make deploy KEEP_FORMAT=1` keeps it open."
+
+
+def next_steps(after: dict[str, str], release: Release) -> list[str]:
+    """What is left of an upgrade."""
+    steps, now, last = [], of_stack(after), newest(release)
+    if now < last:
+        steps.append(f"run make deploy once more when you want to stay with this release: it turns on the features of record format {last}, "
+                     f"and {_way_back(now, last)} (docs/upgrade.md#record-formats)")
+    if after.get("OldestClient") == "0.1":
+        steps.append('when no command line of release 0.1 is left, write "OldestClient": "0.2" into `parameters` (docs/upgrade.md#command-lines-and-pipelines)')
+    return steps
