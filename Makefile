@@ -71,7 +71,7 @@ provider: prerequisites
 
 # Test processes. With three, two cores are always busy.
 WORKERS ?= 3
-PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests --ignore tests/real
+PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests --ignore tests/real --ignore tests/upgrade
 
 .PHONY: test-stack
 test-stack: setup build provider
@@ -90,6 +90,10 @@ test-real: setup build ## take configurations through the stack with OpenTofu an
 	@$(if $(PLANGATE_PROVIDER_MIRROR),,$(PYTHON) -m local.tools providers)
 	@PLANGATE_ENGINE="$(or $(PLANGATE_ENGINE),$(TOOLS)/bin/tofu)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" \
 		$(OFFLINE) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py
+
+.PHONY: test-upgrade
+test-upgrade: setup build ## build releases 0.1 and 0.2 from the history, update them to this one, and use their programs
+	@$(PYTHON) -m pytest -o pythonpath=tests/e2e tests/upgrade
 
 .PHONY: test-deep
 test-deep: setup build provider ## run long random searches: Rust tests, all engines, then the stack
@@ -159,7 +163,7 @@ deploy-check: setup ## check the account and SETTINGS for what would make `make 
 
 .PHONY: deploy
 deploy: setup ## install or upgrade the control plane of SETTINGS with the release of `make package`; shows what changes, and asks
-	@$(PYTHON) -m deploy.gate $(SETTINGS) $(if $(YES),--yes) $(if $(UNCHECKED),--unchecked)
+	@$(PYTHON) -m deploy.gate $(SETTINGS) $(if $(YES),--yes) $(if $(UNCHECKED),--unchecked) $(if $(KEEP_FORMAT),--keep-format)
 
 .PHONY: onboard
 onboard: setup ## create the workspace NAME of SETTINGS, or update its stack; continues after an interruption

@@ -22,3 +22,18 @@ jobs:
           terraform_wrapper: false # the tests start the engine itself
       - run: .ci/install
       - run: make test-deep-stack DEEP_MINUTES=60 # prints its DEEP_SEED
+
+  upgrade:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the old releases are built from the history
+      - uses: hashicorp/setup-terraform@v3
+        with:
+          terraform_version: 1.11.4
+          terraform_wrapper: false # the tests start the engine itself
+      - run: .ci/install
+      - run: make test-upgrade
