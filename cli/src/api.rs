@@ -260,7 +260,9 @@ struct Temporary {
 impl Temporary {
     fn of(response: &Response) -> Self {
         if let Ok(error) = serde_json::from_slice::<ApiError>(&response.body) {
-            let unavailable = error.error.reason == Reason::Unavailable;
+            // A request that needs a newer record format has to wait for a deployment.
+            let unavailable =
+                error.error.reason == Reason::Unavailable && error.error.details.get("records_of").is_none();
             return Self { temporary: unavailable, harmless: unavailable, detail: "plangate is busy".to_owned() };
         }
         match response.status {

@@ -21,6 +21,7 @@ fn later_run() -> Value {
 fn unknown_fields_and_codes_are_read_and_the_request_states_the_release() {
     let gate = Gate::answering(|request, _| match request.path() {
         "/v1/runs" => ok(&json!({ "runs": [later_run()] })),
+        path if path.ends_with("/projection") => ok(&crate::runs::projection()),
         _ => ok(&json!({ "run": later_run() })),
     });
     let said = gate.run(&["runs", "--json"]);
@@ -32,6 +33,33 @@ fn unknown_fields_and_codes_are_read_and_the_request_states_the_release() {
     assert!(said.out.contains("quota-used: no more tasks"), "{said:?}");
     assert_eq!(said.err.matches("update this command line").count(), 1, "{said:?}");
     assert!(gate.seen().iter().all(|request| request.header("plangate-release") == Some("0.3")));
+}
+
+#[test]
+fn a_chain_with_unknown_events_and_fields_verifies() {
+    let ended = json!({ "type": "run-ended", "status": "failed", "guardrails": "eligible", "seconds": 9 });
+    let mut previous = None;
+    let events = [(1, json!({ "type": "run-paused" })), (2, ended)].map(|(seq, what)| {
+        let event = json!({
+            "schema": "plangate.audit-event.v1", "chain": format!("run/{}", run_id()), "seq": seq, "previous": previous,
+            "at": "2026-11-30T05:00:00Z", "actor": { "kind": "schedule" }, "what": what,
+        });
+        previous = Some(Digest::of(event.to_string().as_bytes()));
+        json!({ "event": event, "digest": previous })
+    });
+    let gate = Gate::answering(move |request, _| match request.path().ends_with("/audit") {
+        true => ok(&json!({ "events": events })),
+        false => ok(&answer(Status::Failed)),
+    });
+    let said = gate.run(&["audit", run_id().as_str()]);
+    assert!(said.code == 0 && said.out.contains("run-paused") && said.out.contains("2 events verified"), "{said:?}");
+}
+
+#[test]
+fn a_request_that_waits_for_a_deployment_is_not_repeated() {
+    let body = json!({ "error": { "reason": "unavailable", "message": "deploy", "details": { "records_of": "0.1" } } });
+    let gate = Gate::answering(move |_, _| Reply::Answer(503, body.to_string()));
+    assert_eq!((gate.run(&["runs"]).code, gate.seen().len()), (1, 1));
 }
 
 #[test]

@@ -349,7 +349,7 @@ async fn a_request_says_what_its_schema_says_and_nothing_else() {
 
 #[tokio::test]
 async fn destroying_everything_needs_a_permission_of_its_own() {
-    let world = World::new().await;
+    let world = World { record_format: 2, ..World::new().await };
     let bundle = Digest::of(b"bundle");
     world.objects.replace(&bundle_key(&workspace(), &bundle), b"bundle");
     let proposal = |number: u8, options: Value| {
@@ -683,7 +683,7 @@ async fn no_workspace_asks_for_a_longer_life_of_its_plans_than_the_gate_gives() 
 
 #[tokio::test]
 async fn a_group_is_a_document_and_a_policy_without_enough_approvers_gets_a_warning() {
-    let world = World::new().await;
+    let world = World { record_format: 2, ..World::new().await };
     let put = |number: u32, etag: &Value, spec: Value| json!({ "etag": etag, "request_id": format!("approvers-{number}"), "namespace": "default", "owner": "platform", "spec": spec });
     let group = put(1, &Value::Null, json!({ "members": ["cleo"] }));
     assert_eq!(world.reason("ana", "PUT", "/v1/groups/security", Some(group.clone())).await, "not-permitted");

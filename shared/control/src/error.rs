@@ -49,7 +49,8 @@ impl Refusal {
 
 impl From<FormatTooOld> for Error {
     fn from(error: FormatTooOld) -> Self {
-        Refusal::new(Reason::Unavailable, error.to_string()).into()
+        let details = serde_json::json!({ "records_of": error.format.release() });
+        Refusal::new(Reason::Unavailable, error.to_string()).with(details).into()
     }
 }
 
