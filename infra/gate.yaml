@@ -1582,6 +1582,13 @@ Resources:
         PolicyDocument:
           Version: "2012-10-17"
           Statement:
+          - Sid: CountQueuedRuns # approvers are told how many runs wait for their decision
+            Effect: Allow
+            Action: dynamodb:Query
+            Resource: !GetAtt MainTable.Arn
+            Condition:
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: ReadProjections
             Effect: Allow
             Action: s3:GetObject
@@ -2389,6 +2396,13 @@ Resources:
             - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#principal"]}
               "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
+          - Sid: CountQueuedRuns # approvers are told how many runs wait for their decision
+            Effect: Allow
+            Action: dynamodb:Query
+            Resource: !GetAtt MainTable.Arn
+            Condition:
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: ReadProjections
             Effect: Allow
             Action: s3:GetObject

@@ -25,7 +25,8 @@ def _part(part: dict[str, Any]) -> str:
         return moment.strftime("%b %-d at %H:%M")
     if part["type"] == "link":
         return f'<a href="{html.escape(part["url"], quote=True)}">{html.escape(part["text"])}</a>'
-    return html.escape(part["text"])
+    text = html.escape(part["text"])
+    return f"<b>{text}</b>" if part.get("style", {}).get("bold") else text
 
 
 def _element(element: dict[str, Any]) -> str:

@@ -40,7 +40,7 @@ pub(crate) fn print_planned(
     let (run, now) = (&view.run, clock::now()?);
     let change = projection.view()?;
     let overview = Overview::of(&change);
-    print(console, &overview, &ChangeArguments::default(), "\n")?;
+    print(console, &overview, &ChangeArguments::everything(), "\n")?;
     let findings = facts::findings(view, Some(&change));
     let question = facts::question(view, &overview, &findings, now, (console.paint, console.width()));
     console.out(&format!("\n{question}\n{}", next_steps(run, projection.digest(), now)))

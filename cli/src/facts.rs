@@ -2,20 +2,17 @@
 
 pub(crate) use plangate_comment::findings;
 use plangate_core::overview::{self, Explained, Fact, Overview, Weight};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{PlanRecord, Run};
 use plangate_core::time::Timestamp;
 use plangate_wire::RunView;
 
-use crate::format::{distance, moment};
+use crate::format::{distance, inert, moment};
 use crate::sheet::Sheet;
 use crate::style::{Paint, Tone};
-use crate::waiting;
 
 /// The width of the labels.
 pub(crate) const LABELS: usize = 14;
 
-/// The facts of the decision about a run, for the reader of its changes.
+/// The facts of the decision about a run, behind its whole change.
 pub(crate) fn question(
     view: &RunView,
     overview: &Overview,
@@ -25,33 +22,32 @@ pub(crate) fn question(
 ) -> String {
     let mut sheet = Sheet::new(paint, LABELS).within(width);
     sheet.heading("Decision");
-    add_facts(&mut sheet, &view.run, Some(overview), findings);
-    if let Some(plan) = view.run.plan.as_ref().filter(|_| view.run.status == Status::AwaitingApproval) {
-        sheet.row("expires", &expiry(plan, now));
-        let hours = waiting::hours(view);
-        let when = match (view.run.missing_approvals(), &hours) {
-            (Some(_), _) => ", as soon as nobody is missing",
-            (None, None) => ", at once",
-            (None, Some(_)) => "",
-        };
-        sheet.row("approval", &format!("applies exactly this plan{when}"));
-        if let Some(hours) = hours {
-            let text = sheet.tone(Tone::Wait, &hours);
-            sheet.row("apply hours", &text);
-        }
-    }
+    add_facts(&mut sheet, view, Some(overview), findings, now);
+    sheet.row("shown", "everything, above");
     sheet.into_text().trim_end().to_owned()
 }
 
-/// The time at which a plan expires, and how far away that is.
-pub(crate) fn expiry(plan: &PlanRecord, now: Timestamp) -> String {
-    format!("{}, {}", distance(plan.expires_at, now), moment(plan.expires_at))
+/// A time, and how far away it is.
+pub(crate) fn time(at: Timestamp, now: Timestamp) -> String {
+    format!("{}, {}", distance(at, now), moment(at))
 }
 
 /// Adds the facts of a decision to a sheet.
-pub(crate) fn add_facts(sheet: &mut Sheet, run: &Run, overview: Option<&Overview>, findings: &[Explained]) {
+pub(crate) fn add_facts(
+    sheet: &mut Sheet,
+    view: &RunView,
+    overview: Option<&Overview>,
+    findings: &[Explained],
+    now: Timestamp,
+) {
+    sheet.row("workspace", &inert(view.run.workspace_name()));
     let mut last = "";
-    for Fact { label, text, weight } in overview::facts(run, run.workspace_name(), overview, findings) {
+    for Fact { label, text, weight, at, .. } in overview::facts(&view.run, overview, findings, view.waiting()) {
+        let text = match at {
+            Some(at) if text.is_empty() => time(at, now),
+            Some(at) => format!("{text} {}", moment(at)),
+            None => text,
+        };
         let text = match weight {
             Weight::Plain => text,
             Weight::Notice => sheet.tone(Tone::Wait, &text),

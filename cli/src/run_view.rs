@@ -5,6 +5,7 @@ use plangate_core::protocol::approvers::ApproversSummary;
 use plangate_core::review::ReviewRecord;
 use plangate_core::run::approvers::{in_words, missing};
 use plangate_core::run::drift::DriftStatus;
+use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{
     Agreement, ApplyRecord, Choice, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Run,
 };
@@ -13,7 +14,7 @@ use plangate_core::types::LockFile;
 use plangate_wire::{AnnotationView, QueueView, RunView};
 
 use crate::confirmation;
-use crate::facts::{LABELS, add_facts, expiry};
+use crate::facts::{LABELS, add_facts, time};
 use crate::format::{self, actor, bytes, count, distance, inert, moment, remark, span};
 use crate::sheet::Sheet;
 use crate::state_lock;
@@ -24,6 +25,7 @@ use crate::waiting::{holder_text, hours, position};
 pub(crate) fn status(view: &RunView, now: Timestamp, paint: Paint) -> String {
     let mut sheet = Sheet::new(paint, LABELS);
     add_status(&mut sheet, view, now);
+    add_waiting(&mut sheet, view, now);
     sheet.into_text()
 }
 
@@ -38,10 +40,14 @@ pub(crate) fn summary(
     let run = &view.run;
     let mut sheet = Sheet::new(paint, LABELS).within(width);
     add_status(&mut sheet, view, now);
+    // Around a decision, its facts have the hours and the queue.
+    if !matches!(run.status, Status::AwaitingApproval | Status::Approved) {
+        add_waiting(&mut sheet, view, now);
+    }
     if let Some(applied) = run.derived_from.as_ref().filter(|_| run.looks_for_drift()) {
         sheet.row("checks", &format!("the apply of {applied}"));
     }
-    add_facts(&mut sheet, run, overview, findings);
+    add_facts(&mut sheet, view, overview, findings, now);
     add_options(&mut sheet, run);
     if let Some(decision) = &run.decision {
         let (choice, tone) = chosen(decision.choice);
@@ -49,8 +55,10 @@ pub(crate) fn summary(
         let text = format!("{} by {}, {}{reason}", sheet.tone(tone, choice), decision.by.name(), moment(decision.at));
         sheet.row("decided", &text);
     }
-    if let Some(plan) = run.plan.as_ref().filter(|_| !run.status.is_terminal()) {
-        sheet.row("expires", &expiry(plan, now));
+    if let Some(plan) =
+        run.plan.as_ref().filter(|_| !run.status.is_terminal() && run.status != Status::AwaitingApproval)
+    {
+        sheet.row("expires", &time(plan.expires_at, now));
     }
     if let Some(ended) = run.ended_at {
         sheet.row("ended", &format!("{}, {}", distance(ended, now), moment(ended)));
@@ -129,7 +137,7 @@ pub(crate) fn annotations(annotations: &[AnnotationView], paint: Paint) -> Strin
     sheet.into_text()
 }
 
-/// The status, and what the run waits for.
+/// The status, and the freezes.
 fn add_status(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     let run = &view.run;
     sheet.heading(run.id.as_str());
@@ -151,6 +159,10 @@ fn add_status(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         let text = sheet.tone(Tone::Bad, &format::freeze(freeze));
         sheet.row("frozen", &text);
     }
+}
+
+/// The hours of applies and the queue.
+fn add_waiting(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     if let Some(text) = hours(view) {
         let text = sheet.tone(Tone::Wait, &text);
         sheet.row("apply hours", &text);
@@ -187,6 +199,7 @@ fn add_queue(sheet: &mut Sheet, queue: &QueueView, now: Timestamp) {
 fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     let run = &view.run;
     add_status(sheet, view, now);
+    add_waiting(sheet, view, now);
     let name = run.pinned.as_ref().map_or(String::new(), |pinned| format!(" {}", inert(&pinned.spec.name)));
     sheet.row("workspace", &format!("{}{name}", run.workspace));
     sheet.row("kind", &run.kind.to_string());

@@ -36,6 +36,19 @@ def test_a_link_shows_the_change_until_the_run_has_ended(world, workspace):
     assert "page" not in bob.ask("GET", f"/v1/runs/{run.id}")["run"]
 
 
+def test_the_message_and_the_page_count_the_runs_that_wait_for_the_decision(world, workspace):
+    shop = workspace(spec={"slack": {"channel": CHANNEL}})
+    run = shop.waiting()
+    message = world.slack.about(run.id)
+    assert "no run waits" in message.text
+    queued = shop.propose().wait("queued")
+    world.slack.wait(lambda: "1 run waits for it" in message.text, "the queued run in the message")
+    assert "1 run waits for it" in opened(world.person("bob").ask("GET", f"/v1/runs/{run.id}")["run"]["page"]).text
+    queued.cancel()
+    world.slack.wait(lambda: "no run waits" in message.text, "the empty queue in the message")
+    run.reject()
+
+
 @pytest.mark.skipif(chromium.PROGRAM is None, reason=chromium.MISSING)
 def test_a_browser_opens_the_link_and_the_page_works_there(world, workspace):
     run = workspace().waiting()

@@ -19,7 +19,7 @@ pub(crate) struct Approve {
     /// Show the projection and approve it without a question
     #[arg(long)]
     pub(crate) yes: bool,
-    /// Show very long values and lists in full
+    /// Has no effect: nothing is shortened before a decision
     #[arg(long)]
     pub(crate) full: bool,
     /// The reason; it is recorded

@@ -52,6 +52,11 @@ pub(crate) enum EffectName {
 }
 
 impl ChangeArguments {
+    /// Nothing is left out or shortened, as a decision needs it.
+    pub(crate) fn everything() -> Self {
+        Self { full: true, ..Self::default() }
+    }
+
     /// The effects to show. Empty: all.
     pub(crate) fn effects(&self) -> Vec<Effect> {
         let effects = self.only.iter().flat_map(|name| match name {

@@ -136,19 +136,18 @@ fn confirm_projection(
     };
     let change = projection.view()?;
     let overview = Overview::of(&change);
-    let how = ChangeArguments { full: args.full, ..ChangeArguments::default() };
     // On standard error, because standard output is for the result.
-    let text = change::text(&overview, &how, console.err_paint, console.can_ask());
+    let text = change::text(&overview, &ChangeArguments::everything(), console.err_paint, console.can_ask());
     if !pager::show(&text, std::io::stderr()) {
         console.note(&text);
     }
+    console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projection.digest())));
     let now = clock::now()?;
     let findings = facts::findings(&view, Some(&change));
     console.note(&facts::question(&view, &overview, &findings, now, (console.err_paint, console.width())));
     if let Some(warning) = state_lock::warning(&view.run, now) {
         console.note(warning.trim_end());
     }
-    console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projection.digest())));
     let workspace = view.run.workspace_name();
     let question = match view.run.missing_approvals() {
         None => format!("Apply this to `{}` now?", inert(workspace)),

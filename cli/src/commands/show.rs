@@ -3,12 +3,13 @@
 use std::path::Path;
 
 use plangate_core::overview::Overview;
+use plangate_core::run::lifecycle::Status;
 use plangate_page::{Page, RunPart};
 use plangate_wire::{AnnotationView, ProjectionAnswer, RunView};
 use serde::Serialize;
 
 use crate::api::Api;
-use crate::args::show::Show;
+use crate::args::show::{ChangeArguments, Show};
 use crate::console::Console;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -84,8 +85,15 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         return Ok(Exit::Success);
     };
     let heading = console.paint.tone(Tone::Strong, "Projection");
-    change::print(console, &overview, &args.change, &format!("{head}\n{heading}\n"))?;
-    console.out(&change::next_steps(&run.run, projection.digest(), now))?;
+    // The command that approves follows only the whole change.
+    let waits = run.run.status == Status::AwaitingApproval;
+    let how = ChangeArguments { full: args.change.full || waits, ..args.change.clone() };
+    change::print(console, &overview, &how, &format!("{head}\n{heading}\n"))?;
+    if how.only.is_empty() {
+        console.out(&change::next_steps(&run.run, projection.digest(), now))?;
+    } else if waits {
+        console.out("\nThis is only a part of the change. Read it without --only before you decide.\n")?;
+    }
     Ok(Exit::Success)
 }
 
@@ -95,8 +103,7 @@ fn write_page(api: &Api<'_>, console: &Console, run: &RunView, file: &Path) -> R
     let change = projection.view()?;
     let overview = Overview::of(&change);
     let findings = facts::findings(run, Some(&change));
-    let hours = run.apply_hours.map(|hours| hours.status());
-    let part = RunPart { run: &run.run, findings: &findings, at: clock::now()?, hours };
+    let part = RunPart { run: &run.run, findings: &findings, at: clock::now()?, waiting: run.waiting() };
     let heading = run.run.workspace_name();
     change::write_page(
         console,

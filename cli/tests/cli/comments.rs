@@ -89,7 +89,7 @@ fn a_comment_shows_the_change_and_how_to_decide_on_it() {
     for part in [
         "\n1 to add, 0 to change, 0 to destroy, 0 to replace\n",
         &format!("\n- run: `{id}`, `awaiting_approval`, applicable\n"),
-        "\n- decide before: 2026-11-30 06:00:00 UTC\n",
+        "\n- expires: 2026-11-30 06:00:00 UTC\n",
         "+   terraform_data.note[0] will be created\n",
         "+       input  = \"hello\"\n",
         "secret = (sensitive value)\n",

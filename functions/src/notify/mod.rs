@@ -98,6 +98,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
                     // The other messages are posted even if the run's own message failed.
                     notifier.post_findings(&run).await?;
                     notifier.tell_proposer(&run).await?;
+                    notifier.update_holder_message(&run).await?;
                     shown
                 };
                 notified.instrument(span).await?;

@@ -3,11 +3,14 @@
 use plangate_control::Error;
 use plangate_control::background::notices::{self, LeasedNotice, Topic};
 use plangate_control::configuration::documents::{find_workspace, judged_limits};
-use plangate_control::table::rows::RunRow;
-use plangate_control::waiting::apply_hours;
+use plangate_control::table::rows::{LockRow, RunRow};
+use plangate_control::waiting::decision::waiting;
 use plangate_core::digest::Digest;
+use plangate_core::overview::Waiting;
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
+use plangate_core::run::lock::LockState;
+use plangate_core::types::Kind;
 use plangate_slack::message::PROJECTION_LIMIT;
 use plangate_slack::{CallError, Message, Subject};
 
@@ -46,24 +49,36 @@ impl<C> Notifier<'_, C> {
             }),
             None => None,
         };
-        let hours = match run.status {
-            Status::AwaitingApproval | Status::Approved => {
-                apply_hours::view(self.store, &run.workspace, self.now).await?.map(|hours| hours.status())
-            }
-            _ => None,
-        };
-        let message_of = |subject: &Subject<'_>| {
-            let mut message = Message::of(subject);
-            hours.iter().for_each(|hours| message.add_hours(subject.run, *hours));
-            page.iter().for_each(|page| message.add_link(page));
-            message
-        };
+        // The end of a freeze would not update the message. A press during one is answered with its reason.
+        let waiting = Waiting { frozen: false, ..waiting(self.store, &run, self.now).await? };
+        let message_of = |subject: &Subject<'_>| Message::of(subject, waiting, page.as_deref());
         let message = message_of(&subject);
         let decided_before = leased.notice.posted.is_none() && run.status != Status::AwaitingApproval;
         if decided_before || leased.notice.shown == Some(message.digest()) {
             return notices::release(self.store, leased, None, self.now).await;
         }
         self.show(leased, &message, Some(&message_of(&subject.without_change()))).await
+    }
+
+    /// If `run` has joined or left the queue, updates the message about the run that it waits for.
+    ///
+    /// # Errors
+    /// As [`update_run_message`](Self::update_run_message).
+    pub(crate) async fn update_holder_message<M: Messenger>(&self, run: &Run) -> Result<(), Error>
+    where
+        C: AsyncFn() -> Result<M, CallError>,
+    {
+        let ended_without_lock = run.kind == Kind::Applicable && run.status.is_terminal() && run.fence == 0;
+        if run.status != Status::Queued && !ended_without_lock {
+            return Ok(());
+        }
+        let LockState::Held { run: holder } = LockRow::load(self.store, &run.workspace).await?.lock.lock else {
+            return Ok(());
+        };
+        match RunRow::find(self.store, &holder).await? {
+            Some(row) if row.run.status == Status::AwaitingApproval => self.update_run_message(&row.run).await,
+            _ => Ok(()),
+        }
     }
 
     /// Posts a message, or replaces the one that was posted, and stores the result. If Slack refuses its size or form, `short` is shown.

@@ -18,7 +18,7 @@ use plangate_control::ports::page_key::PageKey;
 use plangate_control::ports::store::Store;
 use plangate_control::runs::page_links::{has_page, open};
 use plangate_control::table::rows::RunRow;
-use plangate_control::waiting::apply_hours;
+use plangate_control::waiting::decision::waiting;
 use plangate_core::digest::Digest;
 use plangate_core::overview::{Judged, Overview, explain};
 use plangate_core::projection::ProjectionView;
@@ -133,8 +133,8 @@ async fn page(sources: &Sources<'_>, run: &Run) -> Result<Option<String>, Error>
     let limits = judged_limits(sources.store, run).await;
     let judged = Judged { limits, change: Some(&change), bytes: Some(stored.bytes) };
     let findings = explain(run.findings(), &judged);
-    let hours = apply_hours::view(sources.store, &run.workspace, sources.now).await?.map(|hours| hours.status());
-    let part = RunPart { run, findings: &findings, at: sources.now, hours };
+    let waiting = waiting(sources.store, run, sources.now).await?;
+    let part = RunPart { run, findings: &findings, at: sources.now, waiting };
     let overview = Overview::of(&change);
     Ok(Some(
         Page { heading: run.workspace_name(), run: Some(part), overview: &overview, projection: stored.digest }.html(),

@@ -7,15 +7,18 @@ use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::metered::emit;
+use plangate_control::table::rows::LockRow;
+use plangate_control::waiting::{apply_hours, queue};
 use plangate_core::audit::measure::{Measurement, Metric};
 use plangate_core::digest::Digest;
 use plangate_core::projection::ProjectionView;
 use plangate_core::pull_request::PullRequestId;
 use plangate_core::pull_request::status::Outcome;
 use plangate_core::run::Run;
+use plangate_core::run::lifecycle::Status as RunStatus;
 use plangate_core::time::Timestamp;
 use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status};
-use plangate_wire::RunView;
+use plangate_wire::{QueueView, RunView};
 
 use crate::pull_requests::display::Display;
 
@@ -111,7 +114,17 @@ impl Publisher<'_> {
         let mut view = RunView::from(run.clone());
         view.limits = judged_limits(self.store, run).await;
         view.page = self.page(run).await;
+        if run.status == RunStatus::AwaitingApproval {
+            view.apply_hours = apply_hours::view(self.store, &run.workspace, self.now).await.ok().flatten();
+            view.queue = self.queue(run).await;
+        }
         Told { view, change: self.change(run, room).await }
+    }
+
+    async fn queue(&self, run: &Run) -> Option<QueueView> {
+        let lock = LockRow::load(self.store, &run.workspace).await.ok()?;
+        let (length, _) = queue::count(self.store, &lock.lock, None).await.ok()?;
+        Some(QueueView { length, ..QueueView::default() })
     }
 
     /// The link to the page of a run.

@@ -34,6 +34,13 @@
   - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#principal"]}
     "Null": {dynamodb:LeadingKeys: "false"}
   - !Ref AWS::NoValue
+- Sid: CountQueuedRuns # approvers are told how many runs wait for their decision
+  Effect: Allow
+  Action: dynamodb:Query
+  Resource: !GetAtt MainTable.Arn
+  Condition:
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*"]}
+    "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: ReadProjections
   Effect: Allow
   Action: s3:GetObject

@@ -1,13 +1,13 @@
 //! The comment about one run, which a pipeline writes.
 
 use plangate_core::display::{inert, moment_utc};
-use plangate_core::overview::{Fact, Marks, Overview, TextStyle, Weight, facts};
+use plangate_core::overview::{Fact, Marks, Overview, TextStyle, Waiting, Weight, facts};
 use plangate_core::projection::ProjectionView;
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
 use plangate_wire::RunView;
 
-use crate::markdown::{code, fenced, length, link};
+use crate::markdown::{code, fenced, length, link, sentences};
 use crate::{LIMIT, findings};
 
 /// The maximum number of lines in the summary of a long change.
@@ -15,6 +15,9 @@ const OUTLINE: usize = 40;
 
 /// A longer change is folded, in lines.
 const OPEN: usize = 30;
+
+/// The last fact, if the whole change follows.
+pub(crate) const EVERYTHING: &str = "- shown: everything, below\n";
 
 /// The hidden first line. The next comment for the same workspace replaces the comment that begins with it.
 fn marker(run: &Run) -> String {
@@ -28,7 +31,7 @@ pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
     let head = head(view, change, overview.as_ref());
     let Some(overview) = overview else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, ..TextStyle::default() });
-    let whole = format!("{head}\n{}{}", folded(&text), commands(view));
+    let whole = format!("{head}{EVERYTHING}\n{}{}", folded(&text), commands(view));
     if length(&whole) <= LIMIT {
         return whole;
     }
@@ -43,13 +46,10 @@ fn head(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&O
         let summary = overview.summary.trim_start_matches("Plan: ").trim_end_matches('.');
         text += &format!("{summary}\n\n");
     }
-    for fact in facts(run, run.workspace_name(), overview, &findings(view, change)) {
+    for fact in facts_of(view, change, overview) {
         text += &fact_row(&fact);
     }
     let mut row = |label: &str, value: &str| text += &format!("- {label}: {value}\n");
-    if let Some(plan) = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval) {
-        row("decide before", &moment_utc(plan.expires_at));
-    }
     if let Some(failure) = &run.failure {
         row("failure", &format!("{} {}", code(failure.reason.code()), code(&inert(&failure.detail))));
     }
@@ -66,8 +66,19 @@ fn head(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&O
     text
 }
 
+/// The facts of a decision. A run that is queued later does not update the comment, so it never says that none waits.
+pub(crate) fn facts_of(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&Overview>) -> Vec<Fact> {
+    let waiting = view.waiting();
+    let waiting = Waiting { queued: waiting.queued.filter(|count| *count > 0), ..waiting };
+    facts(&view.run, overview, &findings(view, change), waiting)
+}
+
 pub(crate) fn fact_row(fact: &Fact) -> String {
-    let text = code(&fact.text);
+    let text = match (fact.label, fact.at) {
+        (_, Some(at)) => sentences(&format!("{} {}", fact.text, moment_utc(at))),
+        ("lock" | "approval" | "also", _) => sentences(&fact.text),
+        _ => code(&fact.text),
+    };
     let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
     format!("- {}: {text}\n", fact.label)
 }

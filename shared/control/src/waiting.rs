@@ -1,5 +1,6 @@
 //! What a run can wait for before it begins or is applied: the queue of its workspace, a freeze, the hours of applies.
 
 pub mod apply_hours;
+pub mod decision;
 pub mod freeze_state;
 pub mod queue;

@@ -10,6 +10,7 @@ mod findings;
 mod group;
 mod heading;
 mod hidden;
+mod highlights;
 mod members;
 mod model;
 mod notes;
@@ -20,7 +21,7 @@ mod text;
 use crate::projection::ProjectionView;
 
 pub use counts::summary;
-pub use decision::{Fact, Weight, facts};
+pub use decision::{Fact, Waiting, Weight, facts};
 pub use findings::{Explained, Judged, explain, finding};
 pub use model::{Content, Effect, Group, Invocation, Line, Mark, Member, Overview, Row};
 pub use text::{Marks, TextStyle};

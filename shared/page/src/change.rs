@@ -182,9 +182,11 @@ fn glimpse(html: &mut Html, lines: &[Line]) {
     html.raw("</small>");
 }
 
-/// The resources of a group. The first ones are always visible.
+/// The resources of a group. Only a long list of mere addresses is folded.
 fn members(html: &mut Html, members: &[Member], plain: Mark) {
-    let (first, rest) = members.split_at_checked(MEMBERS).filter(|(_, rest)| rest.len() > 1).unwrap_or((members, &[]));
+    let are_alike = members.iter().all(|member| !member.is_special());
+    let (first, rest) =
+        members.split_at_checked(MEMBERS).filter(|(_, rest)| are_alike && rest.len() > 1).unwrap_or((members, &[]));
     let list = |html: &mut Html, members: &[Member]| {
         html.raw("<ul>");
         members.iter().for_each(|one| member(html, one, plain));
@@ -203,9 +205,7 @@ fn member(html: &mut Html, member: &Member, plain: Mark) {
     if let Some(origin) = &member.origin {
         html.raw(" ").text(origin);
     }
-    // The attributes that stay as they are would repeat the address.
-    let own = member.identity.iter().filter(|line| line.mark != Mark::None).chain(&member.lines);
-    lines::write(html, own, plain);
+    lines::write(html, member.own_lines(), plain);
 }
 
 fn invocation(html: &mut Html, invocation: &Invocation) {

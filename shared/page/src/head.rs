@@ -11,11 +11,7 @@ use crate::{Page, RunPart};
 
 /// Writes the beginning of the page.
 pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
-    let mut facts =
-        page.run.map_or(Vec::new(), |part| facts(part.run, page.heading, Some(page.overview), part.findings));
-    // The first fact is the workspace, with its account.
-    let heading = if facts.is_empty() { inert(page.heading) } else { facts.remove(0).text };
-    html.raw("<header>\n<h1>").text(&heading).raw("</h1>\n");
+    html.raw("<header>\n<h1>").text(&inert(page.heading)).raw("</h1>\n");
     if let Some(RunPart { run, .. }) = &page.run {
         html.raw("<p class=").raw(tone(run.status)).raw(">").text(&run.status.as_str().replace('_', " ")).raw("\n");
     }
@@ -25,9 +21,9 @@ pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
     }
     if let Some(part) = &page.run {
         html.raw("<dl>\n");
-        write_facts(html, &facts);
+        write_facts(html, &facts(part.run, Some(page.overview), part.findings, part.waiting));
         write_times(html, part);
-        html.raw("</dl>\n");
+        html.raw("<dt>shown<dd>everything, below; long parts unfold\n</dl>\n");
     }
     html.raw("</header>\n");
 }
@@ -42,7 +38,7 @@ const fn tone(status: Status) -> &'static str {
 
 fn write_facts(html: &mut Html, facts: &[Fact]) {
     let mut last = "";
-    for Fact { label, text, weight } in facts {
+    for Fact { label, text, weight, at, is_link } in facts {
         if *label != last {
             html.raw("<dt>").text(label);
         }
@@ -52,7 +48,15 @@ fn write_facts(html: &mut Html, facts: &[Fact]) {
             Weight::Notice => "<dd class=notice>",
             Weight::Danger => "<dd class=danger>",
         });
-        html.text(text).raw("\n");
+        match text.split_once("://").filter(|_| *is_link) {
+            Some((_, shown)) => html.raw("<a").attribute("href", text).raw(">").text(shown).raw("</a>"),
+            None => html.text(text),
+        };
+        if let Some(at) = at {
+            time(html.raw(if text.is_empty() { "" } else { " " }), *at);
+        } else {
+            html.raw("\n");
+        }
     }
 }
 
@@ -65,16 +69,6 @@ fn write_times(html: &mut Html, part: &RunPart<'_>) {
         };
         html.raw("<dt>decided<dd>").raw(choice).text(decision.by.name()).raw(", ");
         time(html, decision.at);
-    }
-    if let Some(plan) = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval) {
-        html.raw("<dt>expires<dd>");
-        time(html, plan.expires_at);
-        let hours = part.hours.and_then(|hours| hours.sentence(plan.expires_at));
-        html.raw("<dt>approval<dd>applies exactly this plan").raw(if hours.is_some() { "\n" } else { ", at once\n" });
-        if let Some((text, at)) = hours {
-            html.raw("<dt>apply hours<dd class=notice>").text(text).raw(" ");
-            time(html, at);
-        }
     }
     if let Some(ended) = run.ended_at {
         html.raw("<dt>ended<dd>");

@@ -13,8 +13,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use plangate_core::digest::Digest;
 use plangate_core::display::inert;
-use plangate_core::guardrails::apply_hours::HoursStatus;
-use plangate_core::overview::{Explained, Overview};
+use plangate_core::overview::{Explained, Overview, Waiting};
 use plangate_core::run::Run;
 use plangate_core::time::Timestamp;
 
@@ -45,8 +44,8 @@ pub struct RunPart<'a> {
     pub findings: &'a [Explained],
     /// The time at which the page is written.
     pub at: Timestamp,
-    /// The hours of applies at that time, if the policy limits them.
-    pub hours: Option<HoursStatus>,
+    /// What its workspace waits for at that time.
+    pub waiting: Waiting,
 }
 
 impl Page<'_> {

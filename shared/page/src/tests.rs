@@ -104,7 +104,7 @@ fn text_of_a_plan_or_a_run_never_becomes_markup() {
     run.purpose.as_mut().unwrap().message = Some(HOSTILE.parse().unwrap());
     run.purpose.as_mut().unwrap().branch = Some(HOSTILE.parse().unwrap());
     let findings = [Explained { reason: HOSTILE.to_owned(), text: HOSTILE.to_owned(), setting: None }];
-    let part = RunPart { run: &run, findings: &findings, at: run.updated_at, hours: None };
+    let part = RunPart { run: &run, findings: &findings, at: run.updated_at, waiting: Waiting::default() };
     let html = Page { heading: HOSTILE, run: Some(part), overview: &overview, projection: Digest::of(b"") }.html();
     let plain = html.replace(STYLE, "").replace(SCRIPT, "");
     let known = [
@@ -140,12 +140,11 @@ fn the_policy_permits_exactly_the_style_and_the_script_of_the_page() {
 fn a_run_begins_with_the_facts_of_its_decision() {
     let (overview, run) = (overview(NOTHING), run());
     let of = |run: &Run| {
-        let part = RunPart { run, findings: &[], at: run.updated_at, hours: None };
+        let part = RunPart { run, findings: &[], at: run.updated_at, waiting: Waiting::default() };
         Page { heading: "payments", run: Some(part), overview: &overview, projection: Digest::of(b"") }.html()
     };
     let html = of(&run);
-    let expected =
-        "<h1>payments (account 444455556666)</h1>\n<p class=waits>awaiting approval\n<p class=tally>No changes.\n";
+    let expected = "<h1>payments</h1>\n<p class=waits>awaiting approval\n<p class=tally>No changes.\n";
     assert!(html.contains(expected), "{html}");
     assert!(html.contains("<dt>why<dd>Open port 443 for the shop\n"), "{html}");
     assert!(html.contains(&format!("<pre>plangate approve {} --projection {}\n", run.id, Digest::of(b""))), "{html}");

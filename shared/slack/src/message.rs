@@ -4,7 +4,7 @@
 use plangate_core::digest::Digest;
 use plangate_core::display::inert;
 use plangate_core::guardrails::policy::Limits;
-use plangate_core::overview::{Fact, Judged, Overview, TextStyle, Weight, explain, facts, summary};
+use plangate_core::overview::{Fact, Judged, Overview, TextStyle, Waiting, Weight, explain, facts, summary};
 use plangate_core::projection::ProjectionView;
 use plangate_core::review::verdict::Remark;
 use plangate_core::run::Run;
@@ -13,7 +13,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use crate::interaction::{APPROVE, About, REJECT, Target};
-use crate::text::{field, header, length, pieces, plain, preformatted, section, timed};
+use crate::text::{cut, header, length, pieces, plain, preformatted, section, timed};
 
 /// The most bytes of a projection that a message is made from. A larger one is never shown.
 pub const PROJECTION_LIMIT: u64 = 1024 * 1024;
@@ -58,35 +58,39 @@ pub struct Message {
 }
 
 impl Message {
-    /// The message about a run as it stands.
+    /// The message about a run as it stands. `page` is the link to its change, if there is one.
     #[must_use]
-    pub fn of(subject: &Subject<'_>) -> Self {
+    pub fn of(subject: &Subject<'_>, waiting: Waiting, page: Option<&str>) -> Self {
         let run = subject.run;
         let view = view(subject);
         let overview = view.as_ref().map(Overview::of);
-        let counts = counts(run, view.as_ref());
+        let tally = overview.as_ref().map(Overview::tally).filter(|tally| !tally.is_empty());
+        let tally = tally.unwrap_or_else(|| counts(run, view.as_ref()).trim_end_matches('.').to_owned());
         let waits = run.status == Status::AwaitingApproval;
-        let title = format!("{}: {}", subject.workspace, headline(run.status));
-        let mut blocks = vec![header(&title)];
-        blocks.extend(about(subject, view.as_ref(), overview.as_ref(), &counts));
+        let facts = about(subject, view.as_ref(), overview.as_ref(), waiting);
+        let head = |shown: String| {
+            let facts = [facts.as_slice(), &[Fact::new("shown", shown, Weight::Plain)]].concat();
+            let title = header(&format!("{}: {}", subject.workspace, headline(run.status)));
+            [vec![title], decided(run), crate::facts::blocks(&facts, page)].concat()
+        };
         let whole = overview.as_ref().and_then(change).and_then(|change| {
-            let mut blocks = blocks.clone();
+            let mut blocks = head(format!("everything, below ({tally})"));
             blocks.extend(change);
             blocks.push(footer(run));
-            blocks.extend(if waits { decision(subject, &counts) } else { Vec::new() });
+            blocks.extend(if waits { decision(subject, &tally, waiting) } else { Vec::new() });
             fits(&blocks).then_some(blocks)
         });
         let blocks = whole.unwrap_or_else(|| {
             // No decision is based on a part (`R27`), so there is nothing to press.
+            let mut blocks = head(format!("only a summary{}", if waits { ", so you cannot approve here" } else { "" }));
             let summary = overview.as_ref().and_then(|overview| outline(overview, &blocks));
             blocks.extend(summary.unwrap_or_default());
             blocks.push(section(&elsewhere(run, waits)));
             blocks.push(footer(run));
             blocks
         });
-        let tally = overview.map(|overview| overview.tally()).filter(|tally| !tally.is_empty());
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
-        let text = format!("{place}: {}. {}", headline(run.status), tally.unwrap_or(counts));
+        let text = format!("{place}: {}. {tally}", headline(run.status));
         Self { text, blocks }
     }
 
@@ -150,50 +154,45 @@ pub(crate) fn view<'a>(subject: &Subject<'a>) -> Option<ProjectionView<'a>> {
     ProjectionView::parse(bytes).ok()
 }
 
-/// The facts of the decision: short ones side by side, others below each other.
+/// The facts of the decision, with why a run has failed and what its reviewer has said.
 fn about(
     subject: &Subject<'_>,
     view: Option<&ProjectionView<'_>>,
     overview: Option<&Overview>,
-    counts: &str,
-) -> Vec<Value> {
+    waiting: Waiting,
+) -> Vec<Fact> {
     let run = subject.run;
+    let mut all = Vec::new();
+    if let Some(failure) = &run.failure {
+        let text = format!("{}. Next: {}", failure.reason.code(), failure.reason.next_step());
+        all.push(Fact::new("reason", text, Weight::Notice));
+    }
+    if let (None, Some(projection)) = (overview, &run.projection) {
+        let weight =
+            if projection.counts.delete + projection.counts.replace > 0 { Weight::Danger } else { Weight::Plain };
+        all.push(Fact::new("plan", counts(run, None).trim_start_matches("Plan: "), weight));
+    }
     let bytes = run.projection.as_ref().map(|projection| projection.object.bytes);
-    let judged = Judged { limits: subject.limits, change: view, bytes };
-    let findings = explain(run.findings(), &judged);
-    let facts = facts(run, subject.workspace, overview, &findings);
-    let (short, long): (Vec<&Fact>, Vec<&Fact>) =
-        facts.iter().partition(|fact| fact.weight != Weight::Notice && fact.text.chars().count() <= SHORT);
-    let beside = short.len().min(FIELDS);
-    let mut fields: Vec<Value> =
-        short.iter().take(beside).map(|fact| field(&capital(fact.label), &fact.text)).collect();
-    fields.push(field("Changes", counts));
-    let mut blocks = vec![json!({ "type": "section", "fields": fields })];
-    let below = short.iter().skip(beside).chain(&long);
-    let mut lines: Vec<String> = below.map(|fact| format!("{}: {}", capital(fact.label), fact.text)).collect();
-    lines.extend(
-        run.failure
-            .as_ref()
-            .map(|failure| format!("Reason: {}. Next: {}", failure.reason.code(), failure.reason.next_step())),
-    );
-    lines.extend(run.review.as_ref().map(|review| {
+    let findings = explain(run.findings(), &Judged { limits: subject.limits, change: view, bytes });
+    all.extend(facts(run, overview, &findings, waiting));
+    if let Some(review) = &run.review {
         let cause = review.cause.map_or(String::new(), |cause| format!(" ({})", cause.code()));
-        format!("Reviewer: {}: {}{cause}", review.binding, review.decision.as_str())
-    }));
-    lines.extend(run.review.iter().flat_map(|review| &review.findings).map(remark));
-    let cut = lines.iter().map(|line| shortened(line)).collect::<Vec<_>>().join("\n");
-    blocks.extend(pieces(&cut).unwrap_or_default().iter().take(FACT_BLOCKS).map(|piece| section(piece)));
-    if let Some(decision) = &run.decision {
-        let word = if run.status == Status::Rejected { "Rejected" } else { "Approved" };
-        blocks.push(timed(&format!("{word} by {}", decision.by.name()), decision.at));
-        if run.status == Status::Rejected {
-            blocks.push(section(&format!("`plangate show {}` shows the reason.", run.id)));
-        }
+        let verdict = format!("{}: {}{cause}", review.binding, review.decision.as_str());
+        let lines: Vec<String> = std::iter::once(verdict).chain(review.findings.iter().map(remark)).collect();
+        let behind_findings = all.iter().rposition(|fact| fact.label == "finding").map_or(0, |at| at + 1);
+        all.insert(behind_findings, Fact::new("reviewer", lines.join("\n"), Weight::Notice));
     }
-    if let Some(plan) = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval) {
-        blocks.push(timed("The plan expires", plan.expires_at));
+    all
+}
+
+/// Who has decided, and when.
+fn decided(run: &Run) -> Vec<Value> {
+    let Some(decision) = &run.decision else { return Vec::new() };
+    let by = |word: &str| timed(&format!("{word} by {}", decision.by.name()), decision.at);
+    match run.status {
+        Status::Rejected => vec![by("Rejected"), section(&format!("`plangate show {}` shows the reason.", run.id))],
+        _ => vec![by("Approved")],
     }
-    blocks
 }
 
 /// A remark of the reviewer's without its prose, which is a model's.
@@ -202,30 +201,16 @@ fn remark(remark: &Remark) -> String {
     format!("{}  {address}", remark.severity.as_str())
 }
 
-/// The most characters of a fact that stands beside others.
-const SHORT: usize = 120;
-/// The most facts beside each other. Slack allows ten, and one is the number of changes.
-const FIELDS: usize = 9;
-/// The most characters of a fact, and the most blocks of facts below each other.
-const FACT: usize = 600;
-const FACT_BLOCKS: usize = 2;
-
-pub(crate) fn capital(label: &str) -> String {
-    let mut letters = label.chars();
-    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
-}
-
+/// A line of a summary. A very long one is cut.
 pub(crate) fn shortened(line: &str) -> String {
-    match line.char_indices().nth(FACT) {
-        Some((end, _)) => format!("{}…", line.get(..end).unwrap_or_default()),
-        None => line.to_owned(),
-    }
+    cut(line, 600)
 }
 
 /// The blocks with all of the change. `None` if a line is longer than Slack accepts.
 pub(crate) fn change(overview: &Overview) -> Option<Vec<Value>> {
     let text = overview.text(&TextStyle::default());
-    // The last line is the number of changes, which is a fact already.
+    // The last line, and the first of a long text, is the number of changes, which is a fact already.
+    let text = text.strip_prefix(&format!("{}\n\n", overview.summary)).unwrap_or(&text);
     let change = text.trim_end().rsplit_once('\n').map_or("", |(list, _)| list);
     Some(pieces(change)?.iter().map(|piece| preformatted(piece)).collect())
 }
@@ -258,7 +243,7 @@ pub(crate) fn footer(run: &Run) -> Value {
 }
 
 /// What people need to decide: two buttons. If approvals are signed, only the command line can approve, and one of them is a command.
-fn decision(subject: &Subject<'_>, counts: &str) -> Vec<Value> {
+fn decision(subject: &Subject<'_>, tally: &str, waiting: Waiting) -> Vec<Value> {
     let run = subject.run;
     let Some(projection) = &run.projection else { return Vec::new() };
     let about = About { target: Target::Run(run.id.clone()), shown: projection.object.digest };
@@ -266,12 +251,10 @@ fn decision(subject: &Subject<'_>, counts: &str) -> Vec<Value> {
         let command = format!("To approve, sign with your SSH key: `plangate approve {}`", run.id);
         return vec![section(&command), actions(&[reject_button(&about)])];
     }
-    // Ids and numbers alone: what is confirmed is at most 300 characters long whatever the workspace is called.
-    let (when, confirm) = match run.missing_approvals() {
-        None => ("", "Approve and apply"),
-        Some(_) => (" as soon as nobody is missing", "Approve"),
-    };
-    let text = format!("{counts} Exactly this plan is applied to {}{when}.", run.workspace);
+    let confirm = if run.missing_approvals().is_none() { "Approve and apply" } else { "Approve" };
+    // Slack allows 300 characters, and may count those of the name twice.
+    let (name, when) = (cut(&inert(subject.workspace), 64), waiting.time_of_apply(run));
+    let text = format!("Exactly this plan is applied to {name}, {when}: {}.", cut(tally, 100));
     vec![decision_buttons(&about, "Approve", &text, confirm)]
 }
 

@@ -63,7 +63,11 @@ fn run(status: Status, projection: &[u8]) -> Run {
 }
 
 fn message(run: &Run, projection: &[u8]) -> Message {
-    Message::of(&Subject { run, workspace: "payments", projection: Some(projection), limits: None })
+    Message::of(
+        &Subject { run, workspace: "payments", projection: Some(projection), limits: None },
+        Waiting::default(),
+        None,
+    )
 }
 
 /// All texts of a message, each with the type of element in which it stands.
@@ -82,7 +86,11 @@ fn texts(value: &Value) -> Vec<(String, String)> {
 }
 
 pub(crate) fn all(message: &Message) -> String {
-    texts(&json!(message.blocks)).into_iter().map(|(_, text)| format!("{text}\n")).collect()
+    let of_block = |block: &Value| {
+        let texts: Vec<String> = texts(block).into_iter().map(|(_, text)| text).collect();
+        texts.join(if block["type"] == "rich_text" { "" } else { "\n" }) + "\n"
+    };
+    message.blocks.iter().map(of_block).collect()
 }
 
 pub(crate) fn kinds(message: &Message) -> Vec<&str> {
@@ -94,7 +102,7 @@ pub(crate) fn within_limits(message: &Message) {
     assert!(message.blocks.len() <= 50 && json!(message.blocks).to_string().len() <= 13_000);
     for (kind, text) in texts(&json!(message.blocks)) {
         assert!(!text.is_empty() && text.chars().count() <= 3000, "{kind}: {text}");
-        assert!(kind == "plain_text" || kind == "text", "{kind} is read for markup");
+        assert!(["plain_text", "text", "link"].contains(&kind.as_str()), "{kind} is read for markup");
     }
     for block in &message.blocks {
         let short =
@@ -133,15 +141,14 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
     let digest = Digest::of(&projection).to_string();
     for part in [
         "payments",
-        run.workspace.as_str(),
         run.id.as_str(),
         "ana",
         "applicable",
-        "Plan: 2 to add, 0 to change",
+        "everything, below (2 created)",
         "+ terraform_data.x will be created\n      + input = \"one\"",
         "+ terraform_data.y will be created\n      + input = \"two\"",
         "The change widens access: terraform_data.x (input) (policy: access_widening)",
-        "The plan expires",
+        "Expires: ",
         &digest,
     ] {
         assert!(text.contains(part), "`{part}` is missing in\n{text}");
@@ -236,7 +243,10 @@ fn what_does_not_fit_is_summed_up_and_has_no_button() {
         let text = all(&message);
         assert!(text.contains("Summary:\n") && text.contains(" will be created"), "{text}");
         assert!(!text.contains("xxx"), "a value of the change: {text}");
-        assert!(text.contains("to add") && text.contains(&format!("plangate approve {}", run.id)), "{text}");
+        assert!(
+            text.contains("you cannot approve here") && text.contains(&format!("plangate approve {}", run.id)),
+            "{text}"
+        );
     }
 }
 
@@ -264,7 +274,7 @@ fn without_the_change_a_message_is_short_and_has_no_button() {
     let projection = projection(&[("terraform_data.x", "one")]);
     let run = run(Status::AwaitingApproval, &projection);
     let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None };
-    let message = Message::of(&subject.without_change());
+    let message = Message::of(&subject.without_change(), Waiting::default(), None);
     within_limits(&message);
     let text = all(&message);
     assert!(!kinds(&message).contains(&"actions") && !text.contains("terraform_data.x will be created"), "{text}");
@@ -304,7 +314,7 @@ fn the_one_destroyed_resource_of_many_comes_first() {
     within_limits(&message);
     let text = all(&message);
     assert_eq!(message.text, "payments: a change waits for approval. 1 destroyed, 299 changed");
-    assert!(text.contains("Destroys\nterraform_data.room[147]"), "{text}");
+    assert!(text.contains("Destroys: terraform_data.room[147]"), "{text}");
     assert!(
         text.contains("terraform_data.room[0 to 146, 148 to 299]") && text.contains("~ input = 80 -> 85"),
         "{text}"
@@ -317,7 +327,11 @@ fn another_projection_than_the_records_is_not_shown() {
     let (one, other) = (projection(&[("terraform_data.x", "one")]), projection(&[("terraform_data.x", "two")]));
     let run = run(Status::AwaitingApproval, &one);
     for bytes in [Some(other.as_slice()), Some(b"{}".as_slice()), None] {
-        let message = Message::of(&Subject { run: &run, workspace: "payments", projection: bytes, limits: None });
+        let message = Message::of(
+            &Subject { run: &run, workspace: "payments", projection: bytes, limits: None },
+            Waiting::default(),
+            None,
+        );
         assert!(!kinds(&message).contains(&"actions"), "{bytes:?}");
         assert!(all(&message).contains("Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace."));
     }
@@ -329,12 +343,11 @@ fn what_a_plan_says_stays_text() {
     let address = "terraform_data.x[\"<!everyone>`*_~\u{202d}\n# A header\"]";
     let projection = projection(&[(address, hostile)]);
     let run = run(Status::AwaitingApproval, &projection);
-    let message = Message::of(&Subject {
-        run: &run,
-        workspace: "<!here> *pay*\u{202e}ments",
-        projection: Some(&projection),
-        limits: None,
-    });
+    let message = Message::of(
+        &Subject { run: &run, workspace: "<!here> *pay*\u{202e}ments", projection: Some(&projection), limits: None },
+        Waiting::default(),
+        None,
+    );
     within_limits(&message);
     let text = all(&message);
     // All of it is there, as it is; what is none of it is a character that acts.
@@ -462,7 +475,7 @@ fn a_message_names_who_has_approved_and_who_is_missing_and_keeps_its_buttons() {
     let mut run = run(Status::AwaitingApproval, &projection);
     let required = json!([{"group": "security", "people": 1, "reasons": []}, {"people": 2, "reasons": []}]);
     run.required_approvals = serde_json::from_value(required).unwrap();
-    let text = |run: &Run| serde_json::to_string(&message(run, &projection)).unwrap();
+    let text = |run: &Run| all(&message(run, &projection));
     let first = text(&run);
     assert!(first.contains("Must approve: 2 people, among them one from security"), "{first}");
     let by = json!({"kind": "slack", "person": "ben", "team": "T0AAAAAAA", "user": "U0BEN0000"});
@@ -471,7 +484,7 @@ fn a_message_names_who_has_approved_and_who_is_missing_and_keeps_its_buttons() {
     run.agreements = serde_json::from_value(json!([{"decision": decision}])).unwrap();
     let second = text(&run);
     assert!(second.contains("as soon as nobody is missing"), "{second}");
-    for part in ["Must approve: one person from security", "Approved by\\nben", "plangate.approve"] {
+    for part in ["Must approve: one person from security", "Approved by: ben", "Approve this change?"] {
         assert!(second.contains(part), "{part}: {second}");
     }
 }
@@ -487,8 +500,43 @@ fn a_signed_approval_is_given_by_a_command_and_a_rejection_by_a_button() {
     within_limits(&message);
     let text = serde_json::to_string(&message).unwrap();
     let command = format!("`plangate approve {}`", run.id);
-    for part in [command.as_str(), "plangate.reject", "Can sign\\nben, cleo, each with an SSH key"] {
+    for part in [command.as_str(), "plangate.reject", "ben, cleo, each with an SSH key"] {
         assert!(text.contains(part), "{part}: {text}");
     }
     assert!(!text.contains("plangate.approve"), "{text}");
+}
+
+#[test]
+fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
+    use plangate_core::guardrails::apply_hours::HoursStatus::{Closed, Open};
+    let projection = projection(&[("terraform_data.x", "1")]);
+    let (soon, late) = (now().plus_seconds(60), now().plus_seconds(9000));
+    for (status, hours, told) in [
+        (Status::AwaitingApproval, Open { until: Some(soon) }, Some("can be applied until")),
+        (Status::AwaitingApproval, Open { until: Some(late) }, None),
+        (Status::AwaitingApproval, Closed { until: soon }, Some("is applied after its approval, but not before")),
+        (Status::AwaitingApproval, Closed { until: late }, Some("cannot be approved any more")),
+        (Status::Approved, Closed { until: soon }, Some("is not applied before")),
+    ] {
+        let run = run(status, &projection);
+        let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None };
+        let waiting = Waiting { hours: Some(hours), ..Waiting::default() };
+        let text = all(&Message::of(&subject, waiting, Some("https://gate.example/page")));
+        assert_eq!(text.contains(&format!("Apply hours: {}", told.unwrap_or_default())), told.is_some(), "{text}");
+        assert_eq!(text.contains("at once"), matches!(hours, Open { .. }), "{text}");
+        assert!(text.contains("in a browser"), "{text}");
+    }
+}
+
+#[test]
+fn every_finding_at_once_and_a_long_name_keep_the_limits() {
+    let projection = projection(&[("terraform_data.x", "1")]);
+    let mut run = run(Status::AwaitingApproval, &projection);
+    let reasons = plangate_core::guardrails::Reason::ALL.iter();
+    let findings = reasons.map(|reason| json!({"reason": reason.code(), "address": "\"".repeat(512)})).collect();
+    run.guardrails.as_mut().unwrap().findings = serde_json::from_value(findings).unwrap();
+    let subject = Subject { run: &run, workspace: &"n".repeat(300), projection: Some(&projection), limits: None };
+    let message = Message::of(&subject, Waiting::default(), None);
+    within_limits(&message);
+    assert!(kinds(&message).contains(&"actions"));
 }

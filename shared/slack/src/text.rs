@@ -39,16 +39,26 @@ pub(crate) fn header(text: &str) -> Value {
 
 /// A text with a time, which Slack shows in the reader's time zone.
 pub(crate) fn timed(text: &str, at: Timestamp) -> Value {
-    json!({ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": with_time(text, at) }] })
+    let parts = [json!({ "type": "text", "text": format!("{text} ") }), date(at)];
+    json!({ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": parts }] })
 }
 
-/// The same for a section that has other elements too.
-pub(crate) fn with_time(text: &str, at: Timestamp) -> [Value; 2] {
-    let before = json!({ "type": "text", "text": format!("{text} ") });
-    let date = json!({
-        "type": "date", "timestamp": at.unix_seconds(), "format": "{date_pretty} at {time}", "fallback": at.to_string()
-    });
-    [before, date]
+/// A time as a part of a rich text.
+pub(crate) fn date(at: Timestamp) -> Value {
+    json!({ "type": "date", "timestamp": at.unix_seconds(), "format": "{date_pretty} at {time}", "fallback": at.to_string() })
+}
+
+pub(crate) fn capital(label: &str) -> String {
+    let mut letters = label.chars();
+    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
+}
+
+/// The first `most` characters of a text, with a sign if it has more.
+pub(crate) fn cut(text: &str, most: usize) -> String {
+    match text.char_indices().nth(most) {
+        Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
+        None => text.to_owned(),
+    }
 }
 
 /// A section with one text. Slack shows all of it, where it would fold a long one otherwise.

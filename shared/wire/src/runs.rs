@@ -3,6 +3,7 @@
 use plangate_core::digest::Digest;
 use plangate_core::guardrails::policy::Limits;
 use plangate_core::ids::{Person, RequestId, RunId, WorkspaceId};
+use plangate_core::overview::Waiting;
 use plangate_core::projection::FORMAT;
 use plangate_core::run::approvers::MissingApproval;
 use plangate_core::run::purpose::Purpose;
@@ -110,6 +111,16 @@ impl From<Run> for RunView {
 }
 
 impl RunView {
+    /// What the workspace waits for, if the run was asked for by itself.
+    #[must_use]
+    pub fn waiting(&self) -> Waiting {
+        Waiting {
+            hours: self.apply_hours.map(|hours| hours.status()),
+            queued: Some(self.queue.as_ref().map_or(0, |queue| queue.length)),
+            frozen: !self.frozen.is_empty(),
+        }
+    }
+
     /// The digest that a decision should name, if there is a projection.
     #[must_use]
     pub fn projection_digest(&self) -> Option<Digest> {

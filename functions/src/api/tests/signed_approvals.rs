@@ -65,7 +65,11 @@ async fn nothing_that_anybody_reads_has_a_signature() {
     }
     let stored = world.store.get(&run_key(&run.id)).await.unwrap().unwrap();
     let run: Run = serde_json::from_str(&stored.body).unwrap();
-    let message = Message::of(&Subject { run: &run, workspace: "payments", projection: Some(b"{}"), limits: None });
+    let message = Message::of(
+        &Subject { run: &run, workspace: "payments", projection: Some(b"{}"), limits: None },
+        plangate_core::overview::Waiting::default(),
+        None,
+    );
     read.extend([serde_json::to_string(&message).unwrap(), plangate_comment::of_run(&run.into(), None)]);
     read.extend(world.store.all_events().into_iter().map(|event| event.bytes));
     let written = log.0.lock().unwrap().clone();

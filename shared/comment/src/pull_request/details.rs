@@ -3,16 +3,16 @@
 use std::cmp::Reverse;
 
 use plangate_core::display::{inert, inert_line};
-use plangate_core::overview::{Marks, Overview, TextStyle, facts};
+use plangate_core::overview::{Marks, Overview, TextStyle};
 use plangate_core::projection::ProjectionView;
 use plangate_core::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use super::summary::urgency;
 use super::{Section, SectionContent};
+use crate::LIMIT;
 use crate::markdown::{code, fenced, html_code, length};
-use crate::run::{commands, fact_row};
-use crate::{LIMIT, findings};
+use crate::run::{EVERYTHING, commands, fact_row, facts_of};
 
 /// The lines of the summaries of a change that is too long, from the longest to the shortest.
 const OUTLINES: [usize; 5] = [40, 20, 10, 5, 3];
@@ -20,8 +20,8 @@ const OUTLINES: [usize; 5] = [40, 20, 10, 5, 3];
 /// What the last line needs, if details are left out.
 const LAST_LINE: usize = 300;
 
-/// The facts that the pull request shows itself.
-const SHOWN: [&str; 3] = ["why", "from", "pull request"];
+/// The facts that the pull request or the line of the workspace shows.
+const SHOWN: [&str; 3] = ["from", "pull request", "expires"];
 
 /// The details of all workspaces. Each gets the same share of the room. What is left of it is for the long ones, the most urgent last, because
 /// the share only grows.
@@ -86,12 +86,12 @@ fn quoted(text: &str) -> String {
 
 fn of_change(section: &Section<'_>, view: &RunView, change: &ProjectionView<'_>) -> Vec<String> {
     let overview = Overview::of(change);
-    let facts = facts(&view.run, section.name, Some(&overview), &findings(view, Some(change)));
+    let facts = facts_of(view, Some(change), Some(&overview));
     let facts: String = facts.iter().filter(|fact| !SHOWN.contains(&fact.label)).map(fact_row).collect();
     let whole = overview.text(&TextStyle { marks: Marks::Diff, ..TextStyle::default() });
     let mut forms = Vec::new();
     if length(&whole) <= LIMIT {
-        forms.push(format!("{facts}\n{}{}", fenced("diff", &whole), decisions(section, view)));
+        forms.push(format!("{facts}{EVERYTHING}\n{}{}", fenced("diff", &whole), decisions(section, view)));
     }
     // A decision needs the whole change, so a summary has no commands for it.
     let show = code(&format!("plangate show {}", view.run.id));

@@ -11,6 +11,11 @@ impl Overview {
     /// What happens to how many resources, the most severe first: `1 destroyed, 299 changed`.
     #[must_use]
     pub fn tally(&self) -> String {
+        self.tally_of(&Effect::ALL)
+    }
+
+    /// The same for some effects, and for what is no resource.
+    pub(super) fn tally_of(&self, effects: &[Effect]) -> String {
         let words = |effect| match effect {
             Effect::Destroy => "destroyed",
             Effect::Replace => "replaced",
@@ -25,7 +30,7 @@ impl Overview {
             let groups = self.groups.iter().filter(|group| group.effect == effect);
             groups.map(|group| group.members.len()).sum::<usize>()
         };
-        let effects = Effect::ALL.into_iter().map(|effect| (count(effect), words(effect)));
+        let effects = effects.iter().map(|&effect| (count(effect), words(effect)));
         let others = [
             (self.invocations.len(), "provider actions run"),
             (self.outputs.len(), if self.outputs.len() == 1 { "output changed" } else { "outputs changed" }),

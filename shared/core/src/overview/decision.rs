@@ -1,6 +1,10 @@
 //! What a person needs to know for a decision, besides the single changes.
 
+use std::collections::BTreeSet;
+
 use crate::display::inert;
+use crate::guardrails::Reason;
+use crate::guardrails::apply_hours::HoursStatus;
 use crate::overview::findings::Explained;
 use crate::overview::members::some;
 use crate::overview::model::{Effect, Member, Overview};
@@ -9,6 +13,7 @@ use crate::run::Run;
 use crate::run::approvers::in_words;
 use crate::run::lifecycle::Status;
 use crate::run::purpose::Purpose;
+use crate::time::Timestamp;
 
 /// How many of the people who can sign are named.
 const NAMED: usize = 10;
@@ -33,45 +38,103 @@ pub struct Fact {
     pub text: String,
     /// How much it matters.
     pub weight: Weight,
+    /// A time behind the text. Each surface writes it in its own way.
+    pub at: Option<Timestamp>,
+    /// Whether the text is a web address.
+    pub is_link: bool,
 }
 
 impl Fact {
-    fn new(label: &'static str, text: impl Into<String>, weight: Weight) -> Self {
-        Self { label, text: text.into(), weight }
+    /// A fact that is only a text.
+    pub fn new(label: &'static str, text: impl Into<String>, weight: Weight) -> Self {
+        Self { label, text: text.into(), weight, at: None, is_link: false }
     }
 }
 
-/// The facts of a decision about `run`, in the order in which people need them. `name` is that of the workspace. Each surface
-/// adds the times.
+/// What the workspace of a run waits for at the moment. The record of the run does not have it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Waiting {
+    /// The hours of applies, if the policy limits them.
+    pub hours: Option<HoursStatus>,
+    /// The number of queued runs, if it is known.
+    pub queued: Option<u64>,
+    /// Whether a freeze is known to stand.
+    pub frozen: bool,
+}
+
+/// The facts of a decision about `run`, in the order in which people need them: what is lost or dangerous, what else changes,
+/// where, who and why, and what a decision means. Each surface adds the name of the workspace, and whether it shows everything.
 #[must_use]
-pub fn facts(run: &Run, name: &str, overview: Option<&Overview>, findings: &[Explained]) -> Vec<Fact> {
-    let mut facts = vec![Fact::new("workspace", workspace(run, name), Weight::Plain)];
-    if let Some(purpose) = &run.purpose {
-        facts.extend(purpose.message.as_ref().map(|message| Fact::new("why", inert(message.subject()), Weight::Plain)));
-        facts.extend(source(purpose).map(|text| Fact::new("from", text, Weight::Plain)));
-        if let Some(request) = &purpose.pull_request {
-            facts.push(Fact::new("pull request", inert(request.as_str()), Weight::Plain));
-        }
-    }
-    let weight = if run.proposer.unknown_person { Weight::Notice } else { Weight::Plain };
-    facts.push(Fact::new("proposed by", run.proposer.to_string(), weight));
+pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], waiting: Waiting) -> Vec<Fact> {
+    let mut facts = dangers(run, overview, findings);
     if let Some(overview) = overview {
-        let losses = [(Effect::Destroy, "destroys"), (Effect::Replace, "replaces"), (Effect::Forget, "forgets")];
-        for (effect, label) in losses {
-            let lost: Vec<Member> =
-                overview.losses().filter(|(of, _)| *of == effect).map(|(_, member)| member.clone()).collect();
-            if !lost.is_empty() {
-                facts.push(Fact::new(label, some(&lost), Weight::Danger));
-            }
+        facts.extend(overview.common_updates().into_iter().map(|text| Fact::new("changes", text, Weight::Plain)));
+        facts.extend(overview.common_creations().map(|text| Fact::new("creates", text, Weight::Plain)));
+        let others = overview.tally_of(&[Effect::Unknown, Effect::Relocate, Effect::Read]);
+        facts.extend((!others.is_empty()).then(|| Fact::new("also", others, Weight::Plain)));
+    }
+    facts.extend(accounts(run));
+    facts.extend(people(run));
+    facts.extend(consequences(run, waiting));
+    facts
+}
+
+/// What is lost, and what the rules have found.
+fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    let mut findings: Vec<&Explained> = findings.iter().collect();
+    for (effect, label, reason) in [
+        (Effect::Destroy, "destroys", Reason::ProtectedDeleted),
+        (Effect::Replace, "replaces", Reason::ProtectedReplaced),
+        (Effect::Forget, "forgets", Reason::ProtectedForgotten),
+    ] {
+        let found = || run.findings().iter().filter(|one| one.reason == reason.code());
+        // A finding with a path is about a leftover object, and has to say so.
+        let addresses: BTreeSet<String> =
+            found().filter(|one| one.path.is_none()).filter_map(|one| one.address.as_deref().map(inert)).collect();
+        let lost = overview.into_iter().flat_map(Overview::losses).filter(|(of, _)| *of == effect);
+        let (protected, others): (Vec<Member>, Vec<Member>) =
+            lost.map(|(_, member)| member.clone()).partition(|member| addresses.contains(&member.address));
+        for (members, remark) in [(&protected, " (protected by the policy)"), (&others, "")] {
+            facts.extend((!members.is_empty()).then(|| Fact::new(label, some(members) + remark, Weight::Danger)));
+        }
+        if protected.len() == addresses.len() && addresses.len() == found().count() {
+            // The finding would repeat these addresses.
+            findings.retain(|one| one.reason != reason.code());
         }
     }
+    if facts.is_empty() && overview.is_some() && run.status == Status::AwaitingApproval {
+        facts.push(Fact::new("destroys", "nothing", Weight::Plain));
+    }
+    if let Some(lock) = run.held_state_lock() {
+        let text = format!("by {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
+        facts.push(Fact::new("state locked", text, Weight::Danger));
+    }
+    if let Some(change) = run.external_change() {
+        let text = format!("changed outside plangate since {} recorded it", change.before.run);
+        facts.push(Fact::new("state", text, Weight::Notice));
+    }
+    // The size of a change matters less than what it does.
+    findings.sort_by_key(|one| {
+        matches!(Reason::of_code(&one.reason), Some(Reason::ChangeCountExceeded | Reason::ProjectionOverBudget))
+    });
     facts.extend(findings.iter().map(|one| Fact::new("finding", one.with_setting(), Weight::Notice)));
     let more = run.unrecorded_findings();
-    if more > 0 {
-        facts.push(Fact::new("finding", format!("and {more} more findings"), Weight::Notice));
-    }
-    if let Some(why) = why_without_findings(run) {
-        facts.push(Fact::new("finding", why, Weight::Plain));
+    facts.extend((more > 0).then(|| Fact::new("finding", format!("and {more} more findings"), Weight::Notice)));
+    facts.extend(why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain)));
+    facts
+}
+
+/// Who wants the change and why, and who approves it.
+fn people(run: &Run) -> Vec<Fact> {
+    let weight = if run.proposer.unknown_person { Weight::Notice } else { Weight::Plain };
+    let mut facts = vec![Fact::new("proposed by", run.proposer.to_string(), weight)];
+    if let Some(purpose) = &run.purpose {
+        facts.extend(purpose.message.as_ref().map(|message| Fact::new("why", inert(message.subject()), Weight::Plain)));
+        facts.extend(source(purpose, run.proposer.person.as_str()).map(|text| Fact::new("from", text, Weight::Plain)));
+        if let Some(request) = &purpose.pull_request {
+            facts.push(Fact { is_link: true, ..Fact::new("pull request", inert(request.as_str()), Weight::Plain) });
+        }
     }
     if let Some(missing) = run.missing_approvals().filter(|missing| !missing.is_empty()) {
         facts.push(Fact::new("must approve", in_words(&missing), Weight::Notice));
@@ -80,18 +143,49 @@ pub fn facts(run: &Run, name: &str, overview: Option<&Overview>, findings: &[Exp
         facts.push(Fact::new("can sign", signers(approvers), Weight::Plain));
     }
     let agreed: Vec<String> = run.agreed().map(inert).collect();
-    if !agreed.is_empty() {
-        facts.push(Fact::new("approved by", agreed.join(", "), Weight::Plain));
-    }
-    if let Some(change) = run.external_change() {
-        let text = format!("changed outside plangate since {} recorded it", change.before.run);
-        facts.push(Fact::new("state", text, Weight::Notice));
-    }
-    if let Some(lock) = run.held_state_lock() {
-        let text = format!("by {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
-        facts.push(Fact::new("state locked", text, Weight::Danger));
-    }
+    facts.extend((!agreed.is_empty()).then(|| Fact::new("approved by", agreed.join(", "), Weight::Plain)));
     facts
+}
+
+/// What waits for the decision, how long is left, and what a yes does.
+fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
+    let hours = |(text, at): (&str, Timestamp)| Fact { at: Some(at), ..Fact::new("apply hours", text, Weight::Notice) };
+    let expires_at = match (run.status, &run.plan, waiting.hours) {
+        (Status::AwaitingApproval, Some(plan), _) => plan.expires_at,
+        (Status::Approved, _, Some(HoursStatus::Closed { until })) => {
+            return vec![hours(("is not applied before", until))];
+        }
+        _ => return Vec::new(),
+    };
+    let (queue, weight) = match waiting.queued {
+        None => ("later runs wait for it".to_owned(), Weight::Plain),
+        Some(0) => ("no run waits".to_owned(), Weight::Plain),
+        Some(1) => ("1 run waits for it".to_owned(), Weight::Notice),
+        Some(count) => (format!("{count} runs wait for it"), Weight::Notice),
+    };
+    let approval = if waiting.frozen {
+        Fact::new("approval", "is refused while the workspace is frozen", Weight::Danger)
+    } else {
+        Fact::new("approval", format!("applies exactly this plan, {}", waiting.time_of_apply(run)), Weight::Plain)
+    };
+    let lock = Fact::new("lock", format!("held by this run; {queue}"), weight);
+    let expires = Fact { at: Some(expires_at), ..Fact::new("expires", "", Weight::Plain) };
+    [lock, expires, approval]
+        .into_iter()
+        .chain(waiting.hours.and_then(|now| now.sentence(expires_at)).map(hours))
+        .collect()
+}
+
+impl Waiting {
+    /// When `run` is applied after a yes: `at once`.
+    #[must_use]
+    pub fn time_of_apply(self, run: &Run) -> &'static str {
+        match (run.missing_approvals(), self.hours) {
+            (Some(_), _) => "as soon as nobody is missing",
+            (None, Some(HoursStatus::Closed { .. })) => "within the apply hours",
+            (None, _) => "at once",
+        }
+    }
 }
 
 /// The people who can sign approvals.
@@ -103,26 +197,28 @@ fn signers(approvers: &ApproversSummary) -> String {
     format!("{}, each with an SSH key", names.join(", "))
 }
 
-/// The commit that the configuration comes from.
-fn source(purpose: &Purpose) -> Option<String> {
+/// The commit that the configuration comes from, without what the proposer and the pull request say already.
+fn source(purpose: &Purpose, proposer: &str) -> Option<String> {
     let mut parts = Vec::new();
     let commit = purpose.commit.as_ref().map(|commit| format!("commit {}", commit.short()));
     parts.extend(
         commit.map(|commit| if purpose.uncommitted { format!("{commit} with uncommitted changes") } else { commit }),
     );
-    parts.extend(purpose.author.as_ref().map(|author| format!("by {}", inert(author.as_str()))));
+    let author = purpose.author.as_ref().filter(|author| author.as_str() != proposer);
+    parts.extend(author.map(|author| format!("by {}", inert(author.as_str()))));
     parts.extend(purpose.branch.as_ref().map(|branch| format!("on {}", inert(branch.as_str()))));
-    parts.extend(purpose.repository.as_ref().map(|name| format!("of {}", inert(name.as_str()))));
+    let request = purpose.pull_request.as_ref().map_or("", |request| request.as_str());
+    let repository = purpose.repository.as_ref().filter(|name| !request.contains(&format!("://{}/", name.as_str())));
+    parts.extend(repository.map(|name| format!("of {}", inert(name.as_str()))));
     (!parts.is_empty()).then(|| parts.join(" "))
 }
 
-/// The name of the workspace, and the account that an apply changes.
-fn workspace(run: &Run, name: &str) -> String {
-    let name = inert(name);
+/// The account that an apply changes.
+fn accounts(run: &Run) -> Option<Fact> {
     let caller = run.plan.as_ref().map(|plan| plan.estate_caller.as_ref().unwrap_or(&plan.caller));
     // arn:aws:sts::111122223333:assumed-role/...
     let account = caller.and_then(|arn| arn.split(':').nth(4)).filter(|account| !account.is_empty());
-    account.map_or(name.clone(), |account| format!("{name} (account {})", inert(account)))
+    account.map(|account| Fact::new("account", inert(account), Weight::Plain))
 }
 
 /// Why a person has to decide although the guardrails found nothing.

@@ -47,7 +47,7 @@ pub(super) fn alone(resource: Resource) -> Group {
 }
 
 /// Splits `items` by a key. The parts and their items keep their order.
-fn split<T, K: Eq + Hash>(items: Vec<T>, key: impl Fn(&T) -> K) -> Vec<Vec<T>> {
+pub(super) fn split<T, K: Eq + Hash>(items: Vec<T>, key: impl Fn(&T) -> K) -> Vec<Vec<T>> {
     let mut places = HashMap::new();
     let mut parts: Vec<Vec<T>> = Vec::new();
     for item in items {

@@ -314,3 +314,18 @@ fn a_member_of_a_group_keeps_the_lines_of_a_text_and_its_marks() {
     let text = group(|n| json!(n), |_| Value::Null);
     assert!(text.contains("    aws_x.r[2]:\n      - t = 2\n"), "{text}");
 }
+
+#[test]
+fn the_most_common_changes_are_named_and_all_others_counted() {
+    let service = |n: usize| {
+        let after = json!({"memory": if n == 7 { 0 } else { 1024 }, "image": n, "port": 80 + n / 9});
+        update(&format!("r[{n}]"), r#"{"memory":512,"image":"a","port":80}"#, &after.to_string())
+    };
+    let document = plan(&(0..10).map(service).collect::<Vec<_>>().join(","));
+    let projection =
+        Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
+    assert_eq!(
+        Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).common_updates(),
+        ["10 × image (values differ)", "9 × memory 512 → 1024", "aws_x.r[7]: memory 512 → 0, and 1 more"]
+    );
+}

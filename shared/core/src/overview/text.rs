@@ -164,8 +164,7 @@ impl Writer<'_> {
 
     /// The members of a group: their addresses, each with the lines of its own.
     fn members(&mut self, group: &Group) {
-        let of_its_own = |member: &Member| member.origin.is_some() || member.own_lines().next().is_some();
-        if group.members.iter().any(of_its_own) {
+        if group.members.iter().any(Member::is_special) {
             return group.members.iter().for_each(|member| self.member(member, group.effect));
         }
         let rows: Vec<String> = addresses(&group.members).iter().flat_map(|text| wrapped(text)).collect();
@@ -269,8 +268,14 @@ impl Mark {
 }
 
 impl Member {
+    /// Whether more than its address tells it from the other members.
+    #[must_use]
+    pub fn is_special(&self) -> bool {
+        self.origin.is_some() || self.own_lines().next().is_some()
+    }
+
     /// The lines that the other members do not have. Attributes that stay as they are do not count.
-    fn own_lines(&self) -> impl Iterator<Item = &Line> {
+    pub fn own_lines(&self) -> impl Iterator<Item = &Line> {
         self.identity.iter().filter(|line| line.mark != Mark::None).chain(&self.lines)
     }
 }

@@ -1,0 +1,222 @@
+//! The terminal, Slack, comments and the page, side by side: each shows every changed value or offers no approval, and each
+//! begins with what a decision needs.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
+use plangate_core::guardrails::policy::Policy;
+use plangate_core::guardrails::{GuardContext, Guardrails};
+use plangate_core::plan::document::PlanDocument;
+use plangate_core::projection::{Projection, ProjectionView, Redactions};
+use plangate_core::run::lifecycle::Status;
+use plangate_slack::{Message, Subject};
+use plangate_wire::{ProjectionAnswer, QueueView, RunAnswer, RunView};
+use proptest::collection::vec;
+use proptest::strategy::{Strategy, ValueTree};
+use proptest::test_runner::TestRunner;
+use serde_json::{Value, json};
+
+use crate::gate::{Gate, ok};
+use crate::runs::{page, run, run_id};
+use crate::terminal::Terminal;
+
+/// A run that waits for approval of these resources, with two runs behind it.
+struct Waiting {
+    view: RunView,
+    projection: Projection,
+    gate: Gate,
+}
+
+impl Waiting {
+    fn of(resources: &[Value]) -> Self {
+        let document = json!({"format_version": "1.2", "resource_changes": resources}).to_string();
+        let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
+        let (projection, policy) = (Projection::of(&document, &Redactions::nothing()), Policy::default());
+        let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
+        let mut record = run(Status::AwaitingApproval);
+        record.guardrails = Some(outcome.record(policy.digest(), None));
+        let purpose = json!({"message": "Move the orders", "pull_request": "https://forge.example/acme/shop/pull/2"});
+        record.purpose = serde_json::from_value(purpose).unwrap();
+        let (digest, bytes) = (projection.digest(), projection.bytes().len() as u64);
+        let stored = record.projection.as_mut().unwrap();
+        (stored.object.digest, stored.object.bytes, stored.counts) = (digest, bytes, projection.counts());
+        let queue = Some(QueueView { length: 2, ..QueueView::default() });
+        let view = RunView { queue, limits: Some(policy.limits()), ..record.into() };
+
+        let exact = Some(serde_json::from_slice(projection.bytes()).unwrap());
+        let answers =
+            (RunAnswer { run: view.clone() }, ProjectionAnswer { digest, bytes, projection: exact, url: None });
+        let gate = Gate::answering(move |request, _| match request.path().rsplit('/').next() {
+            Some("projection") => ok(&answers.1),
+            Some("audit") => ok(&page(&[], None)),
+            _ => ok(&answers.0),
+        });
+        Self { view, projection, gate }
+    }
+
+    fn terminal(&self, command: &str, options: &[&str]) -> String {
+        let id = run_id();
+        let arguments = [&[command, id.as_str()], options].concat();
+        let mut terminal = Terminal::start_with(&self.gate, &arguments, &[("PLANGATE_PAGER", "cat")]);
+        if command == "approve" {
+            terminal.wait_for("[y/N]");
+            terminal.enter("n");
+        }
+        terminal.end().0
+    }
+
+    fn slack(&self) -> String {
+        let (run, limits) = (&self.view.run, self.view.limits);
+        let subject = Subject { run, workspace: "payments", projection: Some(self.projection.bytes()), limits };
+        json!(Message::of(&subject, self.view.waiting(), None).blocks).to_string()
+    }
+
+    fn pull_request(&self) -> String {
+        let change = ProjectionView::parse(self.projection.bytes()).unwrap();
+        let content = SectionContent::Run { view: &self.view, change: Some(&change) };
+        let workspaces =
+            &[Section { name: "payments", folder: "", content, can_apply: false, can_decide: true, missing: &[] }];
+        let commit = &"a".repeat(40).parse().unwrap();
+        of_pull_request(&PullRequestComment {
+            commit,
+            workspaces,
+            unaffected: 0,
+            answers: &[],
+            takes_commands: true,
+            notice: None,
+        })
+    }
+
+    fn show(&self, options: &[&str]) -> String {
+        self.gate.run(&[&["show", run_id().as_str()], options].concat()).out
+    }
+
+    /// What each surface shows, and whether it offers an approval: a question, a button, or a command with the digest.
+    fn surfaces(&self) -> [(&'static str, String, bool); 7] {
+        let command = format!("--projection {}", self.projection.digest());
+        let offers = ["[y/N]", "plangate.approve", "/plangate approve", &command];
+        let shown = [
+            ("approve", self.terminal("approve", &[])),
+            ("show", self.terminal("show", &[])),
+            ("show --only", self.show(&["--only", "destroy"])),
+            ("Slack", self.slack()),
+            ("comment", self.show(&["--markdown"])),
+            ("pull request", self.pull_request()),
+            ("page", self.show(&["--html", "-"])),
+        ];
+        shown.map(|(name, text)| {
+            let is_offered = offers.iter().any(|offer| text.contains(offer));
+            (name, text, is_offered)
+        })
+    }
+}
+
+fn resource(name: &str, actions: &[&str], before: &Value, after: &Value) -> Value {
+    let change = json!({"actions": actions, "before": before, "after": after});
+    json!({"address": format!("terraform_data.{name}"), "type": "terraform_data", "change": change})
+}
+
+/// A value in one of the forms that are compared in different ways. `word` gives words that are to be found again.
+fn value(form: usize, word: impl Fn(usize) -> String) -> Value {
+    match form {
+        0 => json!(word(0)),
+        1 => json!(format!("{} {} {}", word(0), "x".repeat(900), word(1))),
+        2 => json!((0..35).map(|line| format!("  - {}\n", word(line))).collect::<String>()),
+        3 => json!(json!({"Statement": [{"Effect": "Allow", "Action": [word(0), "same", word(1)]}]}).to_string()),
+        4 => (0..3).map(|port| json!({"port": port, "protocol": "tcp", "from": [word(port)]})).collect(),
+        _ => json!({"tags": {"a": word(0)}, "tags_all": {"a": word(0), "b": word(1)}}),
+    }
+}
+
+fn planted_words(text: &str) -> BTreeSet<&str> {
+    text.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| word.starts_with("zq")).collect()
+}
+
+#[test]
+fn every_changed_value_is_shown_or_no_approval_is_offered() {
+    // For each family of resources: their action, their number, the form of their value, and how many share one.
+    let plans = vec((0..4_usize, 1..60_usize, 0..6_usize, proptest::sample::select(vec![1, 1, 2, 15])), 1..4);
+    let mut runner = TestRunner::deterministic();
+    let mut outcomes: BTreeMap<&str, BTreeSet<bool>> = BTreeMap::new();
+    for _ in 0..32 {
+        let families = plans.new_tree(&mut runner).unwrap().current();
+        let mut resources = Vec::new();
+        for (family, &(action, count, form, sharing)) in families.iter().enumerate() {
+            let actions = [&["create"][..], &["delete"], &["update"], &["delete", "create"]][action];
+            resources.extend((0..count).map(|n| {
+                let side = |side: usize| {
+                    let input = value(form, |part| format!("zq{family}n{}s{side}p{part}", n / sharing));
+                    json!((side != action).then(|| json!({"input": input, "a": side, "b": side, "c": side})))
+                };
+                resource(&format!("f{family}[{n}]"), actions, &side(0), &side(1))
+            }));
+        }
+        let plan = json!(resources).to_string();
+        for (surface, text, is_offered) in Waiting::of(&resources).surfaces() {
+            outcomes.entry(surface).or_default().insert(is_offered);
+            let is_summary =
+                ["only a summary", "This is a summary", "only a part"].iter().any(|says| text.contains(says));
+            assert_ne!(is_offered, is_summary, "{surface}, {families:?}");
+            let missing = &planted_words(&plan) - &planted_words(&text);
+            assert!(is_summary || missing.is_empty(), "{surface}, {families:?}: {missing:?}");
+        }
+    }
+    for limited in ["Slack", "comment", "pull request"] {
+        assert_eq!(outcomes[limited].len(), 2, "the plans are on both sides of the limit of {limited}");
+    }
+}
+
+#[test]
+fn the_sixteenth_of_twenty_images_is_seen_before_the_question() {
+    let service = |n: usize| {
+        let image = if n == 15 { "sandbox/debug:latest".to_owned() } else { format!("shop/service-{n}:1.2") };
+        let before = json!({"input": {"image": format!("shop/service-{n}:1.1")}, "output": n});
+        let mut row = resource(&format!("service[{n}]"), &["update"], &before, &json!({"input": {"image": image}}));
+        row["change"]["after_unknown"] = json!({"output": true});
+        row
+    };
+    let waiting = Waiting::of(&(0..20).map(service).collect::<Vec<_>>());
+    let screen = waiting.terminal("approve", &[]);
+    assert!(screen.contains("sandbox/debug:latest") && screen.contains("20 × input.image (values differ)"), "{screen}");
+    assert!(!waiting.show(&["--html", "-"]).contains("<details><summary>"), "no value is folded");
+}
+
+#[test]
+fn each_first_screen_has_what_a_decision_needs_in_the_same_order() {
+    for count in [3, 31, 300] {
+        let service =
+            |n| resource(&format!("service[{n}]"), &["update"], &json!({"memory": 512}), &json!({"memory": 1024}));
+        let mut resources: Vec<Value> = (1..count).map(service).collect();
+        resources.push(resource("orders", &["delete"], &json!({"id": "1"}), &Value::Null));
+        let waiting = Waiting::of(&resources);
+        let screen = waiting.terminal("approve", &[]);
+        let question = screen.split_once("Decision\n").unwrap().1.split_once("[y/N]").unwrap().0;
+        assert!(question.lines().map(|line| line.chars().count().div_ceil(80)).sum::<usize>() < 24, "{question}");
+        let before = |text: String, change: &str| text.split_once(change).unwrap().0.to_owned();
+        let page = before(waiting.show(&["--html", "-"]), "</header>");
+        assert!(page.contains(r#"<a href="https://forge.example/acme/shop/pull/2">"#));
+        let slack = waiting.slack();
+        assert!(slack.contains("🔴 Destroys: terraform_data.orders") && slack.contains("applied to payments, at once"));
+        assert!(slack.contains(r#""url":"https://forge.example/acme/shop/pull/2""#));
+        let comments = [waiting.show(&["--markdown"]), waiting.pull_request()].map(|text| before(text, "```"));
+        for first in [question.to_owned(), page, before(slack, "rich_text_preformatted")].into_iter().chain(comments) {
+            let mut rest = first.as_str();
+            for answer in [
+                "terraform_data.orders (protected by the policy)",
+                if count > 10 { "10 allowed without a person" } else { "" },
+                &format!("{} × memory 512 → 1024", count - 1),
+                "123456789012",
+                "ana",
+                "Move the orders",
+                "held by this run; 2 runs wait for it",
+                "applies exactly this plan, at once",
+                "everything, ",
+            ] {
+                rest =
+                    rest.split_once(answer).unwrap_or_else(|| panic!("`{answer}` is not in its place in\n{first}")).1;
+            }
+            assert!(first.contains("06:00:00"), "{first}");
+            assert_eq!(first.matches("terraform_data.orders").count(), 1, "{first}");
+        }
+    }
+}

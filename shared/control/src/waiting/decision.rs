@@ -1,0 +1,28 @@
+//! What people who decide about a run are told of its workspace.
+
+use plangate_core::overview::Waiting;
+use plangate_core::run::Run;
+use plangate_core::run::lifecycle::Status;
+use plangate_core::time::Timestamp;
+
+use crate::error::Error;
+use crate::ports::store::Store;
+use crate::table::rows::LockRow;
+use crate::waiting::{apply_hours, freeze_state, queue};
+
+/// The hours, the queue and the freeze, as far as they concern `run` in its present status.
+///
+/// # Errors
+/// The table does not answer, or an item is corrupt.
+pub async fn waiting(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Waiting, Error> {
+    let mut waiting = Waiting::default();
+    if matches!(run.status, Status::AwaitingApproval | Status::Approved) {
+        waiting.hours = apply_hours::view(store, &run.workspace, now).await?.map(|hours| hours.status());
+    }
+    if run.status == Status::AwaitingApproval {
+        let lock = LockRow::load(store, &run.workspace).await?;
+        waiting.frozen = freeze_state::active_freeze(store, &lock).await?.is_some();
+        waiting.queued = Some(queue::count(store, &lock.lock, None).await?.0);
+    }
+    Ok(waiting)
+}
