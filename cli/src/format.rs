@@ -2,6 +2,7 @@
 
 use jiff::tz::TimeZone;
 pub(crate) use plangate_core::display::{inert, inert_line, moment_utc};
+use plangate_core::provider_target::ProviderTarget;
 use plangate_core::review::verdict::Remark;
 use plangate_core::run::Actor;
 use plangate_core::time::Timestamp;
@@ -177,6 +178,11 @@ pub(crate) fn age(seconds: u32) -> String {
 /// A number and its noun: `1 file`, `2 files`.
 pub(crate) fn count(number: u64, noun: &str) -> String {
     if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
+}
+
+/// Where a provider acts.
+pub(crate) fn provider(target: &ProviderTarget) -> String {
+    format!("provider {}: {target}", inert(&target.provider))
 }
 
 #[cfg(test)]

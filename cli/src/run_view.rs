@@ -245,6 +245,7 @@ fn add_plan(sheet: &mut Sheet, view: &RunView, plan: &PlanRecord, now: Timestamp
     if let Some(caller) = &plan.estate_caller {
         sheet.row("target account", &inert(caller));
     }
+    add_list(sheet, "acts in", run.providers.iter().map(format::provider));
     sheet.object("artifact", &plan.artifact);
     sheet.object("document", &plan.document);
     match (&view.whole_projection, &run.projection) {

@@ -68,7 +68,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<(Prepared, PathBuf, Option<Pa
     }
     prepared.folder.hand_over(&prepared.folder.source())?;
     let plan = prepared.folder.give("plan.tfplan", compared.as_ref().unwrap_or(&artifact))?;
-    let document = sections::add(prepared.show(context, &plan)?, context.order, &prepared)?;
+    let document = sections::add(prepared.show(context, &plan)?, context.order, &prepared, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if is_signed {
         approvers::check_variables(&prepared, &document)?;

@@ -80,7 +80,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options.replace)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;
-    let document = sections::add(document, context.order, prepared)?;
+    let document = sections::add(document, context.order, prepared, &context.config.region)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);

@@ -136,33 +136,30 @@ impl Variables {
         Ok(recorded.collect())
     }
 
+    /// The values of the plan in `document` that are neither sensitive, ephemeral nor secrets of the workspace.
+    ///
+    /// # Errors
+    /// The document cannot be read.
+    pub(crate) fn without_secrets(
+        &self,
+        checked: &CheckedConfiguration,
+        document: &[u8],
+    ) -> Result<BTreeMap<String, Value>> {
+        let Declared { variables, configuration } = plan_document::read(document)?;
+        let has_default =
+            |name: &String| configuration.root_module.variables.get(name).is_some_and(|one| !one.default.is_null());
+        let values = variables.into_iter().map(|(name, variable)| (name, variable.value));
+        let public = values.filter(|(name, _)| !checked.is_secret(name) && !self.secrets.0.contains_key(name));
+        // With `nullable = false`, the default takes the place of null.
+        Ok(public.filter(|(name, value)| !(value.is_null() && has_default(name))).collect())
+    }
+
     /// A variable of the plan in `document` that has another value than its default, although nothing here sets it.
     ///
     /// # Errors
     /// The document cannot be read.
     pub(crate) fn unexplained(&self, document: &[u8]) -> Result<Option<String>> {
-        #[derive(Default, Deserialize)]
-        #[serde(default)]
-        struct Document {
-            variables: BTreeMap<String, PlannedVariable>,
-            configuration: Configuration,
-        }
-        #[derive(Default, Deserialize)]
-        #[serde(default)]
-        struct Configuration {
-            root_module: Module,
-        }
-        #[derive(Default, Deserialize)]
-        #[serde(default)]
-        struct Module {
-            variables: BTreeMap<String, Declaration>,
-        }
-        #[derive(Deserialize)]
-        struct Declaration {
-            #[serde(default)]
-            default: Value,
-        }
-        let Document { variables, configuration } = plan_document::read(document)?;
+        let Declared { variables, configuration } = plan_document::read(document)?;
         let declared = configuration.root_module.variables;
         let is_default =
             |name: &String, value: &Value| declared.get(name).is_none_or(|declaration| declaration.default == *value);
@@ -202,6 +199,32 @@ impl Variables {
         given.extend(current.map(|(name, value)| (name.clone(), value.clone())));
         Ok(Values(given))
     }
+}
+
+/// The variables of a plan document, with their declarations.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Declared {
+    variables: BTreeMap<String, PlannedVariable>,
+    configuration: Configuration,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Configuration {
+    root_module: Module,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Module {
+    variables: BTreeMap<String, Declaration>,
+}
+
+#[derive(Deserialize)]
+struct Declaration {
+    #[serde(default)]
+    default: Value,
 }
 
 /// A variable in a plan document.

@@ -90,6 +90,8 @@ def test_keys_are_enough(browser, tmp_path):
         return browser.evaluate("document.activeElement.matches('summary') ? 'summary' : document.activeElement.value")
 
     browser.key("Tab")
+    assert browser.evaluate("document.activeElement.matches('header a')"), "the pull request"
+    browser.key("Tab")
     browser.write("bastion")
     assert focus() == "bastion" and len(seen(browser, "main > section > details")) == 1
     search(browser, "")

@@ -35,6 +35,42 @@ def test_what_the_engine_starts_has_instance_metadata_switched_off(newcomer, tmp
     newcomer.approve(newcomer.propose(workspace(newcomer, tmp_path / "metadata", text)))
 
 
+ROLES = """
+variable "account" {
+  default = "444455556666"
+}
+variable "hidden" {
+  default   = "arn:aws:iam::777788889999:role/hidden"
+  sensitive = true
+}
+provider "aws" {
+  region = "eu-west-1"
+  dynamic "assume_role" {
+    for_each = terraform.applying ? ["deploy"] : ["reader"]
+    content {
+      role_arn = "arn:aws:iam::${var.account}:role/${assume_role.value}"
+    }
+  }
+}
+provider "aws" {
+  alias = "hidden"
+  assume_role {
+    role_arn = var.hidden
+  }
+}
+resource "terraform_data" "one" {}
+"""
+
+
+def test_the_approver_is_told_the_role_of_the_apply_unless_it_is_a_secret(newcomer, tmp_path):
+    run = newcomer.propose(workspace(newcomer, tmp_path / "roles", ROLES))
+    shown, record = newcomer.plangate("bob", "show", run), newcomer.record(run)
+    assert "444455556666 as role/deploy in eu-west-1 (aws)" in shown
+    assert "an unknown account as an unknown role in eu-central-1 (aws.hidden)" in shown
+    assert [finding["reason"] for finding in record["guardrails"]["findings"]] == ["provider-role-unconfirmed"] * 2
+    assert "777788889999" not in shown + str(record)
+
+
 ELSEWHERE = """
 provider "aws" {
   max_retries = 1

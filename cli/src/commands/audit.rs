@@ -93,6 +93,9 @@ fn description(event: &EventKind) -> String {
             "projected, +{} ~{} -{} -/+{}, projection {projection}",
             counts.create, counts.update, counts.delete, counts.replace
         ),
+        EventKind::ProvidersRecorded { providers } => {
+            providers.iter().map(crate::format::provider).collect::<Vec<_>>().join("; ")
+        }
         EventKind::GuardrailsEvaluated { outcome, .. } if outcome.eligible => "guardrails: eligible".to_owned(),
         EventKind::GuardrailsEvaluated { outcome, .. } => {
             format!("guardrails: not eligible, {}", count(outcome.findings_total, "finding"))

@@ -3,9 +3,11 @@
 use std::sync::{Mutex, PoisonError};
 
 use plangate_core::guardrails::policy::CustomRules;
-use plangate_core::guardrails::{GuardContext, Guardrails, RuleEngine, RuleResult, never_applies};
+use plangate_core::guardrails::{GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
 use plangate_core::overview::{self, Judged};
 use plangate_core::projection::Projection;
+use plangate_core::provider_target::Setting;
+use plangate_core::record_format::RecordFormat;
 use plangate_core::run::approvers::{in_words, missing};
 use plangate_core::types::{GuardrailRecord, RequiredApproval};
 use plangate_rules::{Explanation, Sandbox};
@@ -15,7 +17,7 @@ use crate::args::offline::Guard;
 use crate::console::Console;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{count, inert};
+use crate::format::{count, inert, provider};
 use crate::plan_file::PlanFile;
 use crate::policy_file::read_policy;
 use crate::projection;
@@ -40,7 +42,11 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let redactions = policy.withhold().map_err(|error| invalid(&args.policy, error))?;
     let projection = document.as_ref().ok().map(|document| Projection::of(document, &redactions));
     let engine = ExplainingEngine::default();
-    let (document, projection, context) = (document.as_ref(), projection.as_ref(), GuardContext::default());
+    let (document, projection) = (document.as_ref(), projection.as_ref());
+    // Only the control plane knows the last applied run. An unknown role is a finding whatever that was.
+    let targets = document.map(|document| providers::targets(document, &redactions, None)).unwrap_or_default();
+    let provider_findings = providers::findings(&targets, &targets, RecordFormat::NEWEST);
+    let context = GuardContext { provider_findings, ..GuardContext::default() };
     let outcome = Guardrails::evaluate_with(&engine, document, projection, &policy, &context);
     let record = outcome.record(policy.digest(), policy.own_rules.as_ref().map(CustomRules::digest));
     if console.json {
@@ -62,6 +68,10 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         let more = record.findings_total.saturating_sub(record.findings.len() as u64);
         let more = if more > 0 { format!("  and {}\n", count(more, "more finding")) } else { String::new() };
         console.out(&format!("{outcome}\n{findings}{more}{approvals}"))?;
+    }
+    targets.iter().for_each(|target| console.note(&provider(target)));
+    if targets.iter().any(|target| matches!(target.role, Setting::Known(_))) {
+        console.note("a run also needs a person if its last applied run did not have these roles");
     }
     engine.messages().iter().for_each(|message| console.note(&inert(message)));
     console.note(&console.err_paint.tone(Tone::Dim, &format!("policy {}", record.policy)));

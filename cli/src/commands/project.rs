@@ -1,5 +1,6 @@
 //! `plangate project`
 
+use plangate_core::guardrails::providers;
 use plangate_core::overview::Overview;
 use plangate_core::projection::{Projection, Redactions};
 use plangate_page::Page;
@@ -12,7 +13,7 @@ use crate::plan_file::PlanFile;
 use crate::policy_file::read_policy;
 use crate::style::Tone;
 use crate::text_file::invalid;
-use crate::{change, projection};
+use crate::{change, format, projection};
 
 /// Projects a plan document.
 ///
@@ -33,7 +34,8 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         }
         return Ok(Exit::Success);
     }
-    let overview = Overview::of(&projection::view(projected.bytes())?);
+    let mut overview = Overview::of(&projection::view(projected.bytes())?);
+    overview.notes.extend(providers::targets(&document, &redactions, None).iter().map(format::provider));
     if let Some(file) = &args.change.html {
         let name = args.file.file_name().unwrap_or_default().to_string_lossy();
         let heading = if name == "-" { "plan" } else { &*name };

@@ -16,6 +16,7 @@ use crate::exit::Exit;
 use crate::find_run::{Offer, find};
 use crate::old_masking;
 use crate::projection::VerifiedProjection;
+use crate::sheet::Sheet;
 use crate::style::Tone;
 use crate::{change, clock, engine_error, facts, projection, run_events, run_view};
 
@@ -74,6 +75,12 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         let findings = facts::findings(&run, change.as_ref());
         run_view::summary(&run, overview.as_ref(), &findings, now, (console.paint, console.width()))
     };
+    let waits = run.run.status == Status::AwaitingApproval;
+    if waits && overview.is_some() && !args.record {
+        let mut sheet = Sheet::new(console.paint, facts::LABELS);
+        sheet.row("shown", if args.change.only.is_empty() { "everything, below" } else { "a part, below" });
+        head += &sheet.into_text();
+    }
     if !annotations.is_empty() {
         head += &format!("\n{}", run_view::annotations(&annotations, console.paint));
     }
@@ -86,7 +93,6 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
     };
     let heading = console.paint.tone(Tone::Strong, "Projection");
     // The command that approves follows only the whole change.
-    let waits = run.run.status == Status::AwaitingApproval;
     let how = ChangeArguments { full: args.change.full || waits, ..args.change.clone() };
     change::print(console, &overview, &how, &format!("{head}\n{heading}\n"))?;
     if how.only.is_empty() {

@@ -78,11 +78,16 @@ fn a_run_that_waits_for_approval_ends_the_watch_with_what_is_to_be_decided() {
 Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.
 
 Decision
-  workspace      {workspace} (account 123456789012)
-  proposed by    ana
+  workspace      {workspace}
+  destroys       nothing
   finding        The change widens access: terraform_data.greeting (input) (policy: access_widening)
+  creates        terraform_data.greeting
+  account        123456789012, unless a provider assumes a role
+  proposed by    ana
+  lock           held by this run; no run waits
   expires        2026-11-30 06:00:00 UTC
   approval       applies exactly this plan, at once
+  shown          everything, above
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}

@@ -217,3 +217,25 @@ fn the_manifest_of_the_slack_app_names_the_gate_and_asks_to_write() {
     assert_eq!(manifest(&["--json", "slack", "manifest", "--api", "https://abc.example"], None), shown);
     assert_ne!(run(None, &["slack", "manifest"], &[]).code, 0, "without a gate there is no address to give");
 }
+
+#[test]
+fn the_role_of_a_provider_is_named_and_an_unknown_one_needs_a_person() {
+    let folder = folder();
+    write(folder.path(), "policy.json", r#"{"schema":"plangate.policy.v1"}"#);
+    let [plan, policy] = ["plan.json", "policy.json"].map(|name| folder.path().join(name).display().to_string());
+    for (arn, place, code) in [
+        (r#""constant_value":"arn:aws:iam::444455556666:role/deploy""#, "444455556666 as role/deploy", 0),
+        (r#""references":["var.role"]"#, "an unknown account as an unknown role", 3),
+    ] {
+        let providers =
+            r#"{"aws":{"name":"aws","expressions":{"assume_role":[{"role_arn":{ARN}}]}}}"#.replace("ARN", arn);
+        write(
+            folder.path(),
+            "plan.json",
+            &format!(r#"{{"format_version":"1.2","configuration":{{"provider_config":{providers}}}}}"#),
+        );
+        assert!(run(None, &["project", &plan], &[]).out.contains(place));
+        let said = run(None, &["guard", "--policy", &policy, &plan], &[]);
+        assert!(said.code == code && said.err.contains(place), "{said:?}");
+    }
+}

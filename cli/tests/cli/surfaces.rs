@@ -199,10 +199,10 @@ fn each_first_screen_has_what_a_decision_needs_in_the_same_order() {
         assert!(slack.contains("🔴 Destroys: terraform_data.orders") && slack.contains("applied to payments, at once"));
         assert!(slack.contains(r#""url":"https://forge.example/acme/shop/pull/2""#));
         let comments = [waiting.show(&["--markdown"]), waiting.pull_request()].map(|text| before(text, "```"));
-        for first in [question.to_owned(), page, before(slack, "rich_text_preformatted")].into_iter().chain(comments) {
+        for first in [question.to_owned(), page, before(slack, "  - terraform_data")].into_iter().chain(comments) {
             let mut rest = first.as_str();
             for answer in [
-                "terraform_data.orders (protected by the policy)",
+                "terraform_data.orders (although protected)",
                 if count > 10 { "10 allowed without a person" } else { "" },
                 &format!("{} × memory 512 → 1024", count - 1),
                 "123456789012",

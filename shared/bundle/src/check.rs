@@ -4,8 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use plangate_core::plan::document::Program;
+use plangate_core::plan::document::{Program, is_aws_provider};
 use plangate_core::types::VariableSource;
+use serde_json::{Value, json};
 
 use crate::config::{Facts, Literal, Variable, read_facts};
 use crate::literals::Literals;
@@ -13,6 +14,7 @@ use crate::lock::{LOCK_FILE_NAME, LockFile};
 use crate::manifest::{EngineManifest, Installed, captured, package};
 use crate::paths::NamedPath;
 use crate::programs::LocalExec;
+use crate::provider_blocks::ProviderBlocks;
 use crate::references::{References, variables_of_providers};
 use crate::tree::Tree;
 use crate::{BundleError, Dialect, Limits, values};
@@ -23,6 +25,7 @@ pub struct CheckedConfiguration {
     module_manifest: Vec<u8>,
     lock: Option<LockFile>,
     providers: BTreeSet<String>,
+    aws_blocks: BTreeMap<String, ProviderBlocks>,
     programs: BTreeSet<Program>,
     local_execs: BTreeSet<LocalExec>,
     ephemeral: BTreeSet<String>,
@@ -50,6 +53,20 @@ impl CheckedConfiguration {
     #[must_use]
     pub const fn providers(&self) -> &BTreeSet<String> {
         &self.providers
+    }
+
+    /// The roles and regions that AWS providers have during an apply, by the keys of a plan's `provider_config`. `variables` are
+    /// those of the top that may be shown; the variables of called modules are unknown.
+    #[must_use]
+    pub fn aws_blocks(&self, variables: &BTreeMap<String, Value>, workspace: &str) -> BTreeMap<String, Value> {
+        let engine = json!({ "applying": true, "workspace": workspace });
+        let mut all = BTreeMap::new();
+        for (module, blocks) in &self.aws_blocks {
+            let names = json!({ "var": module.is_empty().then_some(variables), "terraform": engine, "tofu": engine });
+            let colon = if module.is_empty() { "" } else { ":" };
+            all.extend(blocks.evaluated(&names).map(|(key, block)| (format!("{module}{colon}{key}"), block)));
+        }
+        all
     }
 
     /// Programs that an apply can start and that the engine's plan document does not mention.
@@ -159,7 +176,9 @@ impl CheckedConfiguration {
         let module_manifest = serde_json::to_vec(&EngineManifest { modules }).map_err(|error| {
             BundleError::Damaged { detail: format!("the module manifest cannot be written: {error}") }
         })?;
-        let Configuration { providers, programs, local_execs, variables, mut secrets, of_providers, .. } = walked;
+        let Configuration {
+            providers, aws_blocks, programs, local_execs, variables, mut secrets, of_providers, ..
+        } = walked;
         let ephemeral = variables.iter().filter(|(_, variable)| variable.ephemeral == Some(true));
         let ephemeral = ephemeral.map(|(name, _)| name.clone()).collect();
         let values = values::found(tree, &variables, limits)?;
@@ -168,6 +187,7 @@ impl CheckedConfiguration {
             module_manifest,
             lock,
             providers,
+            aws_blocks,
             programs,
             local_execs,
             ephemeral,
@@ -203,6 +223,8 @@ pub(crate) struct Walked {
 pub(crate) struct Configuration {
     pub(crate) modules: Vec<Walked>,
     pub(crate) providers: BTreeSet<String>,
+    /// The blocks of AWS providers, by the address of their module.
+    pub(crate) aws_blocks: BTreeMap<String, ProviderBlocks>,
     pub(crate) programs: BTreeSet<Program>,
     pub(crate) local_execs: BTreeSet<LocalExec>,
     /// The variables of the top.
@@ -225,6 +247,7 @@ pub(crate) fn walk(
     let mut modules = BTreeMap::from([(String::new(), Walked { installed: top, written: None })]);
     let mut open = vec![(String::new(), tree.planned.clone())];
     let mut providers = BTreeSet::new();
+    let mut aws_blocks = BTreeMap::new();
     let mut programs = BTreeSet::new();
     let mut local_execs = BTreeSet::new();
     let mut variables = BTreeMap::new();
@@ -247,6 +270,7 @@ pub(crate) fn walk(
         providers.extend(module.providers.iter().cloned());
         let prefix: String =
             key.split('.').filter(|name| !name.is_empty()).map(|name| format!("module.{name}.")).collect();
+        aws_blocks.extend(module.aws_blocks.clone().map(|blocks| (prefix.trim_end_matches('.').to_owned(), blocks)));
         programs.extend(module.programs.iter().map(|program| {
             let address = format!("{prefix}{}", program.address);
             Program { address, path: program.path.clone() }
@@ -272,7 +296,7 @@ pub(crate) fn walk(
         modules.iter().filter_map(|(key, walked)| Some((key.as_str(), &cache.get(&walked.installed.dir)?.references)));
     let of_providers = variables_of_providers(&references.collect());
     let modules = modules.into_values().collect();
-    Ok(Configuration { modules, providers, programs, local_execs, variables, secrets, of_providers })
+    Ok(Configuration { modules, providers, aws_blocks, programs, local_execs, variables, secrets, of_providers })
 }
 
 /// Finds the folder of one module call.
@@ -419,6 +443,7 @@ pub(crate) struct Module {
     /// Paths that lead out of the folder, with the file that names each.
     pub(crate) paths: Vec<(String, NamedPath)>,
     providers: BTreeSet<String>,
+    aws_blocks: Option<ProviderBlocks>,
     programs: Vec<Program>,
     local_execs: Vec<LocalExec>,
     references: References,
@@ -430,6 +455,7 @@ impl Module {
         let mut module = Self::default();
         let mut required: BTreeMap<String, Option<String>> = BTreeMap::new();
         let mut uses = BTreeSet::new();
+        let mut blocks = ProviderBlocks::default();
         let folder = tree.layout.resolve(dir).unwrap_or_default();
         let names: Vec<&str> = tree.layout.files_in(&folder).collect();
         for (name, is_override) in dialect.select(&names) {
@@ -457,6 +483,7 @@ impl Module {
                 *merged = source.or(merged.take());
             }
             uses.extend(used);
+            blocks.merge(facts.provider_blocks);
             module.paths.extend(facts.paths.into_iter().map(|named| (path.clone(), named)));
             module.references.merge(facts.references);
             module.programs.extend(facts.programs);
@@ -471,6 +498,10 @@ impl Module {
         }
         module.providers =
             required.iter().filter_map(|(local, source)| provider_address(local, source.as_deref(), dialect)).collect();
+        module.aws_blocks = blocks.only(|local| {
+            let source = required.get(local).and_then(Option::as_deref);
+            provider_address(local, source, dialect).is_some_and(|address| is_aws_provider(&address))
+        });
         Ok(module)
     }
 }

@@ -13,6 +13,7 @@ use crate::json::Json;
 use crate::literals::Literals;
 use crate::paths::NamedPath;
 use crate::programs::LocalExec;
+use crate::provider_blocks::ProviderBlocks;
 use crate::references::References;
 use crate::{BundleError, Limits, paths, programs};
 
@@ -157,6 +158,8 @@ pub(crate) struct Facts {
     pub(crate) required: Vec<(String, Option<String>)>,
     /// Local names of providers that blocks use.
     pub(crate) uses: BTreeSet<String>,
+    /// Its `provider` blocks.
+    pub(crate) provider_blocks: ProviderBlocks,
     /// A block that says where the state is kept.
     pub(crate) state_block: Option<&'static str>,
     /// Programs that the plan document does not mention.
@@ -291,8 +294,12 @@ pub(crate) fn without_mark(bytes: &[u8]) -> &[u8] {
 }
 
 fn facts_of_hcl(body: &Body) -> Facts {
-    let mut facts =
-        Facts { programs: programs::of_hcl(body), local_execs: programs::local_execs_of_hcl(body), ..Facts::default() };
+    let mut facts = Facts {
+        programs: programs::of_hcl(body),
+        local_execs: programs::local_execs_of_hcl(body),
+        provider_blocks: ProviderBlocks::of_hcl(body),
+        ..Facts::default()
+    };
     for block in body.blocks() {
         let label = block.labels.first().map(|label| label.as_str());
         match (block.ident.as_str(), label) {
@@ -371,6 +378,7 @@ fn facts_of_json(json: &Json) -> Facts {
     let mut facts = Facts {
         programs: programs::of_json(json),
         local_execs: programs::local_execs_of_json(json),
+        provider_blocks: ProviderBlocks::of_json(json),
         ..Facts::default()
     };
     for (kind, value) in json.members() {

@@ -1,9 +1,10 @@
 //! Text for people: untrusted text made safe to display, and values as people read them.
 
-use std::fmt::Write as _;
+use std::fmt::{self, Write as _};
 
 use crate::plan::path::is_name;
 use crate::plan::value::Value;
+use crate::provider_target::{ProviderTarget, Setting};
 use crate::time::Timestamp;
 
 /// A longer value takes several lines, in bytes.
@@ -153,4 +154,25 @@ fn write_quoted(out: &mut String, text: &str) {
 #[must_use]
 pub fn moment_utc(at: Timestamp) -> String {
     at.to_string().replace('T', " ").replace('Z', " UTC")
+}
+
+/// `444455556666 as role/deploy in eu-west-1`
+impl fmt::Display for ProviderTarget {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.account {
+            Setting::Known(id) => f.write_str(&inert(id))?,
+            Setting::Workspace => f.write_str("the workspace's account")?,
+            Setting::Unknown => f.write_str("an unknown account")?,
+        }
+        match &self.role {
+            Setting::Known(arn) => write!(f, " as {}", inert(arn.rsplit(':').next().unwrap_or_default()))?,
+            Setting::Workspace => f.write_str(" as the workspace's role")?,
+            Setting::Unknown => f.write_str(" as an unknown role")?,
+        }
+        match &self.region {
+            Setting::Known(name) => write!(f, " in {}", inert(name)),
+            Setting::Workspace => f.write_str(" in the region of plangate"),
+            Setting::Unknown => f.write_str(" in an unknown region"),
+        }
+    }
 }

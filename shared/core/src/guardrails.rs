@@ -13,6 +13,7 @@ mod finding;
 mod plan_rules;
 mod plangate_resources;
 pub mod policy;
+pub mod providers;
 pub mod test_case;
 pub mod toggles;
 mod trial;
@@ -141,7 +142,7 @@ impl Guardrails {
         policy: &Policy,
         context: &GuardContext,
     ) -> Outcome {
-        let mut findings = Vec::new();
+        let mut findings = context.provider_findings.clone();
         if context.manages_gate {
             findings.push(Finding::plan(Reason::ManagesGate));
         }

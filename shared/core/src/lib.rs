@@ -25,6 +25,7 @@ pub mod plan;
 pub mod policy_tests;
 pub mod projection;
 pub mod protocol;
+pub mod provider_target;
 pub mod pull_request;
 pub mod purpose;
 pub mod reassembly;

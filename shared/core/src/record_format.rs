@@ -31,6 +31,7 @@ pub enum Feature {
     HeldChanges,
     Adoption,
     Purge,
+    ProviderTargets,
 }
 
 impl Feature {
@@ -50,6 +51,7 @@ impl Feature {
             Self::HeldChanges => (RecordFormat::V2, "a change that waits for a second person"),
             Self::Adoption => (RecordFormat::V2, "adopting a state"),
             Self::Purge => (RecordFormat::V2, "purging a bundle"),
+            Self::ProviderTargets => (RecordFormat::V3, "the accounts, roles and regions of providers"),
         }
     }
 }

@@ -21,6 +21,7 @@ use crate::guardrails::Eligible;
 use crate::ids::{DocumentId, Person, RunId, WorkspaceId};
 use crate::protocol::approvers::ApproversSummary;
 use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
+use crate::provider_target::{ProviderTarget, account_of};
 use crate::purpose::Purpose;
 use crate::review::ReviewRecord;
 use crate::review::verdict::Judgement;
@@ -427,6 +428,9 @@ pub struct Run {
     /// The projection.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub projection: Option<ProjectionRecord>,
+    /// Where the AWS providers of the plan act.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub providers: Vec<ProviderTarget>,
     /// The result of the guardrails.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub guardrails: Option<GuardrailRecord>,
@@ -514,6 +518,13 @@ impl Run {
     #[must_use]
     pub fn workspace_name(&self) -> &str {
         self.pinned.as_ref().map_or(self.workspace.as_str(), |pinned| pinned.spec.name.as_str())
+    }
+
+    /// The account that the workspace's own roles act in, once the run has a plan.
+    #[must_use]
+    pub fn account(&self) -> Option<&str> {
+        let plan = self.plan.as_ref()?;
+        account_of(plan.estate_caller.as_ref().unwrap_or(&plan.caller))
     }
 
     /// The recorded findings of the guardrails.

@@ -103,10 +103,14 @@ fn text_of_a_plan_or_a_run_never_becomes_markup() {
     let mut run = run();
     run.purpose.as_mut().unwrap().message = Some(HOSTILE.parse().unwrap());
     run.purpose.as_mut().unwrap().branch = Some(HOSTILE.parse().unwrap());
-    let findings = [Explained { reason: HOSTILE.to_owned(), text: HOSTILE.to_owned(), setting: None }];
+    let findings =
+        [Explained { reason: HOSTILE.to_owned(), text: String::new(), brief: HOSTILE.to_owned(), setting: None }];
     let part = RunPart { run: &run, findings: &findings, at: run.updated_at, waiting: Waiting::default() };
     let html = Page { heading: HOSTILE, run: Some(part), overview: &overview, projection: Digest::of(b"") }.html();
     let plain = html.replace(STYLE, "").replace(SCRIPT, "");
+    // The only link is the pull request, whose type allows nothing but a web address.
+    let request = "github.com/acme/infrastructure/pull/42";
+    let plain = plain.replace(&format!("<a href=\"https://{request}\">{request}</a>"), "");
     let known = [
         "!doctype", "b", "button", "dd", "del", "details", "div", "dl", "dt", "em", "fieldset", "footer", "form", "h1",
         "h2", "header", "html", "i", "input", "ins", "label", "legend", "li", "main", "meta", "output", "p", "pre",

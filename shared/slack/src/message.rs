@@ -218,7 +218,7 @@ pub(crate) fn change(overview: &Overview) -> Option<Vec<Value>> {
 /// The change in a few lines, if they fit beside `blocks`.
 fn outline(overview: &Overview, blocks: &[Value]) -> Option<Vec<Value>> {
     let lines: Vec<String> = overview.outline(OUTLINE).iter().map(|line| shortened(line)).collect();
-    let mut summary = vec![section("Summary:")];
+    let mut summary = vec![section(&format!("Summary:\n{}", overview.summary))];
     summary.extend(pieces(&lines.join("\n"))?.iter().map(|piece| preformatted(piece)));
     // The text and the footer that follow need some room.
     fits_with(600, &[blocks, &summary].concat()).then_some(summary)

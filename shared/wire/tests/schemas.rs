@@ -47,6 +47,7 @@ use plangate_core::protocol::receipt::{
     StateLockEvidence,
 };
 use plangate_core::protocol::receipt_keys::{ReceiptKey, ReceiptKeys};
+use plangate_core::provider_target::ProviderTarget;
 use plangate_core::pull_request::PullRequestId;
 use plangate_core::review::verdict::{Judgement, Remark, Severity};
 use plangate_core::review::{Cause, ModelRecord, PromptRecord, ReviewRecord, Tokens};
@@ -355,6 +356,7 @@ fn structures() -> Vec<Structure> {
         "run.v1.json#/$defs/projection/properties/format_1" => FormerProjection,
         "run.v1.json#/$defs/purge" => PurgeRecord,
         "run.v1.json#/$defs/required_approval" => RequiredApproval,
+        "run.v1.json#/$defs/providers/items" => ProviderTarget,
         "run.v1.json#/$defs/review" => ReviewRecord,
         "run.v1.json#/$defs/review/properties/findings/items" => Remark,
         "run.v1.json#/$defs/review/properties/model" => ModelRecord,

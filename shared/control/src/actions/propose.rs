@@ -190,6 +190,7 @@ pub(crate) async fn record(
         projection: None,
         guardrails: None,
         review: None,
+        providers: Vec::new(),
         required_approvals: Vec::new(),
         agreements: Vec::new(),
         decision: None,

@@ -1,7 +1,7 @@
 //! Trying a policy on a past run. The function `guard` does it, because few functions may open plan documents. It records nothing.
 
 use plangate_core::guardrails::policy::{CustomRules, Policy};
-use plangate_core::guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial};
+use plangate_core::guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial, providers};
 use plangate_core::ids::RunId;
 use plangate_core::plan::document::PlanDocument;
 use plangate_core::projection::{FORMAT, Projection, Rules};
@@ -40,7 +40,9 @@ pub async fn try_policy(
     };
     let Ok(document) = PlanDocument::parse_untrusted(&bytes) else { return not_judged(NotJudged::NoPlan) };
     let recorded = pinned_policy(store, &pinned.policy).await?;
-    let guard_context = GuardContext { installation: Some(installation.clone()), ..guard_context(pinned) };
+    let provider_findings = providers::recorded(record.findings());
+    let guard_context =
+        GuardContext { installation: Some(installation.clone()), provider_findings, ..guard_context(pinned) };
     let format = if projected.format_1.is_some() { FORMAT } else { 1 };
     let judge = |policy: &Policy| -> Result<GuardrailRecord, NotJudged> {
         let projection =

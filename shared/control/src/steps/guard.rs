@@ -2,10 +2,12 @@
 
 use plangate_core::audit::EventKind;
 use plangate_core::guardrails::policy::{CustomRules, Policy};
-use plangate_core::guardrails::{GuardContext, Guardrails, Installation, Outcome, RuleEngine};
+use plangate_core::guardrails::{GuardContext, Guardrails, Installation, Outcome, RuleEngine, providers};
 use plangate_core::ids::RunId;
 use plangate_core::plan::document::PlanDocument;
 use plangate_core::projection::Projection;
+use plangate_core::provider_target::ProviderTarget;
+use plangate_core::record_format::Feature;
 use plangate_core::run::approvers::add_people;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::{Actor, PinnedWorkspace, Run};
@@ -16,13 +18,13 @@ use serde::Serialize;
 use crate::configuration::documents::pinned_policy;
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::ports::objects::Objects;
 use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// The next state of the run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -70,13 +72,14 @@ pub async fn guard(
     installation: &Installation,
     run: &RunId,
 ) -> Result<Guarded, Error> {
-    let StepContext { store, objects, now, .. } = *context;
+    let StepContext { store, now, .. } = *context;
     let actor = Actor::gate("guard");
     let (store, row) = PrefetchedStore::load_run(store, run).await?;
     if let Some(route) = recorded_route(&row.run) {
         return Ok(Guarded::by(route, &row.run, now));
     }
-    let (outcome, mut approvals) = evaluate(&store, objects, engine, installation, &row.run).await?;
+    let Evaluation { outcome, mut approvals, targets } =
+        evaluate(&store, context, engine, installation, &row.run).await?;
     add_people(&mut approvals, &row.run);
     let mut first = Some(row);
     commit(&store, run.as_str(), async || {
@@ -93,10 +96,15 @@ pub async fn guard(
         row.run.guardrails = Some(outcome.clone());
         row.run.required_approvals = approvals.clone();
         row.run.updated_at = now;
-        let event = EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: approvals.clone() };
+        let mut events = Vec::new();
+        if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
+            row.run.providers = targets.clone();
+            events.push(EventKind::ProvidersRecorded { providers: targets.clone() });
+        }
+        events.push(EventKind::GuardrailsEvaluated { outcome: outcome.clone(), approvals: approvals.clone() });
         if row.run.kind == Kind::PlanOnly {
             let mut termination = Termination::new(Status::Planned, actor.clone());
-            termination.events.push(event);
+            termination.events.extend(events);
             let ended = terminate(&store, row, termination, now).await?;
             return Ok(ended.map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
@@ -105,7 +113,7 @@ pub async fn guard(
             row.run.step(Status::Reviewing, now)?;
             route = Route::Review;
         }
-        let writes = row.put_with_event(&store, now, &actor, event).await?;
+        let writes = row.put_with_events(&store, now, &actor, events).await?;
         Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)))
     })
     .await
@@ -121,13 +129,20 @@ fn recorded_route(run: &Run) -> Option<Route> {
     }
 }
 
+/// What the step records.
+struct Evaluation {
+    outcome: GuardrailRecord,
+    approvals: Vec<RequiredApproval>,
+    targets: Vec<ProviderTarget>,
+}
+
 async fn evaluate(
     store: &dyn Store,
-    objects: &dyn Objects,
+    context: &StepContext<'_>,
     engine: &dyn RuleEngine,
     installation: &Installation,
     run: &Run,
-) -> Result<(GuardrailRecord, Vec<RequiredApproval>), Error> {
+) -> Result<Evaluation, Error> {
     let (Some(plan), Some(pinned), Some(recorded)) = (&run.plan, &run.pinned, &run.projection) else {
         return Err(Error::not_ready(run.status));
     };
@@ -136,7 +151,7 @@ async fn evaluate(
         Err(Error::Store(error)) => return Err(error.into()),
         Err(_) => return Ok(not_evaluated(pinned, None)),
     };
-    let StoredDocument::Intact(bytes) = read_document(objects, run, plan).await? else {
+    let StoredDocument::Intact(bytes) = read_document(context.objects, run, plan).await? else {
         return Ok(not_evaluated(pinned, Some(&policy)));
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
@@ -147,14 +162,32 @@ async fn evaluate(
     if parsed.is_ok() && projection.is_none() {
         return Ok(not_evaluated(pinned, Some(&policy)));
     }
-    let context = GuardContext { installation: Some(installation.clone()), ..guard_context(pinned) };
+    let targets = match (&parsed, redactions(pinned, &policy)) {
+        (Ok(document), Ok(withhold)) => providers::targets(document, &withhold, run.account()),
+        _ => Vec::new(),
+    };
+    let applied = if targets.is_empty() { Vec::new() } else { applied_targets(store, run).await? };
+    let provider_findings = providers::findings(&targets, &applied, context.format);
+    let context = GuardContext { installation: Some(installation.clone()), provider_findings, ..guard_context(pinned) };
     let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &context);
     let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
-    Ok((record, outcome.approvals().to_vec()))
+    Ok(Evaluation { outcome: record, approvals: outcome.approvals().to_vec(), targets })
+}
+
+/// Where the providers acted in the last applied run of the same workspace.
+async fn applied_targets(store: &dyn Store, run: &Run) -> Result<Vec<ProviderTarget>, Error> {
+    let Some(applied) = StateTrackerRow::load(store, &run.workspace).await?.tracker.applied else {
+        return Ok(Vec::new());
+    };
+    Ok(RunRow::find(store, &applied).await?.map(|row| row.run.providers).unwrap_or_default())
 }
 
 /// The outcome if the guardrails could not be evaluated: ineligible (`R32`).
-fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>) -> (GuardrailRecord, Vec<RequiredApproval>) {
+fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>) -> Evaluation {
     let outcome = Outcome::not_judged(policy);
-    (outcome.record(pinned.policy, None), outcome.approvals().to_vec())
+    Evaluation {
+        outcome: outcome.record(pinned.policy, None),
+        approvals: outcome.approvals().to_vec(),
+        targets: Vec::new(),
+    }
 }

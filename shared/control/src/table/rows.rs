@@ -107,8 +107,21 @@ impl RunRow {
         actor: &Actor,
         event: EventKind,
     ) -> Result<Vec<Write>, Error> {
+        self.put_with_events(store, at, actor, vec![event]).await
+    }
+
+    /// The same with several events.
+    pub(crate) async fn put_with_events(
+        &self,
+        store: &dyn Store,
+        at: Timestamp,
+        actor: &Actor,
+        events: Vec<EventKind>,
+    ) -> Result<Vec<Write>, Error> {
         let mut chain = ChainRow::of_run(store, &self.run.id).await?;
-        chain.append(at, actor, event)?;
+        for event in events {
+            chain.append(at, actor, event)?;
+        }
         chain.list(&self.run);
         let mut writes = vec![self.put()?];
         writes.extend(chain.writes()?);

@@ -28,6 +28,7 @@ mod metered;
 #[path = "../../../reviewer/tests/bindings/server.rs"]
 pub(crate) mod model_server;
 mod notices;
+mod providers;
 mod pull_requests;
 mod queue;
 mod races;

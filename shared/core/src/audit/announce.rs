@@ -133,6 +133,7 @@ impl<'a> Announcer<'a> {
             | EventKind::Decided { .. }
             | EventKind::PlanOrdered { .. }
             | EventKind::Reviewed { .. }
+            | EventKind::ProvidersRecorded { .. }
             | EventKind::Agreed { .. }
             | EventKind::DecisionWithoutEffect { .. }
             | EventKind::ApplyReceived { .. }

@@ -11,6 +11,7 @@ use crate::failure::FailureReason;
 use crate::ids::{ChangeId, RunId};
 use crate::protocol::order::Roles;
 use crate::protocol::receipt::PhaseFailure;
+use crate::provider_target::ProviderTarget;
 use crate::review::ReviewRecord;
 use crate::run::approvers::MissingApproval;
 use crate::run::lifecycle::Status;
@@ -100,6 +101,11 @@ pub enum EventKind {
         /// The digest of the same projection in format 1, if that is another one.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         format_1: Option<Digest>,
+    },
+    /// It was determined where the AWS providers of the plan act.
+    ProvidersRecorded {
+        /// Their accounts, roles and regions.
+        providers: Vec<ProviderTarget>,
     },
     /// The guardrails evaluated the plan.
     GuardrailsEvaluated {

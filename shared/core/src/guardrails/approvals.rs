@@ -141,6 +141,8 @@ const fn is_about_the_plan(reason: Reason) -> bool {
         reason,
         Reason::PlanIncomplete
             | Reason::ManagesGate
+            | Reason::ProviderChanged
+            | Reason::ProviderRoleUnconfirmed
             | Reason::ChangeCountExceeded
             | Reason::ProjectionOverBudget
             | Reason::OutputChanged

@@ -25,6 +25,10 @@ coded_enum! {
         ManagesGate = "manages-gate" => None,
         /// The plan changes a resource of plangate or of a workspace, or one with such a name.
         TouchesGate = "touches-gate" => None,
+        /// A provider has another account, role or region than in the last applied run.
+        ProviderChanged = "provider-changed" => None,
+        /// A provider has a role that is unknown, or that the last applied run has not recorded.
+        ProviderRoleUnconfirmed = "provider-role-unconfirmed" => None,
         /// The plan has an action that plangate does not know.
         UnknownAction = "unknown-action" => None,
         /// A protected resource would be destroyed.

@@ -19,6 +19,8 @@ pub struct GuardContext {
     pub workspace_resources: Vec<String>,
     /// The installation that the run belongs to. `None` outside the control plane.
     pub installation: Option<Installation>,
+    /// The result of [`findings`](crate::guardrails::providers::findings), which needs the last applied run.
+    pub provider_findings: Vec<Finding>,
 }
 
 /// How the guardrails recognize the resources of a plangate installation.

@@ -3,19 +3,21 @@
 use std::collections::BTreeSet;
 
 use crate::display::inert;
-use crate::guardrails::Reason;
 use crate::guardrails::apply_hours::HoursStatus;
+use crate::guardrails::{Reason, providers};
 use crate::overview::findings::Explained;
+use crate::overview::group::split;
 use crate::overview::members::some;
 use crate::overview::model::{Effect, Member, Overview};
 use crate::protocol::approvers::ApproversSummary;
+use crate::provider_target::Setting;
 use crate::run::Run;
 use crate::run::approvers::in_words;
 use crate::run::lifecycle::Status;
 use crate::run::purpose::Purpose;
 use crate::time::Timestamp;
 
-/// How many of the people who can sign are named.
+/// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
 
 /// How much a fact matters for the decision.
@@ -95,7 +97,7 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
         let lost = overview.into_iter().flat_map(Overview::losses).filter(|(of, _)| *of == effect);
         let (protected, others): (Vec<Member>, Vec<Member>) =
             lost.map(|(_, member)| member.clone()).partition(|member| addresses.contains(&member.address));
-        for (members, remark) in [(&protected, " (protected by the policy)"), (&others, "")] {
+        for (members, remark) in [(&protected, " (although protected)"), (&others, "")] {
             facts.extend((!members.is_empty()).then(|| Fact::new(label, some(members) + remark, Weight::Danger)));
         }
         if protected.len() == addresses.len() && addresses.len() == found().count() {
@@ -118,7 +120,7 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     findings.sort_by_key(|one| {
         matches!(Reason::of_code(&one.reason), Some(Reason::ChangeCountExceeded | Reason::ProjectionOverBudget))
     });
-    facts.extend(findings.iter().map(|one| Fact::new("finding", one.with_setting(), Weight::Notice)));
+    facts.extend(findings.iter().map(|one| Fact::new("finding", one.and_setting(&one.brief), Weight::Notice)));
     let more = run.unrecorded_findings();
     facts.extend((more > 0).then(|| Fact::new("finding", format!("and {more} more findings"), Weight::Notice)));
     facts.extend(why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain)));
@@ -213,12 +215,31 @@ fn source(purpose: &Purpose, proposer: &str) -> Option<String> {
     (!parts.is_empty()).then(|| parts.join(" "))
 }
 
-/// The account that an apply changes.
-fn accounts(run: &Run) -> Option<Fact> {
-    let caller = run.plan.as_ref().map(|plan| plan.estate_caller.as_ref().unwrap_or(&plan.caller));
-    // arn:aws:sts::111122223333:assumed-role/...
-    let account = caller.and_then(|arn| arn.split(':').nth(4)).filter(|account| !account.is_empty());
-    account.map(|account| Fact::new("account", inert(account), Weight::Plain))
+/// Where an apply acts: one fact for all providers with the same account, role and region, those with another role first.
+fn accounts(run: &Run) -> Vec<Fact> {
+    if run.providers.is_empty() {
+        // Older rules did not look at providers, and older formats of records cannot store them.
+        let by_older_rules = run
+            .guardrails
+            .as_ref()
+            .is_some_and(|one| one.rule_set.version.parse().is_ok_and(|version: u32| version < providers::SINCE));
+        let is_unjudged = run.findings().iter().any(|one| one.reason == Reason::GuardrailError.code());
+        let is_open = by_older_rules || is_unjudged || !providers::recorded(run.findings()).is_empty();
+        let doubt = if is_open { ", unless a provider assumes a role" } else { "" };
+        return Vec::from_iter(run.account().map(|id| Fact::new("account", format!("{id}{doubt}"), Weight::Plain)));
+    }
+    let mut places = split(run.providers.iter().collect(), |&target| target.place());
+    places.sort_by_key(|same| same.iter().all(|target| target.role == Setting::Workspace));
+    let facts = places.iter().filter_map(|same| {
+        let target = same.first()?;
+        let names: Vec<String> = same.iter().map(|target| inert(&target.provider)).collect();
+        let names = if places.len() > 1 { format!(" ({})", names.join(", ")) } else { String::new() };
+        let weight = if target.role == Setting::Workspace { Weight::Plain } else { Weight::Notice };
+        Some(Fact::new("account", format!("{target}{names}"), weight))
+    });
+    let more = places.len().saturating_sub(NAMED);
+    let rest = Fact::new("account", format!("and {more} more, which `plangate show --record` lists"), Weight::Notice);
+    facts.take(NAMED).chain((more > 0).then_some(rest)).collect()
 }
 
 /// Why a person has to decide although the guardrails found nothing.

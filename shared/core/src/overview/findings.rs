@@ -3,6 +3,7 @@
 use crate::display::inert;
 use crate::guardrails::Reason;
 use crate::guardrails::policy::Limits;
+use crate::overview::members::ROOM;
 use crate::plan::actions::Actions;
 use crate::projection::ProjectionView;
 use crate::types::FindingRecord;
@@ -35,6 +36,8 @@ pub struct Explained {
     pub reason: String,
     /// What was found: `A protected resource would be destroyed: aws_db_instance.orders`.
     pub text: String,
+    /// The same with fewer places if they are long, for the first screen.
+    pub brief: String,
     /// The field of the policy that allows it. `None` if a person always decides.
     pub setting: Option<&'static str>,
 }
@@ -49,8 +52,11 @@ impl Explained {
     /// The text with the setting.
     #[must_use]
     pub fn with_setting(&self) -> String {
-        let setting = self.setting.map_or(String::new(), |name| format!(" (policy: {name})"));
-        format!("{}{setting}", self.text)
+        self.and_setting(&self.text)
+    }
+
+    pub(super) fn and_setting(&self, text: &str) -> String {
+        self.setting.map_or(text.to_owned(), |name| format!("{text} (policy: {name})"))
     }
 }
 
@@ -65,16 +71,16 @@ pub fn explain(findings: &[FindingRecord], judged: &Judged<'_>) -> Vec<Explained
     }
     let explained = |code: &&str| {
         let places: Vec<String> = findings.iter().filter(|one| one.reason == *code).filter_map(place).collect();
-        let Some(reason) = Reason::of_code(code) else {
+        let (text, setting) = match Reason::of_code(code) {
+            Some(reason @ Reason::ChangeCountExceeded) => counts(judged).unwrap_or_else(|| meaning(reason)),
+            Some(reason @ Reason::ProjectionOverBudget) => size(judged).unwrap_or_else(|| meaning(reason)),
+            Some(reason) => meaning(reason),
             // A newer release knows more reasons.
-            return Explained { reason: inert(code), text: with_places(&inert(code), &places), setting: None };
+            None => (inert(code), None),
         };
-        let (text, setting) = match reason {
-            Reason::ChangeCountExceeded => counts(judged).unwrap_or_else(|| meaning(reason)),
-            Reason::ProjectionOverBudget => size(judged).unwrap_or_else(|| meaning(reason)),
-            _ => meaning(reason),
-        };
-        Explained { reason: (*code).to_owned(), text: with_places(&text, &places), setting }
+        let first = |most| with_places(&text, &places, most);
+        let brief = first((2..=PLACES).rfind(|most| first(*most).len() <= ROOM).unwrap_or(1));
+        Explained { reason: inert(code), text: first(PLACES), brief, setting }
     };
     reasons.iter().map(explained).collect()
 }
@@ -88,11 +94,11 @@ fn place(finding: &FindingRecord) -> Option<String> {
     }
 }
 
-fn with_places(text: &str, places: &[String]) -> String {
-    let shown = places.iter().take(PLACES).cloned().collect::<Vec<_>>().join(", ");
+fn with_places(text: &str, places: &[String], most: usize) -> String {
+    let shown = places.iter().take(most).cloned().collect::<Vec<_>>().join(", ");
     match places.len() {
         0 => text.to_owned(),
-        count if count > PLACES => format!("{text}: {shown} and {} more", count - PLACES),
+        count if count > most => format!("{text}: {shown} and {} more", count - most),
         _ => format!("{text}: {shown}"),
     }
 }
@@ -148,6 +154,13 @@ mod tests {
             "new\\u{1b}",
         ];
         assert_eq!(texts, expected);
+    }
+
+    #[test]
+    fn the_brief_text_counts_the_places_that_do_not_fit() {
+        let findings = ["a", "b", "c"].map(|name| record("access-widened", Some(&name.repeat(90)), None));
+        let explained = &explain(&findings, &Judged::default())[0];
+        assert!(explained.brief.ends_with("a and 2 more") && explained.text.ends_with('c'), "{explained:?}");
     }
 
     #[test]

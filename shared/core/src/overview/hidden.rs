@@ -5,6 +5,9 @@ use crate::overview::model::{Line, Mark};
 use crate::plan::value::Value;
 use crate::projection::{Outline, Shown};
 
+/// What stands above the readable parts of a value.
+pub(super) const PARTLY: &str = "(partly sensitive)";
+
 /// Adds the lines. An attribute that is unset or unchanged has none.
 pub(super) fn attribute(path: &str, outline: &Outline, lines: &mut Vec<Line>) {
     let [before, after] =
@@ -17,7 +20,7 @@ pub(super) fn attribute(path: &str, outline: &Outline, lines: &mut Vec<Line>) {
     };
     if outline.is_partly_readable() {
         // No value of a plan can print this line, because texts have quotes. Only below it is a mask real.
-        lines.push(Line::value(mark, path, "(partly sensitive)"));
+        lines.push(Line::value(mark, path, PARTLY));
         compare::attribute(path, before.map(Shown::Known), after.map(Shown::Known), lines);
     } else {
         lines.push(Line::value(mark, path, text));

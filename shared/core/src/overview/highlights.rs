@@ -5,6 +5,7 @@ use std::collections::HashSet;
 
 use crate::overview::compare::UNKNOWN;
 use crate::overview::group::split;
+use crate::overview::hidden::PARTLY;
 use crate::overview::model::{Content, Effect, Group, Line, Mark, Overview};
 
 /// The most changes of values, and the most types of new resources, that are named.
@@ -26,6 +27,7 @@ impl Overview {
         for group in self.with_effect(Effect::Update) {
             for member in &group.members {
                 let lines = group.lines.iter().chain(&member.lines).filter(|line| line.mark != Mark::None);
+                let lines = lines.filter(|line| !matches!(&line.content, Content::Value(text) if text == PARTLY));
                 // What the provider computes anew follows from the other changes.
                 let (computed, set): (Vec<&Line>, Vec<&Line>) =
                     lines.partition(|line| matches!(&line.content, Content::Change(_, after) if after == UNKNOWN));

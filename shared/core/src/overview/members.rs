@@ -4,6 +4,8 @@ use crate::overview::model::Member;
 
 /// The most addresses where not all of them are necessary.
 const SOME: usize = 10;
+/// The most bytes of such a list: five lines on a phone.
+pub(super) const ROOM: usize = 200;
 
 /// Addresses that differ in their last key only.
 #[derive(Debug, PartialEq, Eq)]
@@ -25,10 +27,11 @@ pub(super) fn addresses(members: &[Member]) -> Vec<String> {
     families.iter().map(|family| written(family)).collect()
 }
 
-/// The addresses of at most [`SOME`] members, and how many more there are.
+/// The addresses of at most [`SOME`] members, of fewer if they are long, and how many more there are.
 pub(super) fn some(members: &[Member]) -> String {
-    let shown = addresses(members.get(..SOME).unwrap_or(members)).join(", ");
-    let more = members.len().saturating_sub(SOME);
+    let first = |count: usize| addresses(members.get(..count).unwrap_or(members)).join(", ");
+    let count = (2..=SOME).rfind(|count| first(*count).len() <= ROOM).unwrap_or(1);
+    let (shown, more) = (first(count), members.len().saturating_sub(count));
     if more > 0 { format!("{shown} and {more} more") } else { shown }
 }
 

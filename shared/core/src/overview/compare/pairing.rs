@@ -54,7 +54,7 @@ pub(super) fn pairs(old: &[Value<'_>], new: &[Value<'_>]) -> Vec<Pair> {
 }
 
 /// Whether each element of each list in a value stays at its position.
-pub(in crate::overview) fn keeps_positions(before: &Value<'_>, after: &Value<'_>) -> bool {
+pub(crate) fn keeps_positions(before: &Value<'_>, after: &Value<'_>) -> bool {
     let (old, new) = (before.elements(), after.elements());
     pairs(old, new).iter().all(|pair| pair.from == pair.to)
         && old.iter().zip(new).all(|(old, new)| keeps_positions(old, new))

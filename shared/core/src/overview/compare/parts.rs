@@ -10,7 +10,7 @@ use crate::plan::value::Value;
 use crate::projection::{Attribute, Shown};
 
 /// How a value is shown that the engine does not know yet.
-pub(in crate::overview) const UNKNOWN: &str = "(known after apply)";
+pub(crate) const UNKNOWN: &str = "(known after apply)";
 /// How a secret is shown.
 pub(super) const SENSITIVE: &str = "(sensitive value)";
 
@@ -26,7 +26,7 @@ pub(super) fn has_hidden(value: &Value<'_>) -> bool {
 }
 
 /// An object with these attributes, before and after the change. `None` if their paths do not fit together.
-pub(in crate::overview) fn joined<'d>(attributes: &[Attribute<Value<'d>>]) -> Option<(Value<'d>, Value<'d>)> {
+pub(crate) fn joined<'d>(attributes: &[Attribute<Value<'d>>]) -> Option<(Value<'d>, Value<'d>)> {
     let steps = |one: &Attribute<_>| path::parse(&one.path).filter(|steps| steps.len() <= MAX_DEPTH);
     let paths: Vec<Vec<OwnedPathStep>> = attributes.iter().map(steps).collect::<Option<_>>()?;
     let (mut before, mut after) = (Vec::new(), Vec::new());

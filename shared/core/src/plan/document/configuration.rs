@@ -1,9 +1,10 @@
-//! The part of `configuration` that the guardrails need: blocks that run programs, and the providers. The reader skips
-//! constants and expressions, because they may contain secrets.
+//! The part of `configuration` that the guardrails need: blocks that run programs, and the providers. Apart from roles and
+//! regions, the reader keeps no constants and expressions, because they may contain secrets.
 
 use std::borrow::Cow;
 
 use crate::plan::document::facts::GuardFacts;
+use crate::plan::document::providers::is_aws_provider;
 use crate::plan::json::{JsonKind, ReadResult, Reader};
 
 /// The deepest level of nested modules that is read. Deeper modules are recorded as not understood.
@@ -14,7 +15,7 @@ impl<'a> GuardFacts<'a> {
     /// Reads `configuration`.
     pub(crate) fn read_configuration(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
         self.fields(reader, |facts, r, key| match key {
-            "provider_config" => facts.fields(r, |facts, r, _| facts.read_provider(r)),
+            "provider_config" => facts.fields(r, |facts, r, key| facts.read_provider(key, r)),
             "root_module" => facts.read_module(r, "", 0),
             _ => r.skip(),
         })
@@ -32,12 +33,17 @@ impl<'a> GuardFacts<'a> {
         }
     }
 
-    fn read_provider(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
+    fn read_provider(&mut self, key: &str, reader: &mut Reader<'a>) -> ReadResult<()> {
         let mut name = None;
         let mut full = None;
+        let mut expressions = None;
         self.fields(reader, |facts, r, key| match key {
             "name" => {
                 name = facts.string(SECTION, r)?;
+                Ok(())
+            }
+            "expressions" => {
+                expressions = Some(r.source_of(Reader::skip)?);
                 Ok(())
             }
             "full_name" => {
@@ -46,7 +52,11 @@ impl<'a> GuardFacts<'a> {
             }
             _ => r.skip(),
         })?;
-        self.providers.extend(full.or(name));
+        let address = full.or(name);
+        if address.as_deref().is_some_and(is_aws_provider) {
+            self.aws.add(key, expressions);
+        }
+        self.providers.extend(address);
         Ok(())
     }
 

@@ -7,6 +7,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use crate::plan::document::PROGRAMS_SECTION;
+use crate::plan::document::providers::{AwsProviders, PROVIDERS_SECTION};
 use crate::plan::json::{JsonKind, ReadResult, Reader};
 
 /// Facts about the whole plan.
@@ -22,6 +23,8 @@ pub(crate) struct GuardFacts<'a> {
     pub(crate) sources: BTreeMap<Cow<'a, str>, String>,
     /// Full names of the providers in the configuration.
     pub(crate) providers: Vec<Cow<'a, str>>,
+    /// Where the AWS providers among them act.
+    pub(crate) aws: AwsProviders,
     /// The addresses and paths in [`PROGRAMS_SECTION`].
     pub(crate) programs: Vec<[Option<Cow<'a, str>>; 2]>,
     /// The first section that contained an unexpected shape.
@@ -57,6 +60,7 @@ impl<'a> GuardFacts<'a> {
                 facts.programs.push(program);
                 Ok(())
             }),
+            PROVIDERS_SECTION => self.aws.read_section(reader),
             "configuration" => self.read_configuration(reader),
             _ => reader.skip(),
         }

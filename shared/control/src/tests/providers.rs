@@ -1,0 +1,75 @@
+//! Where providers act is recorded, shown, and compared with the last applied run.
+
+use plangate_core::audit::{Chain, EventKind};
+use plangate_core::guardrails::NoRuleEngine;
+use plangate_core::overview::{Waiting, facts};
+use plangate_core::record_format::RecordFormat;
+use plangate_core::run::{Choice, Run};
+use plangate_core::types::{Kind, PlanExit};
+use serde_json::{Value, json};
+
+use super::world::{CREATES, World, at, installation};
+use crate::context::StepContext;
+use crate::steps::guard::guard;
+
+const DEPLOY: &str = "arn:aws:iam::444455556666:role/deploy";
+
+fn document(role: Option<&str>) -> String {
+    let mut document: Value = serde_json::from_str(CREATES).unwrap();
+    let roles = Vec::from_iter(role.map(|arn| json!({"role_arn": {"constant_value": arn}})));
+    let expressions = json!({"assume_role": roles, "region": {"constant_value": "eu-west-1"}});
+    document["configuration"] = json!({"provider_config": {"aws": {"name": "aws", "expressions": expressions}}});
+    document.to_string()
+}
+
+fn accounts(run: &Run) -> Vec<String> {
+    let facts = facts(run, None, &[], Waiting::default()).into_iter();
+    facts.filter(|fact| fact.label == "account").map(|fact| fact.text).collect()
+}
+
+#[tokio::test]
+async fn another_account_is_a_finding_until_a_run_with_it_is_applied() {
+    let world = World::new().await;
+    let (own, other) =
+        ("111122223333 as the workspace's role in eu-west-1", "444455556666 as role/deploy in eu-west-1");
+    for (number, role, account, reasons, choice) in [
+        (1, Some(DEPLOY), other, &["provider-role-unconfirmed"][..], Choice::Reject),
+        (2, None, own, &[], Choice::Approve),
+        (3, Some(DEPLOY), other, &["provider-changed"], Choice::Reject),
+        (4, Some(DEPLOY), other, &["provider-changed"], Choice::Approve),
+        (5, Some(DEPLOY), other, &[], Choice::Reject),
+    ] {
+        let id = world.propose(Kind::Applicable, number).await;
+        world.plans_to_approval(&id, &document(role)).await;
+        let run = world.run(&id).await;
+        assert_eq!(run.findings().iter().map(|one| one.reason.as_str()).collect::<Vec<_>>(), reasons, "{number}");
+        assert_eq!(accounts(&run), [account]);
+        let event = EventKind::ProvidersRecorded { providers: run.providers };
+        assert!(world.chain(Chain::Run(id.clone())).await.contains(&event));
+        world.decide("bob", &id, choice, at(7)).await.unwrap();
+        if choice == Choice::Approve {
+            world.authorize(&id, at(7)).await.unwrap();
+            world.runner_applies(&id, 0);
+        }
+        world.conclude(&id, None).await.unwrap();
+    }
+}
+
+#[tokio::test]
+async fn in_format_2_a_finding_names_the_role_and_nothing_new_is_written() {
+    let world = World::new().await;
+    let id = world.looking(1).await;
+    world.runner_plans(&id, &document(Some(DEPLOY)), PlanExit::Changes);
+    world.intake(&id).await.unwrap();
+    world.project(&id).await.unwrap();
+    let context = StepContext { format: RecordFormat::V2, ..world.context(at(6)) };
+    guard(&context, &NoRuleEngine, &installation(), &id).await.unwrap();
+    let run = world.run(&id).await;
+    let path = "444455556666 as role/deploy in eu-west-1";
+    assert_eq!(
+        json!(run.findings()),
+        json!([{"reason": "provider-not-allowed", "address": "provider.aws", "path": path}])
+    );
+    assert_eq!(accounts(&run), ["111122223333, unless a provider assumes a role"]);
+    assert!(!world.chain(Chain::Run(id)).await.iter().any(|what| matches!(what, EventKind::ProvidersRecorded { .. })));
+}
