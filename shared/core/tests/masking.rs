@@ -144,6 +144,8 @@ fn a_copy_hides_all_its_lines_and_no_others() {
         );
     }
     reads(&plan(SECRET, "", "a: 1\npurple-\nwindow\nb: 2"), &["a: 1", "b: 2"], &["purple", "window"]);
+    let token = "0123456789abcdef0123";
+    reads(&plan(token, "", format!("login {token}\nreboot\n")), &["reboot"], &[token]);
     reads(&plan(SECRET, SECRET, "0.0.0.0/0"), &["0.0.0.0/0"], &[SECRET]);
     reads(&plan(SECRET, "{}", json!({SECRET: 1}).to_string()), &["(sensitive value, changes)"], &[SECRET]);
 }

@@ -85,7 +85,7 @@ impl Copies {
         (depth < MAX_DEPTH && holds_password()) || self.is_in_base64(joined.as_deref().unwrap_or(plain), depth)
     }
 
-    fn is_in_base64(&self, text: &str, depth: usize) -> bool {
+    pub(super) fn is_in_base64(&self, text: &str, depth: usize) -> bool {
         depth < MAX_DEPTH
             && from_base64(text).any(|decoded| {
                 decoded.split_once(':').is_some_and(|(_, password)| self.words.contains(password))

@@ -140,7 +140,8 @@ pub(super) fn is_wrapped(line: &str, next: &str) -> bool {
     let (line, next) = (line.trim_end().trim_end_matches('\\'), next.trim());
     let behind = next.trim_start_matches(is_digit);
     // What follows the first word tells an encoding from a key, a command or an element of a list.
-    let ends_there = !behind.starts_with(':') && !behind.trim_start_matches(['=', ' ']).starts_with(is_digit);
+    let ends_there =
+        !behind.starts_with(':') && !behind.trim_start_matches(['=', ' ', '"', '\'']).starts_with(is_digit);
     line.len() - line.trim_end_matches(is_digit).len() >= MIN_WRAPPED
         && behind.len() < next.len()
         && (ends_there || next.len() - behind.len() >= MIN_WRAPPED && !behind.starts_with(':'))

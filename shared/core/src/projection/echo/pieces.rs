@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use crate::plan::json::{JsonKind, ReadResult, Reader};
 use crate::plan::value::Value;
-use crate::projection::echo::encodings::{is_wrapped, unescaped};
+use crate::projection::echo::encodings::{is_wrapped, unescaped, unwrapped};
 use crate::projection::echo::v3::{Secrets, Span};
 
 /// A piece of a text. All pieces together are the text.
@@ -45,9 +45,9 @@ impl Secrets {
         // A copy can stand in one piece of a wrapped encoding and continue in the others.
         let mut blocks: Vec<Range<usize>> = Vec::with_capacity(pieces.len());
         for block in pieces.chunk_by_mut(|line, next| !is_json && is_wrapped(line.text, next.text)) {
-            let is_hidden = block.iter().any(|piece| self.is_in(piece.text))
-                || (block.len() > 1 && self.is_in(&block.iter().map(|piece| piece.text).collect::<String>()));
-            block.iter_mut().for_each(|piece| piece.is_hidden = is_hidden);
+            let is_encoded = block.len() > 1
+                && self.is_encoded_in(&unwrapped(&block.iter().map(|piece| piece.text).collect::<String>()));
+            block.iter_mut().for_each(|piece| piece.is_hidden = is_encoded || self.is_in(piece.text));
             blocks.extend(std::iter::repeat_n(blocks.len()..blocks.len() + block.len(), block.len()));
         }
         for without_escapes in [false, true] {

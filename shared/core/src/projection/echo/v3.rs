@@ -187,6 +187,12 @@ impl Secrets {
         if PORTS.contains(&digits) { self.copies.short.is_in(digits, false) } else { self.is_in(digits) }
     }
 
+    /// Whether `text` contains a copy in base64 or hex.
+    pub(super) fn is_encoded_in(&self, text: &str) -> bool {
+        self.copies.is_in_base64(text, 0)
+            || self.spans(&without_white_space(text)).is_none_or(|spans| spans.iter().any(|span| span.is_encoded))
+    }
+
     /// Where long copies stand in a text without white space. `None` if they overlap so often that measuring them would take
     /// more than linear time.
     pub(super) fn spans(&self, text: &str) -> Option<Vec<Span>> {
