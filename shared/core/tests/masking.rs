@@ -112,14 +112,43 @@ fn the_type_string_exempts_no_value_of_a_sensitive_source() {
     assert!(shows(&plain, SECRET));
     assert!(!bytes(&plain, &withheld()).contains(SECRET));
 
+    for (reference, is_shown) in [("var.plain", true), ("var.own", false), ("var.given", false), ("local.any", false)] {
+        let mut plan = plain.clone();
+        let block =
+            json!({"type": "aws_ssm_parameter", "name": "a", "expressions": {"value": {"references": [reference]}}});
+        plan["configuration"] = json!({"root_module": {"module_calls": {
+            "source": {"module": {"outputs": {"key": {"sensitive": true}}}},
+            "m": {"expressions": {"given": {"references": ["module.source.key", "module.source"]}},
+                  "module": {"variables": {"own": {"sensitive": true}}, "resources": [block]}}}}});
+        assert_eq!(shows(&plan, SECRET), is_shown, "{reference}");
+    }
     let mut of_variable = with_variable(plain.clone(), 3, "repository", SECRET);
     assert!(shows(&of_variable, SECRET));
     of_variable["configuration"] = json!({"root_module": {"variables": {"v": {"sensitive": true}}}});
     assert!(!shows(&of_variable, SECRET));
-    for read in [SECRET.to_owned(), json!({"db_password": SECRET}).to_string()] {
+    for read in [SECRET.to_owned(), json!({"login": SECRET}).to_string()] {
         let data = json!({"type": "vault", "values": {"data": read}, "sensitive_values": {"data": true}});
         plain["prior_state"] = json!({"values": {"root_module": {"child_modules": [{"resources": [data]}]}}});
         assert!(!shows(&plain, SECRET));
+    }
+}
+
+#[test]
+fn parts_of_a_secret_are_hidden_alone_but_not_names_and_actions() {
+    let login = json!({"anything": [SECRET], "pin": "4821", "username": "payments"}).to_string();
+    let policy =
+        json!({"Statement": [{"Action": "sts:AssumeRole", "Condition": {"StringEquals": {"sts:ExternalId": SECRET}}}]})
+            .to_string();
+    for (marked, part, is_shown) in [
+        (&*login, SECRET, false),
+        (&login, "4821", false),
+        (&login, "payments", true),
+        (&policy, SECRET, false),
+        (&policy, "sts:AssumeRole", true),
+        ("size: 3\nlogin: red apple 19", "login: red apple 19", false),
+        ("size: 3\nlogin: red apple 19", "size: 3", true),
+    ] {
+        assert_eq!(shows(&plan(marked, "a", part), part), is_shown, "{part}");
     }
 }
 

@@ -1,6 +1,8 @@
 //! Collects the values that a plan document masks.
 
-use crate::plan::document::{Additions, PlanDocument, RowChange};
+use std::cell::LazyCell;
+
+use crate::plan::document::{Additions, PlanDocument};
 use crate::projection::echo::{MaskedStrings, Secrets, is_plain_parameter};
 use crate::projection::masking::collect_masked_strings;
 use crate::projection::redactions::Redactions;
@@ -24,21 +26,23 @@ pub(super) fn masked_strings<'d>(
     let mut masked = MaskedStrings::new(rules);
     let Additions { drift, invocations, .. } = document.additions();
     let since_v2 = rules >= Rules::V2;
-    let mut collect = |kind: &str, change: &RowChange<'_, 'd>, redacted: &[_]| {
-        masked.within(kind, is_plain_parameter(kind, change.before.iter().chain(&change.after)));
-        collect_masked_strings(change, redacted, &mut masked);
-    };
+    let of_secrets = LazyCell::new(|| document.sources().parameters_of_secrets());
     let stored = if rules >= Rules::V3 { document.sources().masked_objects() } else { Vec::new() };
     for row in document.planned().rows.iter().chain(drift.iter().filter(|_| since_v2)).chain(&stored) {
         let redacted = redactions.paths_for(&row.kind);
-        if !redacted.is_empty() {
-            collect(&row.kind, &row.change(), &redacted);
-        } else if row.is_masked() {
-            collect(&row.kind, &row.masked_change(), &[]);
+        if redacted.is_empty() && !row.is_masked() {
+            continue;
         }
+        let change = if redacted.is_empty() { row.masked_change() } else { row.change() };
+        let mut names = row.address.split("aws_ssm_parameter.").filter_map(|rest| rest.split('[').next());
+        let is_plain = is_plain_parameter(&row.kind, change.before.iter().chain(&change.after))
+            && !names.any(|name| of_secrets.contains(name));
+        masked.within(&row.kind, is_plain);
+        collect_masked_strings(&change, &redacted, &mut masked);
     }
     for invocation in invocations.iter().filter(|_| since_v2) {
-        collect("", &invocation.change(), &[]);
+        masked.within("", false);
+        collect_masked_strings(&invocation.change(), &[], &mut masked);
     }
     for output in &document.planned().outputs {
         if !output.after_sensitive.is_clear() || (since_v2 && output.is_masked()) {

@@ -47,11 +47,54 @@ impl<'a> Sources<'a> {
         Some(names)
     }
 
+    /// The names of the `aws_ssm_parameter` blocks whose value may be made of a sensitive variable or output. Their marks do
+    /// not tell, because the provider marks every parameter.
+    pub(crate) fn parameters_of_secrets(&self) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        visit(self.configuration, &["root_module"], |reader| {
+            Value::read(reader).map(|module| find_parameters(&module, BTreeSet::new(), &mut names))
+        });
+        names
+    }
+
     /// The objects with a sensitive value in the state before the plan. Only there is what data sources have read.
     pub(crate) fn masked_objects(&self) -> Vec<Row<'a>> {
         let mut rows = Vec::new();
         visit(self.prior_state, &["values", "root_module"], |reader| read_module(reader, 0, &mut rows));
         rows
+    }
+}
+
+/// `secrets` are the variables of `module` to which its caller may give a sensitive value.
+fn find_parameters(module: &Value<'_>, mut secrets: BTreeSet<String>, names: &mut BTreeSet<String>) {
+    fn at<'v, 'd>(value: &'v Value<'d>, path: &[&str]) -> &'v Value<'d> {
+        path.iter().try_fold(value, |value, key| value.field(key)).unwrap_or(&Value::Null)
+    }
+    let mut declare = |prefix: &str, blocks: &Value<'_>| {
+        let sensitive = blocks.fields().iter().filter(|(_, block)| *at(block, &["sensitive"]) == Value::Bool(true));
+        secrets.extend(sensitive.map(|(name, _)| format!("{prefix}.{name}")));
+    };
+    let calls = at(module, &["module_calls"]).fields();
+    declare("var", at(module, &["variables"]));
+    for (name, call) in calls {
+        declare(&format!("module.{name}"), at(call, &["module", "outputs"]));
+    }
+    // A plan document does not say what a local value is made of.
+    let is_opaque = |name: &str| {
+        name.starts_with("local.") || name.starts_with("each.") || (name.starts_with("module.") && name.contains('['))
+    };
+    let is_secret = |expression: &Value<'_>| {
+        let mut references = at(expression, &["references"]).elements().iter().filter_map(Value::text);
+        !secrets.is_empty() && references.any(|name| secrets.contains(name) || is_opaque(name))
+    };
+    for block in at(module, &["resources"]).elements() {
+        if at(block, &["type"]).text() == Some("aws_ssm_parameter") && is_secret(at(block, &["expressions", "value"])) {
+            names.extend(at(block, &["name"]).text().map(str::to_owned));
+        }
+    }
+    for (_, call) in calls {
+        let given = at(call, &["expressions"]).fields().iter().filter(|(_, argument)| is_secret(argument));
+        find_parameters(at(call, &["module"]), given.map(|(name, _)| format!("var.{name}")).collect(), names);
     }
 }
 

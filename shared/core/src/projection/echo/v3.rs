@@ -11,10 +11,14 @@ use crate::projection::echo::exceptions::{PORTS, is_exempt, is_too_short};
 use crate::projection::echo::search::MIN_LONG;
 use crate::projection::rules::Rules;
 
-/// A line of a secret is searched for alone if it has this many bytes and no white space, like a line of a key.
-const MIN_LINE: usize = 8;
-/// In a secret that is a JSON document, fields whose names end so are searched for alone too.
-const CREDENTIALS: [&str; 5] = ["password", "pass", "secret", "token", "key"];
+/// A line or a JSON string of a secret is searched for alone if it has this many bytes.
+const MIN_PART: usize = 8;
+/// The same for a line with white space, because short settings and commands are in many files.
+const MIN_PHRASE: usize = 16;
+/// Shorter strings count too if the name of their field ends so.
+const CREDENTIALS: [&str; 6] = ["password", "pass", "pin", "secret", "token", "key"];
+/// These fields name what a credential is for, and so do the ids and policies that approvers have to read.
+const NAMES: [&str; 5] = ["name", "username", "dbname", "dbinstanceidentifier", "dbclusteridentifier"];
 
 /// A sensitive string that must not be repeated, in a log for instance.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -102,27 +106,33 @@ impl<'d> MaskedStrings<'d> {
 fn parts(text: &str) -> Vec<String> {
     let mut parts: Vec<String> = password_of_address(text).map(Cow::into_owned).into_iter().collect();
     if let Some(document) = Value::of_document(text) {
-        credentials(&document, &mut parts);
+        strings("", &document, &mut parts);
     } else {
-        let is_token = |line: &&str| {
-            (MIN_LINE..text.len()).contains(&line.len())
-                && !line.contains(char::is_whitespace)
+        let is_part = |line: &&str| {
+            let least = if line.contains(char::is_whitespace) { MIN_PHRASE } else { MIN_PART };
+            (least..text.len()).contains(&line.len())
                 && !line.ends_with(':')
                 && !line.starts_with("#!/")
+                && !line.starts_with("-----")
         };
-        parts.extend(text.lines().map(str::trim).filter(is_token).map(str::to_owned));
+        parts.extend(text.lines().map(str::trim).filter(is_part).map(str::to_owned));
     }
     parts
 }
 
-fn credentials(value: &Value<'_>, found: &mut Vec<String>) {
-    value.elements().iter().for_each(|item| credentials(item, found));
-    for (name, field) in value.fields() {
-        let name = name.to_ascii_lowercase();
-        if CREDENTIALS.iter().any(|ending| name.ends_with(ending)) {
-            found.extend(field.text().map(|text| text.trim().to_owned()));
-        }
-        credentials(field, found);
+/// The strings of a JSON document that count alone. `name` is that of the field, in lower case.
+fn strings(name: &str, value: &Value<'_>, found: &mut Vec<String>) {
+    let is_part = |text: &&str| {
+        (text.len() >= MIN_PART && !NAMES.contains(&name)) || CREDENTIALS.iter().any(|ending| name.ends_with(ending))
+    };
+    found.extend(value.text().map(str::trim).filter(is_part).map(str::to_owned));
+    value.elements().iter().for_each(|item| strings(name, item, found));
+    // The actions and principals of one marked IAM policy would hide those of all others.
+    let is_policy = value.field("Statement").is_some() || name == "statement";
+    for (name, field) in
+        value.fields().iter().filter(|(name, _)| !is_policy || matches!(name.as_ref(), "Statement" | "Condition"))
+    {
+        strings(&name.to_ascii_lowercase(), field, found);
     }
 }
 
