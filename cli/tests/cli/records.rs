@@ -400,3 +400,16 @@ fn a_note_is_sent_once_under_an_id_of_its_own_however_often_it_must_be_sent() {
     assert_eq!((&sent[0]["note"], &sent[0]["corrects"]), (&"a word".into(), &2.into()));
     assert_eq!(gate.run(&["annotate", id.as_str(), "--note", "x", "--corrects", "0"]).code, 2);
 }
+
+#[test]
+fn a_run_of_0_2_is_shown_with_a_warning_of_its_masking() {
+    for (version, warns) in [("6", true), ("7", false)] {
+        let gate = Gate::answering(move |_, _| {
+            let mut answer = answer(Status::AwaitingApproval);
+            answer.run.run.guardrails.as_mut().unwrap().rule_set.version = version.to_owned();
+            ok(&answer)
+        });
+        let said = gate.run(&["show", run_id().as_str(), "--no-projection"]);
+        assert_eq!(said.err.contains("left some secrets readable"), warns, "{said:?}");
+    }
+}

@@ -2,8 +2,10 @@
 
 use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
+use plangate_core::plan::document::PlanDocument;
+use plangate_core::projection::{Projection, Redactions, Rules};
 use plangate_core::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
-use plangate_core::types::{LockFile, Phase};
+use plangate_core::types::{LockFile, Phase, RedactionRule};
 use plangate_runner::error::RunnerError;
 use serde_json::json;
 
@@ -377,4 +379,22 @@ fn an_error_repeats_no_value_that_the_apply_has_made() {
         printed.contains("in main.tf line 3, db_user.a (its text was omitted") && !printed.contains("n3w0ne"),
         "{printed}"
     );
+}
+
+#[test]
+fn the_digest_of_each_release_is_confirmed_and_the_log_hides_what_is_withheld() {
+    let document = DOCUMENT.replace(r#""input":"x""#, r#""input":"production","input_unset":null"#);
+    let withhold = [RedactionRule { types: vec!["*".into()], paths: vec!["input*".into()] }];
+    for rules in [Rules::V1, Rules::V2, Rules::V3] {
+        let mut stage = Stage::applying();
+        stage.order["secrets"] = json!([]);
+        let parsed = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
+        let projection = Projection::by(rules, 2, &parsed, &Redactions::of(&withhold).unwrap());
+        stage.order["approved"]["projection"] = json!(projection.digest());
+        stage.order["approved"]["withhold"] = json!(withhold);
+        stage.engine("document.json", &document);
+        stage.engine("apply", r#"echo '{"@message":"it is production","type":"x"}'"#);
+        assert_eq!(stage.run().failure, None, "{rules:?}");
+        assert!(stage.printed().contains("it is (secret)"), "{}", stage.printed());
+    }
 }

@@ -101,7 +101,7 @@ pub(crate) fn projection(document: &[u8]) -> Digest {
     Projection::of(&document, &Redactions::of(&[]).unwrap()).digest()
 }
 
-/// As [`projection`], by the rules of the previous release. They leave out the section that the runner adds to the document.
+/// As [`projection`], by the rules of release 0.1. They leave out the section that the runner adds to the document.
 fn first_projection(document: &[u8]) -> Digest {
     let document = PlanDocument::parse_untrusted(document).unwrap();
     Projection::by(Rules::V1, 1, &document, &Redactions::nothing()).digest()

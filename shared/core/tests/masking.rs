@@ -100,6 +100,7 @@ fn what_only_resembles_an_exception_is_a_secret_in_logs_too() {
     }
     assert!(!shows(&plan(4821, 1, 4821), "4821") && !shows(&plan(4821, "a", "pin 4821"), "4821"));
     assert!(shows(&plan(5432, 1, 5432), "5432") && !bytes(&plan(5432, 1, 5432), &withheld()).contains("5432"));
+    assert!(!shows(&plan("red&apple\\", "a", "redis://:red%26apple%5C@cache"), "apple"));
     assert!(!shows(&plan("dragon", "a", "mysql -pdragon"), "dragon"));
 }
 

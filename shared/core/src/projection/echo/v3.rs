@@ -165,7 +165,14 @@ impl Secrets {
     fn new(texts: &[SensitiveText], exempt: BTreeSet<String>) -> Self {
         let (mut delimited, mut anywhere, mut whole) = (Vec::new(), Vec::new(), Vec::new());
         for SensitiveText { text, is_word } in texts {
-            for form in [Some(text.clone()), unescaped(text)].into_iter().flatten() {
+            // In a copy, the last character can form an escape with what follows, and vanish with it.
+            let stem = Some(text.trim_end_matches(['\\', '%', '&'])).filter(|stem| stem.len() < text.len());
+            for form in stem
+                .into_iter()
+                .chain([text.as_str()])
+                .flat_map(|text| [Some(text.to_owned()), unescaped(text)])
+                .flatten()
+            {
                 let forms = if *is_word { &mut delimited } else { &mut anywhere };
                 let start = prefix(&form, MAX_COMPARED_BYTES);
                 if start.contains(char::is_whitespace) {
