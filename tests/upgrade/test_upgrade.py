@@ -181,7 +181,7 @@ class Story:
             with self.installation.programs_of(release):
                 self.reads_everything()
                 later = self.installation.folder / f"export-{release}"
-                self.auditor.export(later, self.export)
+                self.auditor.export(later, None if release == "0.1" else self.export)
                 for export in (self.export, later):
                     self.auditor.cli("verify", export, offline=True)
 
