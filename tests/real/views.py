@@ -1,6 +1,7 @@
 """Compares the text of the engine's `show` with that of `plangate show`, by names and values and not by layout."""
 
 import collections
+import json
 import re
 
 OUTPUTS = "outputs"
@@ -53,6 +54,12 @@ def _names(line, address):
     return re.match(rf"{re.escape(address)}(?![\w\[.])", line) is not None
 
 
+def _values(text):
+    """The values of a text, and those of JSON documents that it has as strings: the engine unfolds them at any depth."""
+    values = VALUE.findall(text)
+    return values + [inner for value in values if value.startswith('"{') for inner in _values(json.loads(value))]
+
+
 def _shows(block, sign, name, value):
     """Whether the value is on the right side of a change, with its name in the same line or at the head of its list."""
     named = False
@@ -60,7 +67,7 @@ def _shows(block, sign, name, value):
         has_name = re.search(rf"(?<!\w){re.escape(name)}(?!\w)", line) is not None
         named = has_name or (named and not re.search("[=:]", VALUE.sub("", line)))
         before, arrow, after = re.sub(r"(?<=\w)\[\d+\]", "", line).partition(" -> ")
-        if named and (arrow or line.startswith(sign)) and value in VALUE.findall(after if arrow and sign == "+" else before):
+        if named and (arrow or line.startswith(sign)) and value in _values(after if arrow and sign == "+" else before):
             return True
     return False
 
