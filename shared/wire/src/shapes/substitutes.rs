@@ -3,7 +3,9 @@
 use serde_json::{Map, Value, json};
 
 /// Codes with a close relative in an older release.
-const RELATIVES: [(&str, &str); 8] = [
+const RELATIVES: [(&str, &str); 10] = [
+    ("provider-changed", "provider-not-allowed"),
+    ("provider-role-unconfirmed", "provider-not-allowed"),
     ("approvals-missing", "distinct-approver-required"),
     ("outside-hours", "plan-expired"),
     ("approvals-lapsed", "apply-not-started"),

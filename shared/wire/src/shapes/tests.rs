@@ -77,6 +77,14 @@ fn a_spec_that_a_client_may_write_back_is_never_cut() {
 }
 
 #[test]
+fn approvals_that_a_provider_requires_reach_older_clients() {
+    let run = |reason| json!({ "run": { "required_approvals": [{ "people": 2, "reasons": [reason] }] } });
+    for reason in ["provider-changed", "provider-role-unconfirmed"] {
+        assert_eq!(for_first_release(&RUN, run(reason)), run("provider-not-allowed"));
+    }
+}
+
+#[test]
 fn an_unknown_status_is_never_a_success() {
     let status = |run: Value| for_first_release(&RUN, json!({ "run": run }))["run"]["status"].clone();
     assert_eq!(status(json!({ "status": "paused" })), "evaluating");
