@@ -11,7 +11,6 @@ use std::ops::Range;
 use crate::display::{inert, inline, quoted, rows};
 use crate::overview::model::{Content, Line, Mark, Row};
 use crate::plan::actions::Actions;
-use crate::plan::json::Reader;
 use crate::plan::path::{self, PathStep};
 use crate::plan::value::Value;
 use crate::projection::{OutputChange, Shown};
@@ -55,7 +54,7 @@ pub(super) fn shown<'v>(shown: &Shown<impl Borrow<Value<'v>>>) -> String {
     match shown {
         Shown::Known(value) => match value.borrow() {
             Value::String(text) => {
-                json(text).map_or_else(|| quoted(text), |parsed| format!("JSON {}", inline(&parsed)))
+                Value::of_document(text).map_or_else(|| quoted(text), |parsed| format!("JSON {}", inline(&parsed)))
             }
             value => inline(value),
         },
@@ -130,7 +129,7 @@ fn on_one_side(value: &Value<'_>, mark: Mark) -> Content {
         Err(rows) => Content::Rows(rows.into_iter().map(|row| Row::Text(mark, row)).collect()),
     };
     match value {
-        Value::String(text) => match json(text) {
+        Value::String(text) => match Value::of_document(text) {
             Some(parsed) => with_mark(as_json(rows(&parsed))),
             None if is_text(text) => with_mark(text.split('\n').map(inert).collect()),
             None => Content::Value(quoted(text)),
@@ -237,7 +236,7 @@ fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines
 
 /// Adds the lines of a changed text.
 fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
-    if let (Some(old), Some(new)) = (json(before), json(after)) {
+    if let (Some(old), Some(new)) = (Value::of_document(before), Value::of_document(after)) {
         let count = lines.len();
         change(path, &old, &new, lines);
         if lines.len() == count {
@@ -257,15 +256,6 @@ fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
 /// Whether a text has several lines.
 fn is_text(text: &str) -> bool {
     text.trim_end_matches('\n').contains('\n')
-}
-
-/// The JSON object or list that a text contains.
-fn json(text: &str) -> Option<Value<'_>> {
-    text.trim_start().starts_with(['{', '[']).then_some(())?;
-    let mut reader = Reader::new(text.as_bytes()).ok()?;
-    let value = Value::read(&mut reader).ok()?;
-    reader.end().ok()?;
-    Some(value)
 }
 
 /// The changed lines of a text, with a few equal ones beside them.

@@ -329,3 +329,10 @@ fn the_most_common_changes_are_named_and_all_others_counted() {
         ["10 × image (values differ)", "9 × memory 512 → 1024", "aws_x.r[7]: memory 512 → 0, and 1 more"]
     );
 }
+
+#[test]
+fn a_long_policy_in_a_new_element_is_unfolded() {
+    let policy = json!({"Action": "s3:*", "Resource": "x".repeat(100)}).to_string();
+    let lines = lines_of(json!({"before": {"inline": []}, "after": {"inline": [{"policy": policy}]}}));
+    assert_eq!(lines[2..4], ["+ policy: JSON {", r#"+ Action: "s3:*""#]);
+}
