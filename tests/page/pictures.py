@@ -8,7 +8,7 @@ from . import chromium, pages, plans
 FOLDER = pages.ROOT / "docs/pictures"
 # Name, number of changes, reason of the run, size of the window, dark or light.
 PICTURES = [
-    ("page-wide", 3, "Close the old office, and give the shop a larger database", (900, 780), False),
+    ("page-wide", 3, "Close the old office, and give the shop a larger database", (900, 1150), False),
     ("page-phone", 300, "Raise the thresholds of all room alarms", (390, 844), False),
     ("page-phone-dark", 31, "Move the shop to queues", (390, 844), True),
 ]
