@@ -105,7 +105,8 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
             findings.retain(|one| one.reason != reason.code());
         }
     }
-    if facts.is_empty() && overview.is_some() && run.status == Status::AwaitingApproval {
+    let is_understood = overview.is_some_and(|all| all.groups.iter().all(|group| group.effect != Effect::Unknown));
+    if facts.is_empty() && is_understood && run.status == Status::AwaitingApproval {
         facts.push(Fact::new("destroys", "nothing", Weight::Plain));
     }
     if let Some(lock) = run.held_state_lock() {
@@ -160,7 +161,7 @@ fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
         _ => return Vec::new(),
     };
     let (queue, weight) = match waiting.queued {
-        None => ("later runs wait for it".to_owned(), Weight::Plain),
+        None => ("a later run has to wait".to_owned(), Weight::Plain),
         Some(0) => ("no run waits".to_owned(), Weight::Plain),
         Some(1) => ("1 run waits for it".to_owned(), Weight::Notice),
         Some(count) => (format!("{count} runs wait for it"), Weight::Notice),

@@ -336,3 +336,18 @@ fn a_long_policy_in_a_new_element_is_unfolded() {
     let lines = lines_of(json!({"before": {"inline": []}, "after": {"inline": [{"policy": policy}]}}));
     assert_eq!(lines[2..4], ["+ policy: JSON {", r#"+ Action: "s3:*""#]);
 }
+
+#[test]
+fn a_plan_with_an_unknown_action_is_not_said_to_destroy_nothing() {
+    let examples = include_str!("../../../../docs/schemas/examples/run.v1.json");
+    let mut run = serde_json::from_str::<Vec<crate::run::Run>>(examples).unwrap().remove(0);
+    run.status = crate::run::lifecycle::Status::AwaitingApproval;
+    for (action, is_said) in [("update", true), ("dance", false)] {
+        let document = plan(&update("y", "{}", "{}").replace("update", action));
+        let projection =
+            Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
+        let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
+        let facts = facts(&run, Some(&overview), &[], Waiting::default());
+        assert_eq!(facts.contains(&Fact::new("destroys", "nothing", Weight::Plain)), is_said);
+    }
+}
