@@ -54,8 +54,8 @@ class Message:
 
     @property
     def text(self):
-        """All that can be read in it, a line for each text."""
-        return "\n".join(text for _, text in texts(self.blocks))
+        """All that can be read in it, a line for each text. The parts of a rich text continue each other."""
+        return "\n".join(("" if block["type"] == "rich_text" else "\n").join(text for _, text in texts(block)) for block in self.blocks)
 
     @property
     def headline(self):
@@ -295,6 +295,8 @@ def texts(value):
         return [found for each in value for found in texts(each)]
     if not isinstance(value, dict):
         return []
+    if value.get("type") == "date":
+        return [("text", value["fallback"])]
     own = [(value.get("type"), value["text"])] if isinstance(value.get("text"), str) else []
     return own + [found for each in value.values() for found in texts(each)]
 
