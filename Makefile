@@ -92,7 +92,7 @@ test-real: setup build ## take configurations through the stack with OpenTofu an
 		$(OFFLINE) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py
 
 .PHONY: test-upgrade
-test-upgrade: setup build ## build releases 0.1 and 0.2 from the history, update them to this one, and use their programs
+test-upgrade: setup build provider ## build releases 0.1 and 0.2 from the history, update them to this one, and use their programs
 	@$(PYTHON) -m pytest -o pythonpath=tests/e2e tests/upgrade
 
 .PHONY: test-deep

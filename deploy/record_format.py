@@ -1,5 +1,7 @@
 """Which format of records a deployment lets the functions write, and which clients they expect (docs/upgrade.md)."""
 
+from typing import Any
+
 from . import DeployError, template
 from .release import Release
 
@@ -12,7 +14,7 @@ def of_stack(parameters: dict[str, str]) -> int:
     return int(parameters.get("RecordFormat", 1))
 
 
-def _declared(release: Release) -> dict[str, dict]:
+def _declared(release: Release) -> dict[str, Any]:
     return template.read((release.folder / "gate.yaml").read_text())["Parameters"]
 
 

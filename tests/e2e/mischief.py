@@ -435,18 +435,25 @@ def swap_provider(mirror):
     swapped.rename(program)
 
 
-def provider_lock(mirror):
+def provider_lock(mirror, provider=PROVIDER):
     """A dependency lock for the provider in a mirror: the `h1` hash is of the sorted list of file digests, as the engine makes it."""
-    program, = mirror.rglob("terraform-provider-sample_v*")
+    program, = (mirror / provider).rglob("terraform-provider-*")
     listed = f"{hashlib.sha256(program.read_bytes()).hexdigest()}  {program.name}\n"
     h1 = base64.b64encode(hashlib.sha256(listed.encode()).digest()).decode()
-    return f'provider "{PROVIDER}" {{\n  version = "0.1.0"\n  hashes = [\n    "h1:{h1}",\n  ]\n}}\n'
+    return f'provider "{provider}" {{\n  version = "{program.parents[1].name}"\n  hashes = [\n    "h1:{h1}",\n  ]\n}}\n'
 
 
 def configure_provider(workspace, mirror, things, lock=None):
     """Gives a workspace a configuration of the test provider with these resources, and a dependency lock."""
     workspace.configure(provider_configuration(things))
     workspace.configure(provider_lock(mirror) if lock is None else lock, ".terraform.lock.hcl")
+
+
+def configure_aws(workspace, mirror, region):
+    """Adds the stand-in for the AWS provider to a workspace's configuration."""
+    source = "registry.terraform.io/hashicorp/aws"
+    workspace.configure(f'terraform {{\n  required_providers {{\n    aws = {{ source = "{source}" }}\n  }}\n}}\nprovider "aws" {{ region = "{region}" }}\n', "aws.tf")
+    workspace.configure(provider_lock(mirror, source), ".terraform.lock.hcl")
 
 
 def provider_configuration(things):

@@ -6,14 +6,15 @@ import frozen
 from auditor import sealed
 from gate import Person, gate_of_its_own
 from local.stack import ACCOUNT
+from mischief import configure_aws, own_mirror
 from runs import ACTIONS
 
 POLICY = {"schema": "plangate.policy.v1"}
 
 
 @pytest.fixture(scope="module")
-def world():
-    with gate_of_its_own("old-clients") as world:
+def world(mirror):
+    with gate_of_its_own("old-clients") as world, world.runner(provider_mirror=own_mirror(world, mirror)):
         yield world
         world.scan_for_secrets()
 
@@ -41,7 +42,7 @@ def applied_and_failed(shop, *approvers):
     return [run, failed]
 
 
-def test_each_release_can_read_its_records_and_its_answers(world, workspace):
+def test_each_release_can_read_its_records_and_its_answers(world, workspace, mirror):
     def waits_for_the_format(kind, identity, spec, what, etag=None):
         message = world.document(kind, identity, spec, etag, expect=503)["error"]["message"]
         assert what in message and "run `make deploy` once more" in message
@@ -50,6 +51,7 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace):
     etag = world.admin.ask("GET", "/v1/principals/pipeline")["document"]["etag"]
     world.document("principal", "pipeline", {"person": "pipeline", "bot": True, "iam": [{"account": ACCOUNT, "role": "pipeline"}]}, etag)
     shop = workspace(grants=dict.fromkeys(["alice", "bob", "carol", "pipeline"], ACTIONS))
+    configure_aws(shop, mirror, "eu-west-1")
     two_people = {**POLICY, "protect": [{"types": ["*"], "on": ["any"]}], "approvals": [{"people": 2}]}
     settings = {"plan_minutes": 30, "task_size": {"cpu": 2048, "memory": 8192}, "reviewer": {"binding": "rules"}}
 
@@ -83,5 +85,9 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace):
     world.gate.update(RecordFormat="3", OldestClient="0.2")
     shop.edit("replicas = 3", "replicas = 4")
     runs += applied_and_failed(shop, "bob", "carol")
+    shop.edit("replicas = 4", "replicas = 5")
+    configure_aws(shop, mirror, "us-east-1")
+    runs.insert(0, shop.waiting())
+    assert "providers-recorded" in runs[0].happened() and "provider-changed" in str(runs[0].record["required_approvals"])
     assert problems(unstated, "0.2", runs) == problems(client(world, "0.1"), "0.1", runs) == []
     assert unstated.ask("GET", f"/v1/runs/{runs[-1].id}")["run"]["proposer"]["unknown_person"]

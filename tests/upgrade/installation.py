@@ -15,6 +15,7 @@ from deploy import changes, package
 from gate import World
 from local import deploy
 from local.stack import ACCOUNT, REGION, ROOT, Stack
+from mischief import own_mirror
 from pipelines import ISSUER, Forge
 from tests.upgrade import history
 
@@ -65,10 +66,11 @@ class Installation:
         self.deploy(first, by=first)
         gate = Gate(stack, NAME, changes.outputs(self._described()), self._engine(), self.settings["AdministratorRoleArn"])
         gate.first = first
+        self.world = World(stack, gate)
+        self.mirror = own_mirror(self.world, history.TARGET / "test-provider/mirror")
         for release in (first, TODAY):
             with self.programs_of(release):
-                deploy.build_image(stack, gate.outputs, [gate.engine], "dev").rename(stack.images / f"runner-{release}")
-        self.world = World(stack, gate)
+                deploy.build_image(stack, gate.outputs, [gate.engine], "dev", self.mirror).rename(stack.images / f"runner-{release}")
         self._add_pipeline()
 
     def _package(self, release: str) -> None:

@@ -9,6 +9,7 @@ import frozen
 from auditor import Auditor
 from local import deploy
 from local.stack import ROOT, Stack
+from mischief import configure_aws
 from runs import ACTIONS
 from tests.upgrade import history
 from tests.upgrade.installation import TODAY, Installation
@@ -57,6 +58,7 @@ class Story:
     def runs_of_every_status(self):
         expired = self.shop(spec={"plan_expiry_seconds": 60}).propose()
         shop = self.main = self.shop()
+        configure_aws(shop, self.installation.mirror, "eu-west-1")
         shop.propose("--plan-only").wait("planned")
         shop.waiting().reject()
         shop.waiting().cancel()
@@ -161,12 +163,17 @@ class Story:
                     task_size={"cpu": 2048, "memory": 8192})
         for release in (name for name in history.COMMITS if name >= self.old):
             with self.installation.programs_of(release):
-                shop.edit('sale', f'sale {release}')
+                shop.edit("sale", f"sale {release}")
                 outputs, comment = self.installation.pipeline(release, shop)
                 assert outputs["status"] == "awaiting_approval" and "terraform_data.banner" in comment
                 assert "approvals-missing" in self.world.person("carol").cli("approve", outputs["run"], "--yes", expect=3 if self.old == "0.1" else 8).out
                 self.applies(shop.run(outputs["run"]))
                 assert self.world.admin.cli("policy", "get", "two").json["document"]["spec"] == policy
+        shop.edit("replicas = 6", "replicas = 7")
+        configure_aws(shop, self.installation.mirror, "us-east-1")
+        outputs, comment = self.installation.pipeline(self.old, shop)
+        assert "provider-changed" in comment.replace("\\", "")
+        shop.run(outputs["run"]).reject()
         shop.change(policy="default")
         shop.edit('"banner"', '"sign"')
         shop.configure("moved {\n  from = terraform_data.banner\n  to   = terraform_data.sign\n}\n", "moved.tf")
