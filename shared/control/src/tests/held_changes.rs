@@ -277,7 +277,7 @@ async fn a_pipeline_names_the_person_for_whom_it_asks_and_never_changes_anything
     assert_eq!(events(&world).await, ["held 1 1", "accepted alone"]);
 
     // Without the setting, the change of a pipeline still waits for a person, who can be anybody who administers.
-    let rules = ConfigurationRules { second_person: false, ..RULES };
+    let rules = ConfigurationRules { second_person: false };
     let change = hold(&world.context(at(50)), &rules, &robot, None, weaker_policy(&world, 60).await).await.unwrap();
     assert_eq!(carry_out(&world.context(alone_at), &rules, &change.id).await.unwrap().status, ChangeStatus::Waiting);
     decide(&world.context(at(51)), &rules, &world.caller("ana").await, &change.id, &accept(&change)).await.unwrap();
@@ -383,7 +383,7 @@ async fn gate_with_namespace() -> World {
     let world = gate(&["ana"]).await;
     person(&world, "bob", false).await;
     let spec = json!({ "person": "bob", "workspaces": [], "namespaces": ["default"], "actions": ["administer"] });
-    let alone = ConfigurationRules { second_person: false, ..RULES };
+    let alone = ConfigurationRules { second_person: false };
     put(&world, "administrator", &alone, (DocumentKind::Grant, "bob-administers", "default"), spec).await;
     world
 }
