@@ -8,6 +8,7 @@ mod assemble;
 mod changes;
 mod collect;
 mod echo;
+mod former;
 mod masking;
 mod outline;
 mod redactions;

@@ -4,7 +4,7 @@
 
 use plangate_core::overview::{Overview, TextStyle};
 use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, ProjectionView, Redactions, Rules, sensitive_texts_of_plan};
+use plangate_core::projection::{Projection, ProjectionView, Redactions, Rules, Secrets, sensitive_texts_of_plan};
 use plangate_core::review::rules;
 use plangate_core::types::RedactionRule;
 use serde_json::{Value, json};
@@ -198,11 +198,7 @@ fn no_change_of_a_hidden_part_reads_as_none() {
     for after in
         [text("red apple", SECRET), text("(sensitive value)", "red apple"), text(&format!("{SECRET}*"), "red apple")]
     {
-        reads(
-            &plan(json!([SECRET, "red apple"]), text(SECRET, "red apple"), after),
-            &["(new sensitive value)"],
-            &[SECRET],
-        );
+        reads(&plan(json!([SECRET, "red apple"]), text(SECRET, "red apple"), after), &["~ text.a["], &[SECRET]);
     }
     let literal = row("app", json!({"a": "x"}), json!({"a": "y", "a (outline)": "z"}), json!({"a": true}));
     reads(
@@ -290,4 +286,120 @@ fn an_older_runner_keeps_its_digest_unless_the_newest_rules_hide_more() {
     first["variables"] = json!({"v": {"value": SECRET}});
     let named = nothing.with_secret_variables(vec!["v".to_owned()]);
     assert_eq!(parsed(&first, |document| Projection::for_runner(2, document, &named)), None);
+}
+
+/// A plan that changes one attribute. Each side is a value with its mask.
+fn marked(before: Value, after: Value) -> Value {
+    let mut row = row("app", json!({"a": before[0]}), json!({"a": after[0]}), json!({"a": before[1]}));
+    row["change"]["after_sensitive"] = json!({"a": after[1]});
+    row["change"]["actions"] = json!(["update"]);
+    json!({"format_version": "1.2", "resource_changes": [row]})
+}
+
+#[test]
+fn a_secret_that_moves_in_a_list_hides_nothing_beside_it() {
+    let before = || json!([[SECRET, "--safe"], [true, false]]);
+    reads(&marked(before(), json!([["--privileged", SECRET], [false, true]])), &["--privileged", "--safe"], &[SECRET]);
+    let inserted = marked(before(), json!([[7, SECRET, "--safe"], [false, true, false]]));
+    reads(&inserted, &["(partly sensitive) + a[0] = 7 Plan"], &[SECRET]);
+    let unmarked = plan(SECRET, json!([SECRET, "--safe"]), json!(["-v", SECRET, "--safe"]));
+    reads(&unmarked, &["(partly sensitive) + text[0] = \"-v\" Plan"], &[SECRET]);
+    let first_mark = json!([[{"n": "AUTH", "v": "none"}, {"n": "PW", "v": SECRET}], [{}, {"v": true}]]);
+    reads(&marked(json!([[{"n": "PW", "v": "q7"}], false]), first_mark), &["AUTH", "none"], &["q7", SECRET]);
+}
+
+#[test]
+fn only_a_secret_that_moves_frees_its_place() {
+    for (before, after) in [
+        (json!([[SECRET, "x"], [true, false]]), json!([["dropped", "another"], [false, true]])),
+        (json!([[SECRET, SECRET, "x"], [true, true, false]]), json!([["dropped", "y", SECRET], [false, false, true]])),
+        (json!([["another", SECRET], [true, true]]), json!([["dropped", "y", SECRET], [false, false, true]])),
+        (json!([["", "x"], [true, false]]), json!([["dropped", ""], [false, true]])),
+        (json!([[SECRET], [true]]), json!([["x", "dropped"], false])),
+    ] {
+        reads(&marked(before.clone(), after.clone()), &[], &["dropped", "another", SECRET]);
+        reads(&marked(after, before), &[], &["dropped", "another", SECRET]);
+    }
+}
+
+#[test]
+fn the_former_value_of_a_secret_is_hidden_everywhere() {
+    let set = |name, value| json!({"name": name, "value": value});
+    for (before, after, shown) in [
+        (json!(["--pw", "former-one"]), json!(["-v", "--pw", SECRET]), "-v"),
+        (
+            json!([set("I", "image-1"), set("P", "former-one")]),
+            json!([set("I", "image-2"), set("A", "1"), set("P", SECRET)]),
+            "image-1",
+        ),
+        (json!("run app\npw: former-one\n"), json!(format!("run app --root\nlogin: {SECRET}\n")), "run app --root"),
+        (json!(r#"{"a":"former-one","n":1}"#), json!(json!({"a": SECRET, "n": 22}).to_string()), "22"),
+    ] {
+        let mut plan = plan(SECRET, before, after);
+        plan["resource_changes"][1]["change"]["before"]["copy"] = "is former-one".into();
+        reads(&plan, &[shown], &["former", SECRET]);
+    }
+    let mut plan = plan(SECRET, "former-one", "b");
+    plan["output_changes"] = json!({"o": {"actions": ["update"], "before": "former-one", "after": SECRET}});
+    reads(&plan, &[], &["former", SECRET]);
+}
+
+#[test]
+fn hidden_lines_that_change_places_are_not_equal() {
+    let text = |one, other| format!("x\n{one} {SECRET}\nm\n{other} {SECRET}\ny");
+    let swapped = plan(SECRET, text("allow", "deny"), text("deny", "allow"));
+    reads(&swapped, &["(sensitive value 1)", "(sensitive value 2)"], &["equal line", SECRET]);
+}
+
+#[test]
+fn a_variable_that_feeds_a_secret_is_not_listed() {
+    let given = |marked| with_variable(plan(marked, "a", "b"), 3, "proposal", SECRET);
+    for marked in ["Bearer purple-window", "PURPLE-WINDOW", "Basic dTpwdXJwbGUtd2luZG93"] {
+        reads(&given(marked), &["v = (not shown)"], &[SECRET]);
+    }
+    for sensitive in [true, false] {
+        let call = |input: &str, from: &str, module| json!({"module_calls": {"m": {"expressions": {input: {"references": [from]}}, "module": module}}});
+        let inner = call("t", "var.u", json!({"variables": {"t": {"sensitive": sensitive}}}));
+        let mut plan = given("another");
+        plan["configuration"] = json!({"root_module": call("u", "var.v", inner)});
+        assert_eq!(shows(&plan, SECRET), !sensitive);
+    }
+}
+
+#[test]
+fn copies_in_other_spellings_are_hidden_in_logs_too() {
+    for (secret, copy, is_shown) in [
+        ("Alpha\\ one1", "x?p=Alpha%5C+one1", false),
+        ("Juliet &\\ 9", "%22Juliet+%5Cu0026%5C%5C+9%22", false),
+        ("it's mine", "pw: 'it''s mine'", false),
+        ("it's mine", r"echo 'it'\''s mine'", false),
+        ("a \"red\" one", "1,\"a \"\"red\"\" one\"", false),
+        ("USER=app\nexport PASSWORD='lynx42'\n", "lynx42", false),
+        ("size: 3\nlogin: red-apple # new\n", "red-apple", false),
+        ("username: payments\npin: 4821", "payments", true),
+        ("grüner", "ZwByAPwAbgBlAHIA", false),
+        ("kiwi7", "xkiwi7x", false),
+        ("kiwi", "mysql -pkiwi", false),
+        ("main", "domain", true),
+    ] {
+        let plan = plan(secret, "a", copy);
+        assert_eq!(shows(&plan, &json!(copy).to_string()), is_shown, "{copy}");
+        let texts = parsed(&plan, |document| sensitive_texts_of_plan(document, &Redactions::nothing()));
+        assert_eq!(Secrets::of_texts(&texts).hide_lines(copy, "*") == copy, is_shown, "{copy}");
+    }
+}
+
+#[test]
+fn a_change_of_the_mark_alone_has_a_line() {
+    reads(&marked(json!([SECRET, true]), json!([SECRET, false])), &["~ a = ", "no longer marked"], &[SECRET]);
+    reads(&marked(json!([SECRET, false]), json!([SECRET, true])), &["~ a = ", "only its mark changes"], &[SECRET]);
+    reads(&marked(json!([null, true]), json!([null, false])), &[], &["mark"]);
+}
+
+#[test]
+fn only_a_changed_row_causes_a_replacement() {
+    let mut plan = plan("", json!(["x", "y", {"name": "n", "p": 1}]), json!(["y", "x", {"name": "n", "p": 2}]));
+    plan["resource_changes"][1]["change"]["actions"] = json!(["delete", "create"]);
+    plan["resource_changes"][1]["change"]["replace_paths"] = json!([["text"]]);
+    reads(&plan, &["(only its position changes, which causes", "1 -> 2 (causes"], &["\"n\" (causes"]);
 }

@@ -21,6 +21,11 @@ use parts::{SENSITIVE, has_hidden, is_hidden};
 pub(super) use parts::{UNKNOWN, joined};
 use sequence::gaps;
 
+/// A hidden value of which the projection does not say whether it changes.
+pub(super) const MAY_CHANGE: &str = "(sensitive value, may change)";
+/// The remark on an unchanged element that passes others.
+pub(super) const ONLY_MOVES: &str = "only its position changes";
+
 /// The longest text that is shown whole in a change on one line, in characters.
 const SHORT: usize = 120;
 /// How much of an equal part is shown beside a difference, in characters.
@@ -98,9 +103,7 @@ pub(super) fn attribute(path: &str, before: Side<'_>, after: Side<'_>, lines: &m
         (Some(Shown::Known(before)), Some(Shown::Known(after))) => return change(path, before, after, lines),
         (None, None) => return,
         // The projection does not contain whether a sensitive value changes. So it always has a line, without a mark.
-        (Some(Shown::Sensitive), Some(Shown::Sensitive)) => {
-            Line::value(Mark::None, path, "(sensitive value, may change)")
-        }
+        (Some(Shown::Sensitive), Some(Shown::Sensitive)) => Line::value(Mark::None, path, MAY_CHANGE),
         (Some(before), Some(after)) => Line::new(Mark::Change, path, Content::Change(shown(&before), shown(&after))),
         (None, Some(after)) => Line::value(Mark::Add, path, hidden(&after)),
         (Some(before), None) => Line::value(Mark::Remove, path, hidden(&before)),
@@ -153,7 +156,7 @@ pub(super) fn change(path: &str, before: &Value<'_>, after: &Value<'_>, lines: &
     }
     match (before, after) {
         _ if before == after && is_hidden(after) => {
-            lines.push(Line::value(Mark::None, path, "(sensitive value, may change)"));
+            lines.push(Line::value(Mark::None, path, MAY_CHANGE));
         }
         (Value::Object(old), Value::Object(new)) => {
             let mut keys: Vec<&str> = old.iter().chain(new).map(|(key, _)| key.as_ref()).collect();
@@ -192,7 +195,7 @@ fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], lines: &mut Vec<Line>)
             element(&at(pair.to), before, after, pair.moved, lines);
         } else if pair.moved {
             let line = Line::value(Mark::Change, &at(pair.to), inline(after));
-            lines.push(Line { remark: Some("only its position changes"), ..line });
+            lines.push(Line { remark: Some(ONLY_MOVES), ..line });
         }
     }
     let paired: BTreeSet<usize> = pairs.values().map(|pair| pair.to).collect();

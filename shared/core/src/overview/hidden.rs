@@ -16,7 +16,7 @@ pub(super) fn attribute(path: &str, outline: &Outline, lines: &mut Vec<Line>) {
         _ if before == after => return,
         (None, _) => (Mark::Add, "(sensitive value)"),
         (_, None) => (Mark::Remove, "(sensitive value)"),
-        _ => (Mark::Change, "(sensitive value, changes)"),
+        _ => (Mark::Change, outline.change_of_mark().unwrap_or("(sensitive value, changes)")),
     };
     if outline.is_partly_readable() {
         // No value of a plan can print this line, because texts have quotes. Only below it is a mask real.

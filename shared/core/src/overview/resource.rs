@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use crate::display::{inert, inline};
-use crate::overview::compare::{self, UNKNOWN, borrow};
+use crate::overview::compare::{self, MAY_CHANGE, ONLY_MOVES, UNKNOWN, borrow};
 use crate::overview::heading::{action, because, origin};
 use crate::overview::hidden;
 use crate::overview::model::{Content, Effect, Line, Mark, Member};
@@ -81,8 +81,12 @@ fn lines(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> (V
     drop_repeated_tags(&mut lines);
     for line in &mut lines {
         let caused = |cause: &String| line.path.strip_prefix(&inert(cause)).is_some_and(is_below);
-        if resource.details.replaced_by.iter().any(caused) {
-            line.remark = Some("causes the replacement");
+        let may_differ = line.mark != Mark::None || matches!(&line.content, Content::Value(text) if text == MAY_CHANGE);
+        if may_differ && resource.details.replaced_by.iter().any(caused) {
+            line.remark = Some(match line.remark {
+                Some(ONLY_MOVES) => "only its position changes, which causes the replacement",
+                _ => "causes the replacement",
+            });
         }
     }
     (lines, unchanged)

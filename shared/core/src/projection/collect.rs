@@ -2,8 +2,11 @@
 
 use std::cell::LazyCell;
 
+use crate::plan::actions::Actions;
 use crate::plan::document::{Additions, PlanDocument};
+use crate::plan::value::Value;
 use crate::projection::echo::{MaskedStrings, Secrets, is_plain_parameter};
+use crate::projection::former;
 use crate::projection::masking::collect_masked_strings;
 use crate::projection::redactions::Redactions;
 use crate::projection::rules::Rules;
@@ -52,8 +55,39 @@ pub(super) fn masked_strings<'d>(
     }
     if rules >= Rules::V3 {
         collect_from_variables(document, redactions, &mut masked);
+        collect_former_values(document, redactions, &mut masked);
     }
     masked
+}
+
+/// What secrets replace is secret too, wherever else the plan repeats it.
+fn collect_former_values(document: &PlanDocument<'_>, redactions: &Redactions, masked: &mut MaskedStrings<'_>) {
+    let MaskedStrings::V3(known) = &*masked else { return };
+    if known.is_empty() {
+        return;
+    }
+    let mut found = Vec::new();
+    {
+        let echoes = LazyCell::new(|| MaskedStrings::V3(known.clone()).into_echoes(&redactions.public));
+        let mut compare = |before: Option<&Value<'_>>, after: &Value<'_>| {
+            if let Some(before) = before.filter(|before| *before != after && echoes.in_value(after)) {
+                found.extend(former::replaced(before, after, &echoes.newest));
+            }
+        };
+        let rows = document.planned().rows.iter().chain(&document.additions().drift);
+        for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)) {
+            let change = row.change();
+            for (name, after) in change.after.iter().flat_map(Value::fields) {
+                compare(change.before.as_ref().and_then(|before| before.field(name)), after);
+            }
+        }
+        for output in &document.planned().outputs {
+            compare(output.before.as_ref(), output.after.as_ref().unwrap_or(&Value::Null));
+        }
+    }
+    for text in found {
+        masked.add_at("", &Value::String(text.into()));
+    }
 }
 
 /// The values of sensitive variables, and of those that a secret of the workspace sets, however they are declared.

@@ -1,6 +1,8 @@
 //! Decides for each path of a change whether its value is known, unknown or sensitive, and where a value is split into
 //! its parts.
 
+mod shift;
+
 use std::borrow::Cow;
 
 use crate::pattern::Pattern;
@@ -10,6 +12,7 @@ use crate::plan::path::{self, OwnedPathStep, PathStep};
 use crate::plan::value::Value;
 use crate::projection::changes::{Attribute, OutputChange, Shown};
 use crate::projection::echo::{Echoes, MaskedStrings};
+use crate::projection::masking::shift::Shift;
 use crate::projection::outline::Outline;
 use crate::projection::rules::Rules;
 
@@ -145,6 +148,15 @@ pub(super) fn collect_masked_strings<'d>(
 fn collect_below<'d>(node: DiffNode<'_, 'd>, redacted: &[&Pattern], path: &mut String, masked: &mut MaskedStrings<'d>) {
     if is_redacted(redacted, path) {
         node.before.into_iter().chain(node.after).for_each(|value| masked.add_withheld(value));
+    } else if redacted.is_empty()
+        && !node.is_unmasked()
+        && matches!(masked, MaskedStrings::V3(_))
+        && let Some(shift) = Shift::of(node, |_| false)
+    {
+        shift.sides(|secret, _| {
+            masked.add_at(path, secret);
+            Value::Null
+        });
     } else if node.is_sensitive() {
         node.before.into_iter().chain(node.after).for_each(|value| masked.add_at(path, value));
     } else if !(redacted.is_empty() && node.before_sensitive.is_clear() && node.after_sensitive.is_clear()) {
@@ -230,6 +242,12 @@ impl<'l> ChangeProjector<'l> {
 
     fn outline(&self, node: DiffNode<'_, '_>, path: &mut String) -> Outline {
         let whole = || Outline::of_whole(node.before, node.after);
+        if let Some(shift) = self.shift(node).filter(|_| !path.is_empty()) {
+            return shift.outline();
+        }
+        if node.before == node.after && node.before_sensitive != node.after_sensitive {
+            return whole().with_other_mark(node.after_sensitive.is_clear());
+        }
         if path.is_empty() || node.before == node.after || node.is_sensitive() || is_redacted(self.redacted, path) {
             return whole();
         }
@@ -265,6 +283,13 @@ impl<'l> ChangeProjector<'l> {
             || is_redacted(self.redacted, path)
             || node.values().any(|value| self.echoes.in_node(value))
             || self.echoes.in_keys(node.unknown)
+            || self.shift(*node).is_some()
+    }
+
+    fn shift<'m, 'd>(&self, node: DiffNode<'m, 'd>) -> Option<Shift<'m, 'd, impl Fn(&Value<'_>) -> bool>> {
+        // A redaction can name a position.
+        (self.echoes.rules() >= Rules::V3 && self.redacted.is_empty()).then_some(())?;
+        Shift::of(node, |value| self.echoes.in_node(value))
     }
 
     /// Appends the entries for a node and its children. Returns the common form of both sides if all parts share one;

@@ -2,6 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use aho_corasick::{AhoCorasick, MatchKind};
+
+use crate::plan::json::Reader;
 use crate::plan::path::PathStep;
 use crate::plan::value::Value;
 use crate::projection::echo::{Piece, Secrets, unescaped};
@@ -11,7 +14,20 @@ pub(super) const SUFFIX: &str = " (outline)";
 /// Stands for a hidden value.
 const HIDDEN: &str = "(sensitive value)";
 /// Stands for a hidden value that differs from the one before the change.
-const CHANGED: &str = "(new sensitive value)";
+pub(super) const CHANGED: &str = "(new sensitive value)";
+/// These stand for an unchanged value whose mark goes, or changes otherwise.
+const UNMARKED: &str = "(sensitive value, unchanged, no longer marked as sensitive)";
+const REMARKED: &str = "(sensitive value, only its mark changes)";
+
+/// Stands for a hidden value where it must not be taken for another one. `place` counts from zero.
+pub(super) fn numbered(place: usize) -> String {
+    format!("(sensitive value {})", place + 1)
+}
+
+/// Whether a text reads like a mask.
+pub(super) fn is_mask(text: &str) -> bool {
+    text.starts_with("(sensitive value") || text == CHANGED
+}
 
 /// Both sides of a hidden attribute, with masks in place of secrets. An unset value is null. The sides are equal only if the
 /// values are. An outline is for people: to rules, the attribute stays hidden.
@@ -34,6 +50,17 @@ impl Outline {
         }
     }
 
+    /// The outline of an unchanged value whose marks differ. Engines plan an update for that.
+    pub(super) fn with_other_mark(self, is_unmarked: bool) -> Self {
+        let mask = Value::String(if is_unmarked { UNMARKED } else { REMARKED }.into());
+        Self { after: self.after.map(|after| if after == Value::Null { after } else { mask }), ..self }
+    }
+
+    /// What people read if only the mark of the value changes.
+    pub(crate) fn change_of_mark(&self) -> Option<&str> {
+        self.after.as_ref()?.text().filter(|text| matches!(*text, UNMARKED | REMARKED))
+    }
+
     /// The outline of texts with copies of secrets. `None` if they have to be hidden as a whole.
     pub(super) fn of_texts(before: Option<&Value<'_>>, after: Option<&Value<'_>>, secrets: &Secrets) -> Option<Self> {
         let (mut old, new) = (Text::of(before, secrets)?, Text::of(after, secrets)?);
@@ -41,23 +68,18 @@ impl Outline {
         if new.is_all_hidden() || (new.pieces.is_empty() && old.is_all_hidden()) {
             return None;
         }
-        // The order counts, because two secrets can change places.
-        let mut places: BTreeMap<String, BTreeSet<usize>> = BTreeMap::new();
-        let mut place = 0;
-        let old_text = old.masked(|secret| {
-            places.entry(secret).or_default().insert(place);
-            place += 1;
-            HIDDEN
-        });
-        let mut next = 0;
-        let new_text = new.masked(|secret| match places.get(&secret).and_then(|places| places.range(next..).next()) {
-            Some(place) => {
-                next = place + 1;
-                HIDDEN
-            }
-            None if old.pieces.is_empty() => HIDDEN,
-            None => CHANGED,
-        });
+        let (old_secrets, new_secrets) = (old.secrets(), new.secrets());
+        let places: BTreeMap<&String, usize> = old_secrets.iter().zip(0..old_secrets.len()).rev().collect();
+        // With equal masks, a secret in the place of another would read as no change.
+        let mut pairs = new_secrets.iter().enumerate();
+        let moves =
+            places.len() > 1 && pairs.any(|(at, one)| places.contains_key(one) && old_secrets.get(at) != Some(one));
+        let mask = |secret: String| match places.get(&secret) {
+            Some(place) if moves => numbered(*place),
+            None if !old.pieces.is_empty() => CHANGED.to_owned(),
+            _ => HIDDEN.to_owned(),
+        };
+        let (old_text, new_text) = (old.masked(mask), new.masked(mask));
         Some(Self { before: before.map(|_| old_text), after: after.map(|_| new_text) })
     }
 
@@ -84,7 +106,8 @@ impl Outline {
     /// Whether a part of the value can be read.
     #[must_use]
     pub fn is_partly_readable(&self) -> bool {
-        self.sides().any(|side| *side != Value::Null && !matches!(side.text(), Some(HIDDEN | CHANGED)))
+        self.sides()
+            .any(|side| *side != Value::Null && !matches!(side.text(), Some(HIDDEN | CHANGED | UNMARKED | REMARKED)))
     }
 
     /// Whether the outline says more than that a hidden value comes or goes.
@@ -112,8 +135,34 @@ pub(super) fn owned(value: &Value<'_>) -> Option<Value<'static>> {
 }
 
 /// Many providers store an unset string as an empty one.
-fn is_unset(value: &Value<'_>) -> bool {
+pub(super) fn is_unset(value: &Value<'_>) -> bool {
     *value == Value::Null || value.text() == Some("")
+}
+
+/// The lines and JSON strings of the texts `old` that a secret in the texts `new` may have replaced.
+pub(super) fn predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secrets: &Secrets) -> Vec<String> {
+    let [mut old, new] = [old, new].map(|texts| {
+        let whole = |text| vec![Piece { text, label: Some(""), is_hidden: true }];
+        let pieces = texts.iter().flat_map(|text| secrets.pieces(text).map_or_else(|| whole(*text), |(all, _)| all));
+        Text { pieces: pieces.collect(), is_json: false }
+    });
+    let known: Vec<bool> = old.pieces.iter().map(|piece| piece.is_hidden).collect();
+    old.hide_predecessors(&new);
+    let found = old.pieces.iter().zip(known).filter(|(piece, is_known)| piece.is_hidden && !is_known);
+    let mut found: BTreeSet<&str> = found.map(|(piece, _)| piece.text.trim()).filter(|text| !text.is_empty()).collect();
+    // A line that only grows was not replaced, and as a secret it would hide what it has gained.
+    if let Ok(search) = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&found) {
+        for piece in new.pieces.iter().filter(|piece| !piece.is_hidden) {
+            for kept in search.find_iter(piece.text).filter_map(|at| piece.text.get(at.range())) {
+                found.remove(kept);
+            }
+        }
+    }
+    let unquoted = |text: &str| {
+        let mut reader = Reader::of(text);
+        reader.string().ok().filter(|_| reader.end().is_ok()).map_or_else(|| text.to_owned(), Into::into)
+    };
+    found.into_iter().map(unquoted).collect()
 }
 
 /// One side of a changed text. An unset one has no pieces.
@@ -131,7 +180,7 @@ impl<'t> Text<'t> {
         for piece in pieces.iter_mut().filter(|piece| piece.label.is_some()) {
             let plain = unescaped(piece.text);
             let plain = plain.as_deref().unwrap_or(piece.text).trim().trim_matches('"');
-            piece.is_hidden |= matches!(plain, HIDDEN | CHANGED);
+            piece.is_hidden |= is_mask(plain);
         }
         Some(Self { pieces, is_json })
     }
@@ -161,19 +210,29 @@ impl<'t> Text<'t> {
         }
     }
 
+    /// What the masks stand for, in their order.
+    fn secrets(&self) -> Vec<String> {
+        let mut secrets = Vec::new();
+        self.masked(|secret| {
+            secrets.push(secret);
+            String::new()
+        });
+        secrets
+    }
+
     /// The text with one mask for each row of hidden pieces, so that the length of a secret does not show.
-    fn masked(&self, mut mask_of: impl FnMut(String) -> &'static str) -> Value<'static> {
+    fn masked(&self, mut mask_of: impl FnMut(String) -> String) -> Value<'static> {
         let mut out = String::new();
         for row in self.pieces.chunk_by(|one, next| one.is_hidden == next.is_hidden) {
             let text: String = row.iter().map(|piece| piece.text).collect();
             match row.first().filter(|piece| piece.is_hidden) {
                 None => out.push_str(&text),
                 Some(Piece { label, .. }) if self.is_json => {
-                    out.extend(["\"", mask_of(format!("{label:?}{text}")), "\""]);
+                    out.extend(["\"", &mask_of(format!("{label:?}{text}")), "\""]);
                 }
                 Some(_) => {
                     let end = if text.ends_with('\n') { "\n" } else { "" };
-                    out.extend([mask_of(text), end]);
+                    out.extend([mask_of(text).as_str(), end]);
                 }
             }
         }

@@ -1,6 +1,8 @@
 //! Decides which values of variables a projection shows. An engine's plan shows none, so people put tokens into variables
 //! that are not declared as sensitive.
 
+use std::cell::LazyCell;
+
 use crate::plan::canonical::write_string;
 use crate::plan::document::PlanDocument;
 use crate::plan::value::Value;
@@ -19,10 +21,13 @@ pub(super) fn project<'s, 'd>(
         true => Some([].into()),
         false => document.sources().variables_of_providers(),
     };
+    let of_modules = LazyCell::new(|| document.sources().variables_of_sensitive_inputs());
     let variables = origin.variables.iter().map(|variable| {
         let is_apart = of_providers.as_ref().is_some_and(|names| !names.contains(variable.name.as_ref()));
-        let may_show = echoes.rules() < Rules::V3 || (variable.source.is_explicit() && is_apart);
-        let value = variable.value.as_ref().filter(|value| may_show && !echoes.in_value(value));
+        let feeds_secret = |value| of_modules.contains(variable.name.as_ref()) || echoes.newest.contain_part_of(value);
+        let may_show =
+            |value| echoes.rules() < Rules::V3 || (variable.source.is_explicit() && is_apart && !feeds_secret(value));
+        let value = variable.value.as_ref().filter(|value| may_show(*value) && !echoes.in_value(value));
         VariableValue {
             name: variable.name.as_ref().into(),
             source: variable.source,

@@ -47,6 +47,11 @@ impl<'a> Sources<'a> {
         Some(names)
     }
 
+    /// The names of those that are passed to a sensitive variable of a module, at any depth.
+    pub(crate) fn variables_of_sensitive_inputs(&self) -> BTreeSet<String> {
+        passed_to_sensitive(&entries(self.configuration, &["root_module", "module_calls"]))
+    }
+
     /// The names of the `aws_ssm_parameter` blocks whose value may be made of a sensitive variable or output. Their marks do
     /// not tell, because the provider marks every parameter.
     pub(crate) fn parameters_of_secrets(&self) -> BTreeSet<String> {
@@ -65,11 +70,30 @@ impl<'a> Sources<'a> {
     }
 }
 
+fn at<'v, 'd>(value: &'v Value<'d>, path: &[&str]) -> &'v Value<'d> {
+    path.iter().try_fold(value, |value, key| value.field(key)).unwrap_or(&Value::Null)
+}
+
+/// The variables of a module that its `calls` pass to a sensitive variable.
+fn passed_to_sensitive(calls: &[(Cow<'_, str>, Value<'_>)]) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for (_, call) in calls {
+        let below = passed_to_sensitive(at(call, &["module", "module_calls"]).fields());
+        for (input, argument) in at(call, &["expressions"]).fields() {
+            if below.contains(input.as_ref())
+                || *at(call, &["module", "variables", input, "sensitive"]) == Value::Bool(true)
+            {
+                let references = at(argument, &["references"]).elements().iter();
+                let variables = references.filter_map(|one| one.text()?.strip_prefix("var.")?.split(['.', '[']).next());
+                names.extend(variables.map(str::to_owned));
+            }
+        }
+    }
+    names
+}
+
 /// `secrets` are the variables of `module` to which its caller may give a sensitive value.
 fn find_parameters(module: &Value<'_>, mut secrets: BTreeSet<String>, names: &mut BTreeSet<String>) {
-    fn at<'v, 'd>(value: &'v Value<'d>, path: &[&str]) -> &'v Value<'d> {
-        path.iter().try_fold(value, |value, key| value.field(key)).unwrap_or(&Value::Null)
-    }
     let mut declare = |prefix: &str, blocks: &Value<'_>| {
         let sensitive = blocks.fields().iter().filter(|(_, block)| *at(block, &["sensitive"]) == Value::Bool(true));
         secrets.extend(sensitive.map(|(name, _)| format!("{prefix}.{name}")));

@@ -164,10 +164,10 @@ pub(super) fn without_white_space(text: &str) -> String {
 
 /// What base64 of a text contains if `secret` is in that text, for each of the three positions that it can have in a group
 /// of three bytes, and in both alphabets.
-pub(super) fn in_base64(secret: &str) -> Vec<String> {
+pub(super) fn in_base64(secret: impl AsRef<[u8]>) -> Vec<String> {
     let mut forms = Vec::new();
     for before in 0..3_usize {
-        let shifted = [vec![0; before].as_slice(), secret.as_bytes()].concat();
+        let shifted = [vec![0; before].as_slice(), secret.as_ref()].concat();
         // Characters at both ends also depend on the bytes beside the secret.
         let first = (before * 8).div_ceil(6);
         let end = shifted.len() * 8 / 6;

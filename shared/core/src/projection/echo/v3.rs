@@ -37,7 +37,7 @@ impl std::fmt::Debug for SensitiveText {
 }
 
 /// The masked strings and numbers of a document.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct MaskedStrings<'d> {
     /// Each with whether it is withheld: then no exception but the length covers it.
     strings: BTreeMap<Cow<'d, str>, bool>,
@@ -45,6 +45,10 @@ pub(crate) struct MaskedStrings<'d> {
 }
 
 impl<'d> MaskedStrings<'d> {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.strings.is_empty()
+    }
+
     pub(super) fn add_marked(&mut self, path: &str, value: &Value<'d>) {
         // Any other mark on the same value still makes it a secret.
         if !(self.in_plain_parameter && path == "value") {
@@ -75,8 +79,7 @@ impl<'d> MaskedStrings<'d> {
                 let is_secret =
                     if is_withheld { !is_too_short(text) } else { !is_exempt(text) && !public.contains(text) };
                 if is_secret {
-                    secrets
-                        .push(SensitiveText { text: text.to_owned(), is_word: !is_withheld && text.len() < MIN_LONG });
+                    secrets.push(SensitiveText { text: text.to_owned(), is_word: !is_withheld && is_word(text) });
                 } else if !text.is_empty() {
                     exempt.insert(text.to_owned());
                 }
@@ -102,6 +105,33 @@ impl<'d> MaskedStrings<'d> {
     }
 }
 
+/// Whether a text is likely to be a part of other words or numbers by chance.
+fn is_word(text: &str) -> bool {
+    text.len() < MIN_LONG
+        && (text.bytes().all(|byte| byte.is_ascii_lowercase()) || text.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
+/// The name and the value of a line such as `export KEY="value"` or `- key: value`.
+fn setting(line: &str) -> Option<(&str, &str)> {
+    let at = line.find('=').into_iter().chain(line.find(": ")).min()?;
+    let name = line.get(..at)?.split_whitespace().next_back()?.trim_matches(['"', '\'']);
+    let value = line.get(at + 1..)?.trim();
+    let quoted = ['"', '\''].into_iter().find_map(|quote| value.strip_prefix(quote)?.rsplit_once(quote));
+    Some((name, quoted.or_else(|| value.split_once(" #")).map_or(value, |(value, _)| value)))
+}
+
+/// The ways to write a secret that removing escapes from a copy does not undo.
+fn spellings(text: &str) -> BTreeSet<String> {
+    // In a copy, the last character can form an escape with what follows, and vanish with it.
+    let stem = text.trim_end_matches(['\\', '%', '&']);
+    // A space in a query, and quotes in YAML, SQL, CSV and shells.
+    let replacements = [(' ', "+"), ('\'', "''"), ('"', "\"\""), ('\'', r"'\''")];
+    let replaced =
+        replacements.into_iter().filter(|(from, _)| stem.contains(*from)).map(|(from, to)| stem.replace(from, to));
+    let written = replaced.chain([text.to_owned(), stem.to_owned()]);
+    written.flat_map(|form| [unescaped(&form), Some(form)]).flatten().collect()
+}
+
 /// The parts of a secret that are often copied alone.
 fn parts(text: &str) -> Vec<String> {
     let mut parts: Vec<String> = password_of_address(text).map(Cow::into_owned).into_iter().collect();
@@ -116,6 +146,10 @@ fn parts(text: &str) -> Vec<String> {
                 && !line.starts_with("-----")
         };
         parts.extend(text.lines().map(str::trim).filter(is_part).map(str::to_owned));
+        for (name, value) in text.lines().filter_map(setting) {
+            strings(&name.to_ascii_lowercase(), &Value::String(value.into()), &mut parts);
+            parts.extend(password_of_address(value).map(Cow::into_owned));
+        }
     }
     parts
 }
@@ -165,14 +199,8 @@ impl Secrets {
     fn new(texts: &[SensitiveText], exempt: BTreeSet<String>) -> Self {
         let (mut delimited, mut anywhere, mut whole) = (Vec::new(), Vec::new(), Vec::new());
         for SensitiveText { text, is_word } in texts {
-            // In a copy, the last character can form an escape with what follows, and vanish with it.
-            let stem = Some(text.trim_end_matches(['\\', '%', '&'])).filter(|stem| stem.len() < text.len());
-            for form in stem
-                .into_iter()
-                .chain([text.as_str()])
-                .flat_map(|text| [Some(text.to_owned()), unescaped(text)])
-                .flatten()
-            {
+            // Database clients take the password directly behind this option.
+            for form in spellings(text).into_iter().chain(is_word.then(|| format!("-p{text}"))) {
                 let forms = if *is_word { &mut delimited } else { &mut anywhere };
                 let start = prefix(&form, MAX_COMPARED_BYTES);
                 if start.contains(char::is_whitespace) {
@@ -183,6 +211,12 @@ impl Secrets {
             }
             let start = prefix(text, MAX_ENCODED_BYTES);
             anywhere.extend(in_hex(start).into_iter().chain(in_base64(start)));
+            // Decoding finds UTF-16 only of ASCII.
+            if !start.is_ascii() {
+                for order in [u16::to_le_bytes, u16::to_be_bytes] {
+                    anywhere.extend(in_base64(start.encode_utf16().flat_map(order).collect::<Vec<_>>()));
+                }
+            }
         }
         whole.sort_unstable();
         let (long, short) = anywhere.into_iter().partition(|form| form.len() >= MIN_LONG);
@@ -197,6 +231,16 @@ impl Secrets {
     #[must_use]
     pub fn is_in(&self, text: &str) -> bool {
         !self.is_empty() && self.copies.in_text(text)
+    }
+
+    /// Whether a string or number of `value` is a part of a secret, also encoded or in another case. Exceptions are not.
+    pub(crate) fn contain_part_of(&self, value: &Value<'_>) -> bool {
+        let mut own = MaskedStrings::default();
+        own.add(value, false);
+        let texts = own.into_texts().into_iter().map(|one| one.text);
+        let cases = texts.flat_map(|text| [text.to_lowercase(), text.to_uppercase(), text]);
+        let search = Self::of_texts(&cases.map(|text| SensitiveText { text, is_word: false }).collect::<Vec<_>>());
+        self.whole.iter().any(|secret| search.is_in(secret))
     }
 
     pub(super) fn is_in_number(&self, digits: &str) -> bool {
