@@ -6,9 +6,11 @@ use serde::Deserialize;
 
 use crate::digest::Digest;
 use crate::guardrails::policy::Policy;
-use crate::guardrails::{GuardContext, Guardrails, Installation, RuleEngine};
+use crate::guardrails::{GuardContext, Guardrails, Installation, RuleEngine, providers};
 use crate::plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use crate::projection::{Projection, ProjectionView, Redactions};
+use crate::provider_target::ProviderTarget;
+use crate::record_format::RecordFormat;
 use crate::review::verdict::{Judgement, Verdict};
 use crate::types::{FindingRecord, PlanExit, RedactionRule};
 use crate::untrusted::{self, UntrustedError};
@@ -72,6 +74,7 @@ struct Case {
     #[serde(default)]
     manages_gate: bool,
     installation: Option<String>,
+    applied_providers: Option<Vec<ProviderTarget>>,
     expected: Expected,
 }
 
@@ -148,7 +151,18 @@ impl CaseFiles<'_> {
         if let Some(bytes) = self.policy {
             let policy = Policy::parse_untrusted(bytes).map_err(|_| Broken::Unfit("has a policy that is none"))?;
             let installation = case.installation.as_deref().map(|name| Installation::new(name, &[]));
-            let context = GuardContext { manages_gate: case.manages_gate, installation, ..GuardContext::default() };
+            let provider_findings = match (&document, &case.applied_providers) {
+                (Ok(document), Some(applied)) => {
+                    providers::findings(&providers::targets(document, &withhold, None), applied, RecordFormat::NEWEST)
+                }
+                _ => Vec::new(),
+            };
+            let context = GuardContext {
+                manages_gate: case.manages_gate,
+                installation,
+                provider_findings,
+                ..GuardContext::default()
+            };
             // If the run fails, the guardrails get the error, and no projection.
             let (judged, shown) = match &failed {
                 Some(error) => (Err(error), None),
