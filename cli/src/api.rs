@@ -4,7 +4,8 @@ pub(crate) mod address;
 mod http_client;
 mod signer;
 
-use std::sync::Once;
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use http::{Method, Uri};
@@ -41,8 +42,8 @@ pub(crate) struct Api<'a> {
     client: HttpClient,
     signer: Signer,
     console: &'a Console,
-    /// Says once that the control plane is newer.
-    outdated: Once,
+    /// The places in answers of a newer control plane that this program could not read.
+    unread: Mutex<BTreeSet<String>>,
 }
 
 impl<'a> Api<'a> {
@@ -52,7 +53,7 @@ impl<'a> Api<'a> {
     /// There is no region or no credential provider.
     pub(crate) fn new(base: BaseAddress, console: &'a Console) -> Result<Self, CliError> {
         let signer = Signer::from_chain(base.region())?;
-        Ok(Self { base, client: HttpClient::new(), signer, console, outdated: Once::new() })
+        Ok(Self { base, client: HttpClient::new(), signer, console, unread: Mutex::default() })
     }
 
     /// Sends a `GET` request.
@@ -168,12 +169,27 @@ impl<'a> Api<'a> {
             return Ok(known);
         }
         let unknown = Shapes::current().fit_answer(method.as_str(), path, &mut answer);
-        let fitted = T::deserialize(&answer).map_err(|error| self.unexpected(&error))?;
-        if let Some(first) = unknown.iter().find(|unknown| unknown.code.is_some()).or(unknown.first()) {
-            let note = format!("the control plane is newer: update this command line to see {first}");
-            self.outdated.call_once(|| self.console.note(&inert(&note)));
+        let mut unread = self.unread.lock().unwrap_or_else(PoisonError::into_inner);
+        let first = unknown.iter().find(|unknown| unknown.code.is_some()).or(unknown.first());
+        if let Some(first) = first.filter(|_| unread.is_empty()) {
+            self.console.note(&inert(&format!("the control plane is newer: update this command line to see {first}")));
         }
-        Ok(fitted)
+        unread.extend(unknown.into_iter().map(|unknown| unknown.place));
+        T::deserialize(&answer).map_err(|error| self.unexpected(&error))
+    }
+
+    /// Requires that all was read of what a run's record says about its apply.
+    ///
+    /// # Errors
+    /// A part of it is of a later release.
+    pub(crate) fn require_whole_change(&self) -> Result<(), CliError> {
+        let unread = self.unread.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_of_change =
+            |place: &&String| ["run.kind", "run.options", "run.providers"].iter().any(|part| place.starts_with(part));
+        unread
+            .iter()
+            .find(is_of_change)
+            .map_or(Ok(()), |place| Err(CliError::Projection(format!("`{}` is unknown", inert(place)))))
     }
 
     /// Parses a response whose parts keep their exact bytes.
@@ -285,9 +301,8 @@ fn refusal(response: &Response) -> CliError {
         if response.release < Some(Release::CURRENT) && is_about_something_unknown(&error) {
             let release = response.release.map_or_else(|| "0.2 or 0.1".to_owned(), |release| release.to_string());
             error.message = format!(
-                "the control plane has release {release}, which is too old for what is new in this command line ({}), and needs \
-                 an update for that (docs/upgrade.md): {}",
-                Release::CURRENT,
+                "{}. If nothing is misspelt: the control plane has release {release}, which is too old for this, and needs an \
+                 update (docs/upgrade.md)",
                 error.message
             );
         }

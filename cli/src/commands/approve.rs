@@ -134,6 +134,7 @@ fn confirm_projection(
         }
         fetched => fetched?,
     };
+    api.require_whole_change()?;
     let change = projection.view()?;
     let overview = Overview::of(&change);
     // On standard error, because standard output is for the result.

@@ -9,7 +9,7 @@ mod signed_approvals;
 mod signed_receipts;
 pub(crate) mod verify;
 
-use plangate_core::audit::{ChainHead, EventKind};
+use plangate_core::audit::{AuditEvent, ChainHead, EventKind};
 use plangate_core::run::approvers::in_words;
 use plangate_core::run::{Actor, Choice, DecisionRecord, Surface};
 use plangate_wire::EventView;
@@ -65,6 +65,12 @@ fn events_table(events: &[EventView], paint: Paint) -> String {
         .iter()
         .enumerate()
         .map(|(index, view)| match run_events::read(view) {
+            // An event of a later release is printed as it is, because a substitute is not what the chain proves.
+            Ok(event) if serde_json::from_str::<AuditEvent>(view.event.get()).is_err() => {
+                let exact: serde_json::Value = serde_json::from_str(view.event.get()).unwrap_or_default();
+                let what = exact.get("what").map(ToString::to_string).unwrap_or_default();
+                vec![event.seq.to_string(), moment(event.at), actor(&event.actor), inert(&what)]
+            }
             Ok(event) => vec![event.seq.to_string(), moment(event.at), actor(&event.actor), description(&event.what)],
             Err(_) => vec![(index + 1).to_string(), "?".to_owned(), "?".to_owned(), "cannot be read".to_owned()],
         })

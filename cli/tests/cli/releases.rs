@@ -11,6 +11,7 @@ use crate::runs::{PROJECTION, answer, run_id};
 fn later_run() -> Value {
     let mut run = json!(answer(Status::Failed).run);
     run["proposer"]["team"] = "platform".into();
+    run["kind"] = "rehearsal".into();
     run["origin"] = "schedule".into();
     run["compared"] = json!({ "word": "restored" });
     run["failure"] = json!({ "reason": "quota-used", "detail": "no more tasks", "retry": true });
@@ -52,7 +53,7 @@ fn a_chain_with_unknown_events_and_fields_verifies() {
         false => ok(&answer(Status::Failed)),
     });
     let said = gate.run(&["audit", run_id().as_str()]);
-    assert!(said.code == 0 && said.out.contains("run-paused") && said.out.contains("2 events verified"), "{said:?}");
+    assert!(said.code == 0 && said.out.contains("\"seconds\":9") && said.out.contains("2 events verified"), "{said:?}");
 }
 
 #[test]
@@ -88,6 +89,19 @@ fn a_change_with_an_unknown_part_is_not_approved() {
         assert!(said.code == 1 && said.err.contains("update this command line"), "{said:?}");
         assert!(gate.seen().iter().all(|request| request.method == "GET"));
     }
+}
+
+#[test]
+fn a_run_with_an_unknown_option_is_not_approved() {
+    let mut waiting = json!(answer(Status::AwaitingApproval));
+    waiting["run"]["options"] = json!({ "target": ["terraform_data.greeting"] });
+    let gate = Gate::answering(move |request, _| match request.path().ends_with("/projection") {
+        true => ok(&crate::runs::projection()),
+        false => ok(&waiting),
+    });
+    let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
+    assert!(said.code == 1 && said.err.contains("`run.options.target` is unknown"), "{said:?}");
+    assert!(gate.seen().iter().all(|request| request.method == "GET"));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The edge of the API: answers get the shapes of the release that the client understands.
 
+use plangate_control::Refusal;
 use plangate_control::ports::store::StoredEvent;
 use plangate_core::audit::{self, Chain};
 use plangate_core::digest::Digest;
@@ -25,6 +26,11 @@ impl HttpAnswer {
             return self;
         }
         let Ok(mut body) = serde_json::from_str::<Value>(&self.body) else { return self };
+        if release < Release::V0_2
+            && let Some(refusal) = refusal_for_first_release(request, &body)
+        {
+            return Self::refusal(refusal);
+        }
         if Shapes::back_to(release).flat_map(|shapes| shapes.fit_answer(request.method(), &path, &mut body)).count() > 0
         {
             let reason = body.pointer("/error/reason").and_then(Value::as_str).and_then(Reason::of_code);
@@ -33,6 +39,20 @@ impl HttpAnswer {
         }
         self
     }
+}
+
+/// The refusal in place of an answer that would mislead in the shapes of 0.1.
+fn refusal_for_first_release(request: &HttpRequest, answer: &Value) -> Option<Refusal> {
+    let text = |pointer| answer.pointer(pointer).and_then(Value::as_str);
+    if text("/error/reason") == Some(Reason::SignatureRequired.code()) {
+        let message = "signature-required: this workspace requires signed approvals, and while the parameter OldestClient is 0.1, \
+                       only the command line of 0.3 or newer can sign";
+        return Some(Refusal::new(Reason::InvalidRequest, message));
+    }
+    // Its command line would take a write that waits for a successful dry run.
+    let change = text("/change").filter(|_| request.method() == "PUT")?;
+    let message = format!("the document is not written yet: the change `{change}` waits for a second person");
+    Some(Refusal::new(Reason::DistinctApproverRequired, message).with(serde_json::json!({ "change": change })))
 }
 
 /// Fits the events of a chain, from its first one, and links them again: the command lines of 0.1 and 0.2 take an event with
@@ -87,6 +107,19 @@ mod tests {
         let old = fitted(events(), Release::V0_1);
         assert!(old[0] == events()[0] && !old[1].bytes.contains("github.com"));
         audit::verify(&Chain::Gate, old.iter().map(|event| (event.bytes.as_str(), event.digest))).unwrap();
+    }
+
+    #[test]
+    fn the_first_release_learns_of_a_write_that_waits_and_of_what_can_sign() {
+        let request =
+            serde_json::json!({ "rawPath": "/v1/grants/ana", "requestContext": { "http": { "method": "PUT" } } });
+        let request: HttpRequest = serde_json::from_value(request).unwrap();
+        let held = || HttpAnswer::of(200, &serde_json::json!({ "committed": false, "change": "chg-1" })).unwrap();
+        assert_eq!(held().fitted(&request, Release::V0_2), held());
+        let refused = held().fitted(&request, Release::V0_1);
+        assert!(refused.status_code == 403 && refused.body.contains("`chg-1` waits"), "{refused:?}");
+        let unsigned = HttpAnswer::refusal(Refusal::new(Reason::SignatureRequired, "sign"));
+        assert!(unsigned.fitted(&request, Release::V0_1).body.contains("command line of 0.3"));
     }
 
     #[test]

@@ -295,7 +295,7 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
         let message = match recorded.filter(|recorded| recorded.in_format_1().digest == projection) {
             Some(_) => format!(
                 "format 1 of the projection leaves out something that the apply does, such as an import or a move; \
-                 read all of it with `GET /v1/runs/{}/projection?format=2` or a current `plangate`",
+                 read all of it with `GET /v1/runs/{}/projection?format=2` or the command line of 0.2 or newer",
                 run.id
             ),
             None => format!("the run's projection is not `{projection}`"),

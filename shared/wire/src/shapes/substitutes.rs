@@ -16,8 +16,9 @@ const RELATIVES: [(&str, &str); 10] = [
     ("address-forbidden", "unavailable"),
 ];
 
-/// The most general failure, refusal, cause of a review, surface, origin, effect and severity.
-const GENERAL: [&str; 7] = ["gate-error", "invalid-request", "escalated", "api", "ci", "weaker-workspace", "critical"];
+/// The most general failure, refusal, cause of a review, surface, origin, kind of run, effect and severity.
+const GENERAL: [&str; 8] =
+    ["gate-error", "invalid-request", "escalated", "api", "ci", "applicable", "weaker-workspace", "critical"];
 
 /// The most characters of a failure's detail.
 const DETAIL_LIMIT: usize = 500;
@@ -44,7 +45,7 @@ pub(super) fn candidates(value: &Value, has_ended: bool) -> impl Iterator<Item =
         Some(person) => json!({ "kind": "person", "person": person, "arn": code }),
         None => json!({ "kind": "gate", "function": code }),
     };
-    let note = format!("an event `{code}`, which a newer command line shows");
+    let note = format!("an event `{code}`, which the command line of the control plane's release shows");
     vec![actor, json!({ "type": "run-annotated", "note": note })].into_iter()
 }
 
