@@ -451,9 +451,9 @@ def configure_provider(workspace, mirror, things, lock=None):
 
 def configure_aws(workspace, mirror, region):
     """Adds the stand-in for the AWS provider to a workspace's configuration."""
-    source = "registry.terraform.io/hashicorp/aws"
-    workspace.configure(f'terraform {{\n  required_providers {{\n    aws = {{ source = "{source}" }}\n  }}\n}}\nprovider "aws" {{ region = "{region}" }}\n', "aws.tf")
-    workspace.configure(provider_lock(mirror, source), ".terraform.lock.hcl")
+    registry = "registry.opentofu.org" if workspace.world.gate.engine.name == "opentofu" else "registry.terraform.io"
+    workspace.configure(f'provider "aws" {{ region = "{region}" }}\n', "aws.tf")
+    workspace.configure(provider_lock(mirror, f"{registry}/hashicorp/aws"), ".terraform.lock.hcl")
 
 
 def provider_configuration(things):
