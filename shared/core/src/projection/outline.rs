@@ -69,7 +69,8 @@ impl Outline {
             return None;
         }
         let (old_secrets, new_secrets) = (old.secrets(), new.secrets());
-        let places: BTreeMap<&String, usize> = old_secrets.iter().zip(0..old_secrets.len()).rev().collect();
+        let places: BTreeMap<&String, usize> =
+            old_secrets.iter().enumerate().rev().map(|(at, one)| (one, at)).collect();
         // With equal masks, a secret in the place of another would read as no change.
         let mut pairs = new_secrets.iter().enumerate();
         let moves =
