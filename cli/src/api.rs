@@ -169,13 +169,14 @@ impl<'a> Api<'a> {
             return Ok(known);
         }
         let unknown = Shapes::current().fit_answer(method.as_str(), path, &mut answer);
+        let fitted = T::deserialize(&answer).map_err(|error| self.unexpected(&error))?;
         let mut unread = self.unread.lock().unwrap_or_else(PoisonError::into_inner);
         let first = unknown.iter().find(|unknown| unknown.code.is_some()).or(unknown.first());
         if let Some(first) = first.filter(|_| unread.is_empty()) {
             self.console.note(&inert(&format!("the control plane is newer: update this command line to see {first}")));
         }
         unread.extend(unknown.into_iter().map(|unknown| unknown.place));
-        T::deserialize(&answer).map_err(|error| self.unexpected(&error))
+        Ok(fitted)
     }
 
     /// Requires that all was read of what a run's record says about its apply.
