@@ -673,6 +673,7 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/claims/*
           - !Sub ${ExchangeBucket.Arn}/results/*
           - !Sub ${ExchangeBucket.Arn}/logs/*
+          - !Sub ${ExchangeBucket.Arn}/outputs/*
         - Sid: PurgeAloneDeletesBundles # a bundle can contain a secret
           Effect: Deny
           Principal: "*"
@@ -689,7 +690,7 @@ Resources:
           Effect: Deny
           Principal: "*"
           Action: s3:PutObject
-          Resource: [!Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/receipts/*/apply.json"]
+          Resource: [!Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/receipts/*/apply.json", !Sub "${ExchangeBucket.Arn}/outputs/*"]
           Condition: {ArnNotLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"}}
         - Sid: ApiAloneSignsForBundles # clients upload with a request that api has signed
           Effect: Deny
@@ -784,6 +785,22 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/outputs/*/head.json
+          Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
+        # A head has only the digest of a workspace's outputs. With it, a reader verifies the values in its order.
+        - Sid: WorkspacesOnlyReadTheHeadsOfOthers
+          Effect: Deny
+          Principal: "*"
+          NotAction: s3:GetObject
+          NotResource:
+          - !GetAtt ExchangeBucket.Arn
+          - !Sub ${ExchangeBucket.Arn}/receipts/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/documents/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
           Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
         # The review function of a workspace reads the projections of that workspace.
         - Sid: ReviewersKeepToTheirOwnProjections
@@ -911,7 +928,7 @@ Resources:
         - Sid: NeverWhatTheRunnerWrites
           Effect: Deny
           Action: [s3:PutObject, s3:DeleteObject, s3:DeleteObjectVersion]
-          Resource: [!Sub "${ExchangeBucket.Arn}/documents/*", !Sub "${ExchangeBucket.Arn}/receipts/*", !Sub "${ExchangeBucket.Arn}/results/*"]
+          Resource: [!Sub "${ExchangeBucket.Arn}/documents/*", !Sub "${ExchangeBucket.Arn}/receipts/*", !Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/outputs/*"]
         - Sid: NeverSomeoneElse
           Effect: Deny
           Action: [sts:AssumeRole, iam:PassRole, ecs:RunTask]
@@ -1109,7 +1126,7 @@ Resources:
       Path: /plangate/control/
       PermissionsBoundary: !If [HasBoundary, !Ref PermissionsBoundaryArn, !Ref AWS::NoValue]
       AssumeRolePolicyDocument: {Version: "2012-10-17", Statement: {Effect: Allow, Principal: {Service: lambda.amazonaws.com}, Action: sts:AssumeRole}}
-      ManagedPolicyArns: [!Ref FunctionBasePolicy]
+      ManagedPolicyArns: [!Ref FunctionBasePolicy, !Ref MissingObjectsPolicy]
       Policies:
       - PolicyName: prepare
         PolicyDocument:
@@ -1142,6 +1159,10 @@ Resources:
             Effect: Allow
             Action: [s3:PutObject, s3:GetObject]
             Resource: !Sub "${ExchangeBucket.Arn}/orders/*/plan.json"
+          - Sid: ReadOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"]
   PrepareFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -1447,6 +1468,10 @@ Resources:
             Action: kms:Sign
             # With both keys while there are two, because an update changes the role and the function's variable at different moments.
             Resource: !If [TwoOrderKeys, [!GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn], !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]]
+          - Sid: ReadOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
   AuthorizeFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -1565,6 +1590,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: [!Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
+          - Sid: ReadOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*"
           - Sid: StartRuns
             Effect: Allow
             Action: states:StartExecution
@@ -2085,8 +2114,8 @@ Resources:
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
 
-  # drift: proposes plan-only runs for periodic drift checks and to confirm applies. It starts nothing else, and writes neither locks nor
-  # documents.
+  # drift: proposes plan-only runs for periodic drift checks, after changed outputs, and to confirm applies. It starts nothing else, and
+  # writes neither locks nor documents.
   DriftRole:
     Type: AWS::IAM::Role
     Properties:
@@ -2129,7 +2158,7 @@ Resources:
             Resource: !Sub "${MainTable.Arn}/index/lists"
             Condition: !If
             - ChecksIndexKeys
-            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: [CONFIRMATIONS]}
+            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: [CONFIRMATIONS, READERS]}
               "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
           - Sid: SeeBundles # whether they exist, and their checksum
@@ -2140,6 +2169,10 @@ Resources:
             Effect: Allow
             Action: states:StartExecution
             Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
+          - Sid: ReadOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
   DriftFunction:
     Type: AWS::Lambda::Function
     Properties:

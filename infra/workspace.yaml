@@ -463,6 +463,10 @@ Resources:
             Resource:
             - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/bundles/${WorkspaceId}/*
             - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/orders/${WorkspaceId}/*/plan.json
+          - Sid: VerifyOutputs # a head has only their digest
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/outputs/*/head.json
           - Sid: GiveDocumentReceiptAndLog
             Effect: Allow
             Action: s3:PutObject
@@ -511,6 +515,18 @@ Resources:
             ArnLike: {aws:SourceArn: !Sub "arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:*"}
       ManagedPolicyArns: !If [HasApplyPolicies, !Ref ApplyPolicyArns, !Ref AWS::NoValue]
       Policies: # besides ApplyPolicy, which the break-glass role has too
+      - PolicyName: outputs
+        PolicyDocument:
+          Version: "2012-10-17"
+          Statement:
+          - Sid: PublishOutputs
+            Effect: Allow
+            Action: s3:PutObject
+            Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/outputs/${WorkspaceId}/*
+          - Sid: VerifyOutputs # a head has only their digest
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/outputs/*/head.json
       - !If
         - SignsReceipts
         - PolicyName: sign-receipts

@@ -112,7 +112,10 @@ pub(crate) enum Command {
     /// Show and change who can sign approvals of a workspace
     #[command(subcommand)]
     Approvers(ApproversCommand),
-    /// Bring an existing state into a workspace
+    /// Print the outputs of a workspace, without its secrets
+    #[command(alias = "outputs")]
+    Output(documents::OutputArguments),
+    /// List the resources of a workspace, or bring an existing state into it
     #[command(subcommand)]
     State(StateCommand),
     /// Show, write and test policies: the limits for automatic approval

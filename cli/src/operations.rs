@@ -3,5 +3,6 @@
 pub(crate) mod break_glass;
 pub(crate) mod freeze;
 pub(crate) mod gate;
+pub(crate) mod outputs;
 pub(crate) mod slack;
 pub(crate) mod state;

@@ -2,6 +2,7 @@
 
 mod change;
 pub(crate) mod check;
+mod order;
 pub(crate) mod plan;
 mod report;
 mod results;

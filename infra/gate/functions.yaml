@@ -13,6 +13,7 @@ functions:
     step: true
     memory: 256
     timeout: 60
+    shared_policies: [MissingObjectsPolicy]
   intake:
     description: verifies and records the plan's receipt.
     step: true
@@ -131,7 +132,7 @@ functions:
     shared_policies: [MissingObjectsPolicy, RunEnderPolicy, OutcomePolicy]
     variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_CLUSTER, PLANGATE_LOG_GROUP]
   drift:
-    description: proposes plan-only runs for periodic drift checks and to confirm applies. It starts nothing else, and writes neither locks nor documents.
+    description: proposes plan-only runs for periodic drift checks, after changed outputs, and to confirm applies. It starts nothing else, and writes neither locks nor documents.
     memory: 512
     timeout: 280
     shared_policies: [MissingObjectsPolicy]

@@ -30,7 +30,7 @@ FunctionBasePolicy:
       - Sid: NeverWhatTheRunnerWrites
         Effect: Deny
         Action: [s3:PutObject, s3:DeleteObject, s3:DeleteObjectVersion]
-        Resource: [!Sub "${ExchangeBucket.Arn}/documents/*", !Sub "${ExchangeBucket.Arn}/receipts/*", !Sub "${ExchangeBucket.Arn}/results/*"]
+        Resource: [!Sub "${ExchangeBucket.Arn}/documents/*", !Sub "${ExchangeBucket.Arn}/receipts/*", !Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/outputs/*"]
       - Sid: NeverSomeoneElse
         Effect: Deny
         Action: [sts:AssumeRole, iam:PassRole, ecs:RunTask]

@@ -101,6 +101,7 @@ ExchangeBucketPolicy:
         - !Sub ${ExchangeBucket.Arn}/claims/*
         - !Sub ${ExchangeBucket.Arn}/results/*
         - !Sub ${ExchangeBucket.Arn}/logs/*
+        - !Sub ${ExchangeBucket.Arn}/outputs/*
       - Sid: PurgeAloneDeletesBundles # a bundle can contain a secret
         Effect: Deny
         Principal: "*"
@@ -117,7 +118,7 @@ ExchangeBucketPolicy:
         Effect: Deny
         Principal: "*"
         Action: s3:PutObject
-        Resource: [!Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/receipts/*/apply.json"]
+        Resource: [!Sub "${ExchangeBucket.Arn}/results/*", !Sub "${ExchangeBucket.Arn}/receipts/*/apply.json", !Sub "${ExchangeBucket.Arn}/outputs/*"]
         Condition: {ArnNotLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"}}
       - Sid: ApiAloneSignsForBundles # clients upload with a request that api has signed
         Effect: Deny
@@ -212,6 +213,22 @@ ExchangeBucketPolicy:
         - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/outputs/*/head.json
+        Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
+      # A head has only the digest of a workspace's outputs. With it, a reader verifies the values in its order.
+      - Sid: WorkspacesOnlyReadTheHeadsOfOthers
+        Effect: Deny
+        Principal: "*"
+        NotAction: s3:GetObject
+        NotResource:
+        - !GetAtt ExchangeBucket.Arn
+        - !Sub ${ExchangeBucket.Arn}/receipts/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/documents/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
         Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
       # The review function of a workspace reads the projections of that workspace.
       - Sid: ReviewersKeepToTheirOwnProjections

@@ -3,6 +3,7 @@
 
 pub(crate) mod leftovers;
 pub(crate) mod lines;
+mod missing;
 pub(crate) mod output;
 pub(crate) mod script_output;
 
@@ -19,6 +20,7 @@ use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, kill_pro
 
 use crate::config::EngineUser;
 use crate::engine::lines::{Lines, Piece};
+use crate::engine::missing::Missing;
 use crate::engine::output::{Renderer, Stream};
 use crate::error::{Result, RunnerError, io};
 use crate::log::Log;
@@ -85,6 +87,8 @@ pub struct Ended {
     pub lock_error: bool,
     /// Whether the configuration may not read the state of another one.
     pub remote_state_denied: bool,
+    /// What its errors have missed.
+    pub missing: Missing,
     /// Whether AWS refused a provider for want of a permission.
     pub provider_denied: bool,
     /// The action that AWS denied, if it named one.
@@ -186,6 +190,7 @@ impl Engine {
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
+            missing: heard.renderer.missing.clone(),
             provider_denied: heard.renderer.saw_provider_denied(),
             denied_action: heard.renderer.denied_action().map(str::to_owned),
             state_dumped: heard.renderer.saw_state_dump(),

@@ -108,7 +108,8 @@ impl Folder {
         Ok(())
     }
 
-    fn given(&self) -> PathBuf {
+    /// Where the runner puts what it gives to the engine.
+    pub(crate) fn given(&self) -> PathBuf {
         self.root.join("given")
     }
 

@@ -8,6 +8,8 @@ pub mod local_exec;
 pub(crate) mod plan;
 pub(crate) mod plan_document;
 pub(crate) mod prepare;
+mod publish;
+pub(crate) mod reads;
 pub(crate) mod secrets;
 pub(crate) mod sections;
 pub(crate) mod sensitive;

@@ -10,7 +10,7 @@ from local import deploy
 from local.stack import ACCOUNT
 from people import Answer
 
-CONFIGURATION = 'resource "terraform_data" "existing" {\n  input = "made before plangate"\n}\n'
+CONFIGURATION = 'resource "terraform_data" "existing" {\n  input = "made before plangate"\n}\noutput "name" {\n  value = terraform_data.existing.output\n}\n'
 
 
 @pytest.fixture
@@ -78,6 +78,8 @@ def test_an_existing_state_is_adopted_once_and_the_first_plan_changes_nothing(wo
     current.ended_well("applied")
     assert alice.cli("workspace", "get", shop.id).json["document"]["known"]["current"]["run"] == current.id
     assert "--make-current" not in notes(alice, look)
+    world.grant("alice", [shop.id], ["read-outputs"])
+    assert alice.cli("output", shop.id, "name").json == "made before plangate"
     shop.configure("terraform {}\n")
     shop.propose().ended_well("failed", "destroy-not-permitted")
 

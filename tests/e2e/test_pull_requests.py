@@ -7,6 +7,7 @@ import pytest
 
 import grants
 from gate import gate_of_its_own, wait_until
+from layers import Layers, example
 from local.github import GitHub
 from local.gitlab import GitLab
 from local.slack import CHANNEL, Slack
@@ -157,6 +158,13 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
         run.ended_well("applied")
     world.slack.wait(lambda: not message.buttons, "the button to go")
     assert "only from pull requests" in str(world.person(AUTHOR).cli("propose", "--again", runs[0].id, expect=3))
+
+
+def test_one_pull_request_applies_three_layers_in_two_environments_in_order_through_a_failure(world, tmp_path):
+    files = example("layers")
+    layers = Layers(world, "plain", tmp_path, files.pop("plangate.yaml").replace('"*-', '"plain-*-'))
+    cluster = files["cluster/main.tf"]
+    layers.tell_story({**files, "cluster/main.tf": cluster.replace("nodes = 3", "nodes = 11")}, {"cluster/main.tf": cluster})
 
 
 def test_what_a_pull_request_has_applied_is_planned_away_and_remains_when_it_is_closed(world, production):

@@ -123,6 +123,23 @@ pub(crate) enum StateCommand {
         #[arg(long)]
         encrypted: bool,
     },
+    /// List the addresses of the resources, as the last apply has published them
+    List {
+        /// Id or name of the workspace
+        workspace: String,
+    },
+}
+
+/// `output`
+#[derive(Debug, clap::Args)]
+pub(crate) struct OutputArguments {
+    /// Id or name of the workspace
+    pub(crate) workspace: String,
+    /// The name of one output
+    pub(crate) name: Option<String>,
+    /// Print a string, number or boolean without quotes and line break, for scripts
+    #[arg(long, requires = "name", conflicts_with = "json")]
+    pub(crate) raw: bool,
 }
 
 /// Commands for Slack.

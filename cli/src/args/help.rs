@@ -6,7 +6,7 @@ use clap::Command;
 const GROUPS: [(&str, &[&str]); 4] = [
     (
         "Propose and decide",
-        &["propose", "repo", "reassemble", "runs", "show", "watch", "log", "approve", "reject", "cancel"],
+        &["propose", "repo", "reassemble", "runs", "show", "watch", "log", "approve", "reject", "cancel", "output"],
     ),
     (
         "Administration",

@@ -16,7 +16,7 @@ const COMMANDS: &[(&[&str], &str)] = &[
         &["login", "logout", "auth"],
         "it uses the credentials of the AWS CLI: run `aws login` or `aws sso login`, or set AWS_PROFILE",
     ),
-    (&["open", "diff", "output", "view"], "`plangate show RUN` shows a run with its changes"),
+    (&["open", "diff", "view"], "`plangate show RUN` shows a run with its changes"),
     (&["status"], "`plangate runs` lists the runs, and `plangate watch RUN` follows one"),
     (&["init", "get"], "`plangate propose` needs no initialization"),
     (&["validate", "test"], "`plangate propose --plan-only --watch` shows whether a configuration can be planned"),

@@ -44,6 +44,9 @@ pub(crate) struct Propose {
     /// The run from which this run is derived
     #[arg(long, value_name = "RUN")]
     pub(crate) derived_from: Option<RunName>,
+    /// A run of another workspace that has to succeed before this one is planned. Can be repeated
+    #[arg(long, value_name = "RUN")]
+    pub(crate) after: Vec<RunName>,
     /// The person that a bot proposes for
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,

@@ -14,12 +14,16 @@ pub(crate) enum RepoCommand {
     Check(RepoCheck),
     /// Plan the workspaces that a change touches. For pipelines
     Plan(RepoPlan),
+    /// Propose to apply the workspaces that a change touches, in their order. For changes without a pull request
+    Propose(RepoPlan),
 }
 
 impl RepoCommand {
     /// Whether `--output json` was given.
     pub(crate) fn wants_json(&self) -> bool {
-        let (Self::Check(RepoCheck { output }) | Self::Plan(RepoPlan { output, .. })) = self;
+        let (Self::Check(RepoCheck { output })
+        | Self::Plan(RepoPlan { output, .. })
+        | Self::Propose(RepoPlan { output, .. })) = self;
         *output == Output::Json
     }
 }

@@ -11,7 +11,7 @@ use std::fs::{DirBuilder, File};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
-use plangate_bundle::{Dialect, Limits, typed, unpack_verified};
+use plangate_bundle::{Dialect, Limits, output_files, typed, unpack_verified};
 use plangate_core::config::plain;
 use plangate_core::config::workspace::EngineName;
 use plangate_core::ids::WorkspaceId;
@@ -180,6 +180,15 @@ fn unpack(console: &Console, args: &Unpack) -> Result<Exit, CliError> {
         // Nobody must use an incomplete folder. The first error matters more than a failure to remove the folder.
         let _ = std::fs::remove_dir_all(&args.folder);
     })?;
+    let outputs = std::path::absolute(&data).unwrap_or_else(|_| data.clone());
+    let files = output_files(&order.order.sources, &outputs);
+    if !files.is_empty() {
+        bundle.redirect_remote_states(&configuration, order.dialect(), &outputs)?;
+        console.note("the configuration gets the outputs of other workspaces that this run has read");
+    }
+    for (name, bytes) in files {
+        std::fs::write(outputs.join(&name), bytes).map_err(|source| CliError::Write { path: name, source })?;
+    }
     let (names, path) = (configuration.collections().collect::<Vec<_>>(), args.folder.join(COLLECTIONS));
     std::fs::write(&path, serde_json::json!(names).to_string())
         .map_err(|source| CliError::Write { path: inert(&path.to_string_lossy()), source })?;

@@ -17,6 +17,7 @@ use crate::exit::Exit;
 use crate::files::state_file::StateFile;
 use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, invalid, read_file};
 use crate::format::{count, inert};
+use crate::operations::outputs;
 use crate::output::console::Console;
 
 /// Runs a command about states.
@@ -24,7 +25,10 @@ use crate::output::console::Console;
 /// # Errors
 /// The file is no state, the API refuses, or the state cannot be written.
 pub(crate) fn state(api: &Api<'_>, console: &Console, command: &StateCommand) -> Result<Exit, CliError> {
-    let StateCommand::Adopt { workspace, file, encrypted } = command;
+    let (workspace, file, encrypted) = match command {
+        StateCommand::Adopt { workspace, file, encrypted } => (workspace, file, encrypted),
+        StateCommand::List { workspace } => return outputs::list(api, console, workspace),
+    };
     let bytes = read_file(file, PLAN_DOCUMENT_LIMIT)?;
     let state = StateFile::parse(bytes, *encrypted).map_err(|detail| invalid(file, detail))?;
     let id = workspace_id(api, workspace)?;

@@ -71,6 +71,7 @@ impl Proposal {
             options: self.options,
             make_current: false,
             rollback,
+            after: Vec::new(),
             purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
         })
     }

@@ -34,11 +34,13 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
     let (is_followed, interval) = (args.watch || args.until_queued, args.follow.interval);
     let search = args.reassemble.then(|| (args.folder.clone(), args.values.clone()));
     let message = message(args.message.as_deref())?;
+    let after =
+        args.after.iter().map(|run| find(api, console, Some(run), Candidates::Newest)).collect::<Result<_, _>>()?;
     let request = match &args.again {
         Some(run) => again::request(api, console, run, message, &args)?,
         None => folder_request(api, console, message, args)?,
     };
-    let answer = proposal::send(api, console, request)?;
+    let answer = proposal::send(api, console, ProposeRequest { after, ..request })?;
     if !is_followed {
         if console.json {
             console.out_json(&answer)?;

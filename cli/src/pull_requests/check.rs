@@ -7,6 +7,7 @@ use plangate_bundle::{Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader
 use plangate_core::config::repository::{Assignment, Rule, plain};
 use serde::Serialize;
 
+use super::order;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
@@ -128,6 +129,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     explanation.unassigned = unassigned.into_iter().map(|folder| shown(folder).to_owned()).collect();
     explanation.find_idle_rules(file, &folders);
     explanation.find_shared_workspaces();
+    explanation.find_wrong_order();
     for path in &file.settings.include {
         if !top.join(plain(path)).exists() {
             explanation.problem(file.place(path), format!("`include` names `{}`, which does not exist", inert(path)));
@@ -166,6 +168,14 @@ impl Explanation {
             };
             let message = format!("`{}` assigns no folder with configuration{hint}", inert(pattern));
             self.problem(file.place(pattern), message);
+        }
+    }
+
+    /// Finds cycles and unknown names in `after`.
+    fn find_wrong_order(&mut self) {
+        for (name, message) in order::problems(self.folders.iter().flat_map(|folder| &folder.workspaces)) {
+            let folder = self.folders.iter().find(|folder| folder.workspaces.iter().any(|one| one.workspace == name));
+            self.problems.extend(folder.map(|folder| Problem { place: folder.place.clone(), message }));
         }
     }
 

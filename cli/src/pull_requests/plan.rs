@@ -1,14 +1,15 @@
-//! `plangate repo plan`
+//! `plangate repo plan` and `plangate repo propose`
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, Source};
 use plangate_core::config::repository::RepositorySettings;
 use plangate_core::run::Origin;
 use plangate_core::types::{Kind, PlanOptions};
-use plangate_wire::RunView;
+use plangate_wire::{ProposeRequest, RunView};
 
 use super::change::Changeset;
+use super::order::Order;
 use super::report;
 use super::results::{self, PlannedWorkspace, Results};
 use super::workspaces::{self, RepositoryWorkspace};
@@ -25,87 +26,148 @@ use crate::proposals::purpose::Background;
 use crate::repository::settings::SettingsFile;
 use crate::repository::{assigned_values, included, top};
 
+/// A checkout with its change.
+struct Checkout {
+    top: PathBuf,
+    change: Changeset,
+    /// Its own settings.
+    settings: Option<SettingsFile>,
+    /// The settings that count. What a pull request itself assigns has no effect before people have merged it.
+    assigning: RepositorySettings,
+    workspaces: Vec<RepositoryWorkspace>,
+}
+
+impl Checkout {
+    fn read(api: &Api<'_>, args: &RepoPlan) -> Result<Self, CliError> {
+        let top = top()?;
+        let change = Changeset::find(&top, args)?;
+        let settings = SettingsFile::read(&top)?;
+        if change.settings.is_none() && settings.is_none() {
+            let [name, _] = SETTINGS_FILE_NAMES;
+            let next = "it assigns folders to workspaces; see docs/configurations.md";
+            return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
+        }
+        let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
+        let workspaces = workspaces::find(api, &top, &assigning, &change)?;
+        Ok(Self { top, change, settings, assigning, workspaces })
+    }
+
+    /// Prints and returns what people should know.
+    fn introduce(&self, console: &Console) -> Vec<String> {
+        let notices = notices(&self.top, &self.change, self.settings.as_ref(), &self.assigning, &self.workspaces);
+        notices.iter().for_each(|notice| console.note(notice));
+        let affected = self.workspaces.iter().filter(|workspace| workspace.is_affected).count();
+        console.note(&format!("the change touches {affected} of {}", count(self.workspaces.len() as u64, "workspace")));
+        notices
+    }
+
+    fn partition(&self) -> (Vec<&RepositoryWorkspace>, Vec<&RepositoryWorkspace>) {
+        self.workspaces.iter().partition(|workspace| workspace.is_affected)
+    }
+
+    /// Uploads the bundle of a workspace. Returns the request that creates its run.
+    fn upload(
+        &self,
+        api: &Api<'_>,
+        console: &Console,
+        workspace: &RepositoryWorkspace,
+        (kind, background): (Kind, &Background),
+        args: &RepoPlan,
+    ) -> Result<ProposeRequest, CliError> {
+        let id = workspace.id.as_ref().map_err(|reason| CliError::Usage(reason.clone()))?;
+        if workspace.is_deleted {
+            return Err(CliError::Usage(
+                "its folder is gone, and it keeps its resources. Destroy them and delete the workspace, or assign the renamed folder to it in `plangate.yaml`".to_owned(),
+            ));
+        }
+        let include = self.settings.iter().flat_map(|file| included(&file.settings));
+        let source = Source::of_repository(&self.top, &workspace.folder, &Limits::default())?.including(include);
+        let values = assigned_values(&source, &workspace.assignment)?;
+        let proposal = Proposal {
+            source: source.with_values(values),
+            workspace: proposed_workspace(api, id.as_str())?,
+            kind,
+            origin: if kind == Kind::PlanOnly || args.on_behalf_of.is_some() { Origin::Ci } else { Origin::Person },
+            options: PlanOptions::default(),
+            message: None,
+            on_behalf_of: args.on_behalf_of.clone(),
+            derived_from: None,
+        };
+        proposal.upload(api, &console.about(&inert(workspace.name())), background)
+    }
+}
+
 /// Plans the workspaces that a change touches, and reports the result to the pull request.
 ///
 /// # Errors
-/// The change cannot be found, or the API does not respond. A workspace that cannot be planned is a part of the result.
+/// The change cannot be found, its order has a cycle, or the API does not respond. A workspace that cannot be planned is a part of the result.
 pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
-    let top = top()?;
-    let change = Changeset::find(&top, args)?;
-    let checked_out = SettingsFile::read(&top)?;
-    if change.settings.is_none() && checked_out.is_none() {
-        let [name, _] = SETTINGS_FILE_NAMES;
-        let next = "it assigns folders to workspaces; see docs/configurations.md";
-        return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
-    }
-    // What the pull request itself assigns has no effect before people have merged it.
-    let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
-    let mut workspaces = workspaces::find(api, &top, &assigning, &change)?;
+    let mut checkout = Checkout::read(api, args)?;
+    let report = |checkout: &Checkout, runs: &[Result<RunView, CliError>]| {
+        let ((affected, unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
+        order.of_change()?;
+        report::send(api, console, &checkout.change, &order, (&affected, &unaffected), runs)
+    };
     // The pull request shows at once what will be planned.
-    let (affected, unaffected): (Vec<_>, Vec<_>) = workspaces.iter().partition(|workspace| workspace.is_affected);
-    let mut answer = report::send(api, console, &change, (&affected, &unaffected), &[])?;
-    for workspace in &mut workspaces {
+    let mut answer = report(&checkout, &[])?;
+    for workspace in &mut checkout.workspaces {
         workspace.is_affected |=
             answer.iter().flat_map(|answer| &answer.applied).any(|id| workspace.id.as_ref() == Ok(id));
     }
-    let (affected, unaffected): (Vec<_>, Vec<_>) = workspaces.iter().partition(|workspace| workspace.is_affected);
-    let notices = notices(&top, &change, checked_out.as_ref(), &assigning, &workspaces);
-    notices.iter().for_each(|notice| console.note(notice));
-    console.note(&format!("the change touches {} of {}", affected.len(), count(workspaces.len() as u64, "workspace")));
-
-    let background = Background::of(&top);
-    let include: Vec<String> = checked_out.iter().flat_map(|file| included(&file.settings)).collect();
+    let notices = checkout.introduce(console);
+    let ((affected, unaffected), background) = (checkout.partition(), Background::of(&checkout.top));
     let runs = in_parallel(&affected, |workspace| {
-        let result = propose(api, console, (&top, &include), workspace, &background, args);
-        if let Err(error) = &result {
-            console.note(&format!("{}: {error}", inert(workspace.name())));
-        }
-        result
+        send(api, console, workspace, checkout.upload(api, console, workspace, (Kind::PlanOnly, &background), args))
     });
     if !affected.is_empty() {
-        answer = report::send(api, console, &change, (&affected, &unaffected), &runs)?;
+        answer = report(&checkout, &runs)?;
     }
-    let mut planned: Vec<PlannedWorkspace<'_>> =
-        affected.into_iter().zip(runs).map(|(workspace, run)| PlannedWorkspace::new(workspace, run)).collect();
-    if !args.no_wait {
-        results::follow(api, console, &mut planned, args.interval)?;
-    }
-    let planned = results::read(api, planned)?;
+    let order = Order::of(&checkout.workspaces)?.of_change()?;
+    let earlier = |workspace: &RepositoryWorkspace| {
+        let places = order.iter().filter(|(one, _)| std::ptr::eq(*one, workspace)).flat_map(|(_, earlier)| earlier);
+        places.filter_map(|place| Some(order.get(*place)?.0)).collect()
+    };
+    let planned = affected.into_iter().zip(runs).map(|(one, run)| PlannedWorkspace::new(one, earlier(one), run));
+    let planned = results::awaited(api, console, planned.collect(), args)?;
     let is_published = answer.is_some_and(|answer| answer.published);
-    Results { change: &change, is_published, planned, unaffected, notices, is_awaited: !args.no_wait }.print(console)
+    Results { change: &checkout.change, is_published, planned, unaffected, notices, is_awaited: !args.no_wait }
+        .print(console)
 }
 
-/// Proposes a plan-only run. `repository` is its top, and what every bundle includes.
-fn propose(
+/// Proposes to apply the workspaces that a change touches. Each run comes after those of the workspaces before it.
+///
+/// # Errors
+/// As [`plan`].
+pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
+    let checkout = Checkout::read(api, args)?;
+    let order = Order::of(&checkout.workspaces)?.of_change()?;
+    let (notices, background) = (checkout.introduce(console), Background::of(&checkout.top));
+    let requests =
+        in_parallel(&order, |(one, _)| checkout.upload(api, console, one, (Kind::Applicable, &background), args));
+    let mut planned: Vec<PlannedWorkspace<'_>> = Vec::new();
+    for ((workspace, places), request) in order.iter().zip(requests) {
+        let earlier = places.iter().filter_map(|place| planned.get(*place));
+        let after = earlier.clone().map(PlannedWorkspace::awaitable).collect::<Result<_, _>>();
+        let run =
+            send(api, console, workspace, request.and_then(|request| Ok(ProposeRequest { after: after?, ..request })));
+        planned.push(PlannedWorkspace::new(workspace, earlier.map(|one| one.workspace).collect(), run));
+    }
+    let (planned, (_, unaffected)) = (results::awaited(api, console, planned, args)?, checkout.partition());
+    // The comment of a pull request is about its plans.
+    Results { change: &checkout.change, is_published: true, planned, unaffected, notices, is_awaited: !args.no_wait }
+        .print(console)
+}
+
+/// Creates the run of a workspace, or prints why there is none.
+fn send(
     api: &Api<'_>,
     console: &Console,
-    repository: (&Path, &[String]),
     workspace: &RepositoryWorkspace,
-    background: &Background,
-    args: &RepoPlan,
+    request: Result<ProposeRequest, CliError>,
 ) -> Result<RunView, CliError> {
-    let id = workspace.id.as_ref().map_err(|reason| CliError::Usage(reason.clone()))?;
-    let console = console.about(&inert(workspace.name()));
-    let (top, include) = repository;
-    if workspace.is_deleted {
-        return Err(CliError::Usage(
-            "its folder is gone, and it keeps its resources. Destroy them and delete the workspace, or assign the renamed folder to it in `plangate.yaml`".to_owned(),
-        ));
-    }
-    let source = Source::of_repository(top, &workspace.folder, &Limits::default())?.including(include.iter().cloned());
-    let values = assigned_values(&source, &workspace.assignment)?;
-    let proposal = Proposal {
-        source: source.with_values(values),
-        workspace: proposed_workspace(api, id.as_str())?,
-        kind: Kind::PlanOnly,
-        origin: Origin::Ci,
-        options: PlanOptions::default(),
-        message: None,
-        on_behalf_of: args.on_behalf_of.clone(),
-        derived_from: None,
-    };
-    let request = proposal.upload(api, &console, background)?;
-    Ok(proposal::send(api, &console, request)?.run)
+    let name = inert(workspace.name());
+    let answer = request.and_then(|request| proposal::send(api, &console.about(&name), request));
+    answer.map(|answer| answer.run).inspect_err(|error| console.note(&format!("{name}: {error}")))
 }
 
 /// What people should know about the settings.

@@ -10,6 +10,7 @@ use plangate_wire::{
 };
 
 use super::change::Changeset;
+use super::order::Order;
 use super::workspaces::RepositoryWorkspace;
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
@@ -27,6 +28,7 @@ pub(super) fn send(
     api: &Api<'_>,
     console: &Console,
     change: &Changeset,
+    order: &Order<'_>,
     (affected, unaffected): (&[&RepositoryWorkspace], &[&RepositoryWorkspace]),
     runs: &[Result<RunView, CliError>],
 ) -> Result<Option<PullRequestAnswer>, CliError> {
@@ -40,7 +42,8 @@ pub(super) fn send(
     let mut workspaces: Vec<ReportedWorkspace> = shown
         .filter_map(|(workspace, result)| {
             let id = workspace.id.as_ref().ok().filter(|id| seen.insert((*id).clone()))?;
-            Some(ReportedWorkspace { workspace: id.clone(), folder: workspace.folder.clone(), result })
+            let after = order.declared(id).cloned().collect();
+            Some(ReportedWorkspace { workspace: id.clone(), folder: workspace.folder.clone(), result, after })
         })
         .collect();
     if workspaces.is_empty() {

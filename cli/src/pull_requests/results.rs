@@ -16,19 +16,23 @@ use super::check::shown;
 use super::workspaces::RepositoryWorkspace;
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
+use crate::args::repo::RepoPlan;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
 use crate::output::style::Tone;
+use crate::runs::follow::Until;
 use crate::runs::projection::VerifiedProjection;
 use crate::runs::{engine_error, projection, waiting};
 
 /// A workspace that the change touches, with its run.
 #[derive(Debug)]
 pub(super) struct PlannedWorkspace<'a> {
-    workspace: &'a RepositoryWorkspace,
+    pub(super) workspace: &'a RepositoryWorkspace,
+    /// The names of the workspaces of the change that come before it, in backticks.
+    earlier: String,
     run: Result<RunView, CliError>,
     projection: Option<VerifiedProjection>,
     /// The engine's first error.
@@ -36,8 +40,25 @@ pub(super) struct PlannedWorkspace<'a> {
 }
 
 impl<'a> PlannedWorkspace<'a> {
-    pub(super) const fn new(workspace: &'a RepositoryWorkspace, run: Result<RunView, CliError>) -> Self {
-        Self { workspace, run, projection: None, engine_error: None }
+    pub(super) fn new(
+        workspace: &'a RepositoryWorkspace,
+        earlier: Vec<&RepositoryWorkspace>,
+        run: Result<RunView, CliError>,
+    ) -> Self {
+        let earlier = Vec::from_iter(earlier.into_iter().map(|one| format!("`{}`", inert(one.name())))).join(", ");
+        Self { workspace, earlier, run, projection: None, engine_error: None }
+    }
+
+    /// The run that a later workspace waits for.
+    pub(super) fn awaitable(&self) -> Result<RunId, CliError> {
+        let missing =
+            |_| CliError::Usage(format!("it comes after `{}`, which was not proposed", inert(self.workspace.name())));
+        self.run.as_ref().map(|view| view.run.id.clone()).map_err(missing)
+    }
+
+    /// Whether it lacks outputs that an earlier workspace of the change can bring.
+    fn is_deferred(&self) -> bool {
+        !self.earlier.is_empty() && self.run.as_ref().is_ok_and(|view| view.run.lacks_outputs())
     }
 
     fn change(&self) -> Result<Option<ProjectionView<'_>>, CliError> {
@@ -48,6 +69,8 @@ impl<'a> PlannedWorkspace<'a> {
     fn summary(&self, change: Option<&ProjectionView<'_>>) -> String {
         let Ok(view) = &self.run else { return "not planned".to_owned() };
         match (view.run.status, change) {
+            _ if self.is_deferred() => format!("planned after the apply of {}", self.earlier),
+            (Status::Proposed, _) if !view.run.after.is_empty() => format!("waits for {}", self.earlier),
             (Status::Planned, Some(change)) => {
                 let summary = overview::summary(change);
                 summary.trim_start_matches("Plan: ").trim_end_matches('.').to_owned()
@@ -62,17 +85,30 @@ impl<'a> PlannedWorkspace<'a> {
     }
 }
 
-/// Reads the runs until all have ended. Prints each end, and once what a run waits for.
+/// The results, once they are there, unless the arguments ask not to wait.
 ///
 /// # Errors
-/// The API does not respond.
-pub(super) fn follow(
+/// The API does not respond, or a projection has another digest than expected.
+pub(super) fn awaited<'a>(
+    api: &Api<'_>,
+    console: &Console,
+    mut planned: Vec<PlannedWorkspace<'a>>,
+    args: &RepoPlan,
+) -> Result<Vec<PlannedWorkspace<'a>>, CliError> {
+    if !args.no_wait {
+        follow(api, console, &mut planned, args.interval)?;
+    }
+    read(api, planned)
+}
+
+/// Reads the runs until each has ended, or waits for people or for another run. Prints each end, and once what a run waits for.
+fn follow(
     api: &Api<'_>,
     console: &Console,
     planned: &mut [PlannedWorkspace<'_>],
     interval: f64,
 ) -> Result<(), CliError> {
-    let is_open = |view: &&RunView| !view.run.status.is_terminal();
+    let is_open = |view: &&RunView| !Until::Queued.is_reached(&view.run);
     let mut explained: BTreeSet<RunId> = BTreeSet::new();
     while planned.iter().filter_map(|planned| planned.run.as_ref().ok()).any(|view| is_open(&view)) {
         std::thread::sleep(Duration::from_secs_f64(interval));
@@ -84,7 +120,9 @@ pub(super) fn follow(
             let Some(view) = view? else { continue };
             let name = inert(planned.workspace.name());
             let causes = waiting::causes(&view, now);
-            if view.run.status.is_terminal() {
+            if view.run.lacks_outputs() && !planned.earlier.is_empty() {
+                console.note(&format!("{name}: waits for outputs"));
+            } else if view.run.status.is_terminal() {
                 console.note(&format!("{name}: {}", view.run.status));
             } else if !causes.is_empty() && explained.insert(view.run.id.clone()) {
                 causes.iter().for_each(|cause| console.note(&format!("{name}: {cause}")));
@@ -96,15 +134,9 @@ pub(super) fn follow(
 }
 
 /// Reads what the runs would change, and why they have failed.
-///
-/// # Errors
-/// The API does not respond, or a projection has another digest than expected.
-pub(super) fn read<'a>(
-    api: &Api<'_>,
-    planned: Vec<PlannedWorkspace<'a>>,
-) -> Result<Vec<PlannedWorkspace<'a>>, CliError> {
+fn read<'a>(api: &Api<'_>, planned: Vec<PlannedWorkspace<'a>>) -> Result<Vec<PlannedWorkspace<'a>>, CliError> {
     let details = in_parallel(&planned, |planned| -> Result<_, CliError> {
-        let Ok(view) = &planned.run else { return Ok((None, None)) };
+        let Some(view) = planned.run.as_ref().ok().filter(|_| !planned.is_deferred()) else { return Ok((None, None)) };
         Ok((projection::fetch_if_present(api, view)?, engine_error::of(api, view)))
     });
     let joined = planned.into_iter().zip(details);
@@ -182,6 +214,7 @@ impl Results<'_> {
         }
         let mut exits = self.planned.iter().map(|planned| match &planned.run {
             Err(error) => error.exit(),
+            Ok(view) if planned.is_deferred() || !view.run.awaited().is_empty() => Exit::Success,
             Ok(view) if view.run.status.is_terminal() || self.is_awaited => Exit::of(view.run.status),
             Ok(_) => Exit::Success,
         });
@@ -241,6 +274,7 @@ impl Results<'_> {
             self.planned.iter().map(|planned| planned.run.as_ref().err().map(ToString::to_string)).collect();
         let sections = self.planned.iter().zip(changes).zip(&errors).map(|((planned, change), error)| {
             let content = match &planned.run {
+                Ok(_) if planned.is_deferred() => SectionContent::Deferred(&planned.earlier),
                 Ok(view) => SectionContent::Run { view, change: change.as_ref() },
                 Err(_) => SectionContent::Failed(error.as_deref().unwrap_or_default()),
             };

@@ -49,6 +49,12 @@ impl RepositoryWorkspace {
         serde_json::from_value::<PullRequestRules>(rules).is_ok_and(|rules| rules.repository.is_same(repository))
     }
 
+    /// The workspaces whose outputs it reads, if the caller may know.
+    pub(super) fn sources(&self) -> Vec<WorkspaceId> {
+        let reads = self.document.as_ref().and_then(|document| document.spec.get("reads")?.as_array());
+        reads.into_iter().flatten().filter_map(|read| read.get("workspace")?.as_str()?.parse().ok()).collect()
+    }
+
     fn var_files(&self) -> Vec<String> {
         let files = self.document.as_ref().and_then(|document| document.spec.get("var_files").cloned());
         files.and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default()
@@ -143,7 +149,10 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         }
         let is_assigned_anew = change.is_merged && {
             let rule = former.rule(folder).ok().flatten();
-            !rule.is_some_and(|rule| rule.assignments.contains(&workspace.assignment))
+            // The order changes no plan.
+            let after = &workspace.assignment.after;
+            let mut former = rule.into_iter().flat_map(|rule| rule.assignments);
+            !former.any(|former| Assignment { after: after.clone(), ..former } == workspace.assignment)
         };
         let source = Source::of_repository(top, folder, &limits)?.including(included(&settings));
         let fixed = workspace

@@ -40,9 +40,11 @@ impl Until {
         if to_end { Self::End } else { Self::Decision }
     }
 
-    fn is_reached(self, status: Status) -> bool {
+    pub(crate) fn is_reached(self, run: &Run) -> bool {
+        let status = run.status;
         let waits = match status {
             Status::Queued => self == Self::Queued,
+            Status::Proposed => self == Self::Queued && !run.after.is_empty(),
             Status::AwaitingApproval => self != Self::End,
             _ => false,
         };
@@ -83,7 +85,7 @@ pub(crate) fn follow(
             waiting::causes(&view, now).iter().for_each(|cause| console.note(&format!("          {cause}")));
             printed_obstacles = obstacles;
         }
-        if until.is_reached(run.status) {
+        if until.is_reached(run) {
             console.clear_status();
             return Ok(view);
         }
@@ -109,6 +111,7 @@ fn how_to_continue(run: &Run) -> String {
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Obstacles {
     freezes: usize,
+    earlier: usize,
     hours: Option<String>,
     lacks_capacity: bool,
     is_quarantined: bool,
@@ -123,6 +126,7 @@ impl Obstacles {
         let holder = queue.and_then(|queue| queue.holder.as_ref());
         Self {
             freezes: view.frozen.len(),
+            earlier: view.run.awaited().len(),
             hours: waiting::hours(view),
             lacks_capacity: view.run.waits_for_capacity.is_some(),
             is_quarantined: queue.is_some_and(|queue| queue.quarantine.is_some()),

@@ -10,6 +10,8 @@ use crate::format::{self, inert, moment, span};
 pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     let freeze = |freeze| format!("frozen: {}", format::freeze(freeze));
     let mut lines: Vec<String> = view.frozen.iter().map(freeze).collect();
+    let earlier = view.run.awaited().iter();
+    lines.extend(earlier.map(|one| format!("is planned when {} of {} has succeeded", one.run, inert(&one.name))));
     lines.extend(hours(view));
     lines.extend(capacity(view));
     let Some(queue) = &view.queue else { return lines };

@@ -481,3 +481,47 @@ fn the_values_of_one_environment_touch_no_other() {
     let said = plan(&gate, &repository, &[], &job.variables());
     assert_eq!(proposed(&gate), ["shop-test"], "{said:?}");
 }
+
+/// The shop, in which production comes after test, and that after the workspace `first`.
+fn ordered_shop(first: &str) -> Repository {
+    let repository = shop();
+    let settings = format!(
+        "folders:\n  environments/*: shop-*\n  environments/test: {{workspace: shop-test, after: {first}}}\n  \
+         environments/production: {{workspace: production, variables: {{size: 3}}, after: [shop-test]}}\n"
+    );
+    write(repository.folder.path(), "plangate.yaml", &settings);
+    repository.commit("Order them");
+    repository
+}
+
+#[test]
+fn propose_puts_each_run_after_the_nearest_ones_that_the_change_touches() {
+    let repository = ordered_shop("shop-staging");
+    let job = pull_request(&repository, widen);
+    let gate = planning(Some(true));
+    let said = repo(Some(&gate), &repository, repository.folder.path(), &["propose", "--no-wait"], &job.variables());
+    assert_eq!(said.code, 0, "{said:?}");
+    let runs: Vec<Value> = gate.seen_at("POST", "/v1/runs").iter().map(Request::json).collect();
+    let expected = json!([
+        [id_of("shop-staging"), "applicable", null],
+        [id_of("production"), "applicable", [RunId::new(now(), [2; 10])]]
+    ]);
+    assert_eq!(Value::from_iter(runs.iter().map(|run| json!([run["workspace"], run["kind"], run["after"]]))), expected);
+}
+
+#[test]
+fn a_cycle_and_an_unknown_name_are_refused_by_name_before_anything_is_proposed() {
+    for (first, refusal) in [
+        ("production", "a cycle: `production` comes after `shop-test` comes after `production`"),
+        ("shop-stage", "`after` of `shop-test` names `shop-stage`"),
+    ] {
+        let repository = ordered_shop(first);
+        let job = pull_request(&repository, |top| write(top, "modules/network/main.tf", "locals {}\n"));
+        let gate = planning(Some(true));
+        for (command, code) in [("check", 3), ("plan", 2), ("propose", 2)] {
+            let said = repo(Some(&gate), &repository, repository.folder.path(), &[command], &job.variables());
+            assert!(said.code == code && (said.err.clone() + &said.out).contains(refusal), "{command}: {said:?}");
+        }
+        assert!(proposed(&gate).is_empty());
+    }
+}

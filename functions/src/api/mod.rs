@@ -18,6 +18,7 @@ mod document_list;
 mod freezes;
 mod held_changes;
 mod old_clients;
+mod outputs;
 mod policy_tests;
 mod pull_requests;
 mod reading;

@@ -14,7 +14,7 @@ use crate::api::context::RequestContext;
 use crate::api::document_list;
 use crate::api::freezes::Change;
 use crate::api::refusals::refuse;
-use crate::api::{freezes, held_changes, pull_requests, reading, run_list, runs, trials, whoami};
+use crate::api::{freezes, held_changes, outputs, pull_requests, reading, run_list, runs, trials, whoami};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 /// Answers a request.
@@ -79,6 +79,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::ReportPullRequest => pull_requests::report(context, event, caller).await,
         Route::Acknowledge => configuration::acknowledge(context, event, caller, id).await,
         Route::Adopt => configuration::adopt(context, event, caller, id).await,
+        Route::GetOutputs => outputs::get(context, caller, id).await,
         Route::FreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Freeze).await,
         Route::UnfreezeWorkspace => freezes::change(context, event, caller, Some(id), Change::Lift).await,
         Route::FreezeGate => freezes::change(context, event, caller, None, Change::Freeze).await,

@@ -113,7 +113,8 @@ pub(crate) async fn propose(
         .map_err(|_| Refusal::new(Reason::Unavailable, "the random number generator of the system failed"))?;
     let run = RunId::new(context.now, randomness);
     let step = StepContext { store: &store, ..context.step() };
-    let mut run = propose::propose(&step, context.bucket, &request, &proposer, &run).await?.into();
+    let after = propose::earlier(&step, caller, &request).await?;
+    let mut run = propose::propose(&step, context.bucket, &request, &proposer, &after, &run).await?.into();
     // The run exists, so the answer must not fail.
     if let Err(error) = waiting::add_to(context, &mut run, Some(&spec.policy)).await {
         tracing::warn!(%error, "the answer does not say what the run waits for");

@@ -39,7 +39,7 @@ pub(crate) async fn add_to(
     // Without a freeze and within the hours, nobody waits for a free lock.
     let waits = !view.frozen.is_empty() || view.apply_hours.is_some_and(|hours| hours.plans_from.is_some());
     let gets_lock = view.run.status == Status::Proposed && lock.lock.lock == LockState::Free && !waits;
-    if view.run.kind == Kind::Applicable && !gets_lock {
+    if view.run.kind == Kind::Applicable && !gets_lock && view.run.awaited().is_empty() {
         view.queue = queue_of(context, &view.run, lock.lock).await?;
     }
     Ok(())

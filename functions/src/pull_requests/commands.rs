@@ -263,6 +263,7 @@ impl Judge<'_> {
             (_, Status::Applied) if !self.situation.is_unapplied(workspace) => {
                 return Err(nothing_to_do("It is applied already."));
             }
+            _ if newest.lacks_outputs() && self.situation.is_unapplied(workspace) => &newest.id,
             (Kind::PlanOnly, Status::Planned) => &newest.id,
             (Kind::PlanOnly, _) => return Err("It has no successful plan. `/plangate plan` makes a new one.".into()),
             // An earlier apply has failed, for example.

@@ -13,7 +13,7 @@ use plangate_core::audit::measure::Measurement;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{RequestId, RunId, WorkspaceId};
 use plangate_core::pull_request::accepted::{AcceptedCommand, Action};
-use plangate_core::pull_request::command::{Command, Verb};
+use plangate_core::pull_request::command::{Command, Verb, listed};
 use plangate_core::pull_request::{CommandAnswer, PullRequestId};
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
@@ -53,13 +53,26 @@ impl CommandExecutor<'_> {
             Err(Error::Refused(refusal)) => Err(refusal),
             Err(error) => return Err(error),
         };
-        for (workspace, action) in &command.actions {
+        let applies = command.actions.values().any(|action| matches!(action, Action::Apply { .. }));
+        let unordered = || command.actions.keys().map(|workspace| (workspace.clone(), Vec::new())).collect();
+        let order = if applies { situation.order(command.actions.keys()) } else { Ok(unordered()) };
+        let order = order.unwrap_or_else(|cycle| {
+            refused.insert(sentence(&cycle), command.actions.keys().map(|id| situation.name(id).to_owned()).collect());
+            Vec::new()
+        });
+        for (workspace, earlier) in &order {
+            let Some(action) = command.actions.get(workspace) else { continue };
+            let name = situation.name(workspace).to_owned();
+            if let Some(missing) = earlier.iter().find(|earlier| situation.awaitable(earlier).is_none()) {
+                let text =
+                    format!("It comes after {}, which has to be applied first.", listed(&[situation.name(missing)]));
+                refused.entry(text).or_default().push(name);
+                continue;
+            }
             let result = match &caller {
-                Ok(caller) => Box::pin(self.act(caller, command, workspace, action, situation)).await,
+                Ok(caller) => Box::pin(self.act(caller, command, (workspace, earlier), action, situation)).await,
                 Err(refusal) => Err(refusal.clone().into()),
             };
-            let name =
-                situation.workspaces.get(workspace).map_or(workspace.as_str(), |spec| spec.name.as_str()).to_owned();
             match result {
                 Ok(run) => {
                     done.entry(text(action).to_owned()).or_default().push(name);
@@ -104,7 +117,7 @@ impl CommandExecutor<'_> {
         &self,
         caller: &Caller,
         command: &AcceptedCommand,
-        workspace: &WorkspaceId,
+        (workspace, earlier): (&WorkspaceId, &[WorkspaceId]),
         action: &Action,
         situation: &Situation,
     ) -> Result<Option<Run>, Error> {
@@ -149,8 +162,9 @@ impl CommandExecutor<'_> {
                 };
                 let changed_by =
                     people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();
-                let request =
-                    ApplyRequest { plan, changed_by, has_unknown_person: people.contains(&None), request, provenance };
+                let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
+                let has_unknown_person = people.contains(&None);
+                let request = ApplyRequest { plan, changed_by, has_unknown_person, request, provenance, after };
                 apply(context, bucket, caller, &request).await
             }
             Action::Cancel { run } => {

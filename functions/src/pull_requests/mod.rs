@@ -24,6 +24,7 @@ mod display;
 mod executor;
 mod forges;
 mod obstacles;
+mod order;
 mod publish;
 mod reconciler;
 mod repository_workspaces;

@@ -7,6 +7,7 @@ use plangate_core::ids::WorkspaceId;
 use plangate_core::pull_request::command::listed;
 use plangate_core::pull_request::requirements::{Readiness, Stage, missing};
 use plangate_core::pull_request::status::Outcome;
+use plangate_core::run::lifecycle::Status;
 use plangate_forge::Checks;
 
 use crate::pull_requests::situation::Situation;
@@ -108,6 +109,11 @@ impl Situation {
         }
         if self.survey.overtaken.contains(workspace) {
             advice.push("An earlier merge was applied after this plan, so there can be changes now.".to_owned());
+        }
+        if let (Some(sources), Outcome::Run(plan)) = (self.survey.deferred.get(workspace), self.outcome(workspace))
+            && plan.status == Status::NoChanges
+        {
+            advice.push(format!("It reads outputs of {sources}, so there can be changes after that apply."));
         }
         let mut findings = self.newest_run(workspace).into_iter().flat_map(|run| run.findings());
         if self.is_new(workspace) && findings.any(|finding| finding.reason == Reason::DestroyRequested.code()) {

@@ -91,6 +91,7 @@ impl Publisher<'_> {
                 folder: row.folder,
                 content: match (row.outcome, told) {
                     (Outcome::NotPlanned(why), _) => SectionContent::Failed(why),
+                    (Outcome::Deferred(sources), _) => SectionContent::Deferred(sources),
                     (Outcome::AppliedWith(run), _) => SectionContent::AppliedWith(run),
                     (Outcome::Undone(run), _) => SectionContent::Undone(run),
                     (_, Some(Told { view, .. })) => SectionContent::Run { view, change: change.as_ref() },

@@ -259,6 +259,7 @@ impl Reconciler<'_> {
         let Some(command) = self.leased.record.accepted.clone() else { return Ok(()) };
         self.situation.newest = self.leased.record.runs.clone();
         self.situation.survey.reviewed = self.surveyor.plans_of(&self.situation.facts).await?;
+        self.situation.defer();
         self.execute(&command).await
     }
 
@@ -340,6 +341,12 @@ impl Reconciler<'_> {
                     Some(run) => drop(ahead.insert(workspace.clone(), run)),
                     None => drop(actions.insert(workspace.clone(), Action::Apply { bundle_of: plan.id.clone() })),
                 }
+            }
+        }
+        // A later workspace is held back with the one before it. The answer to the merge names a cycle.
+        for (workspace, earlier) in situation.order(actions.keys()).unwrap_or_default() {
+            if earlier.iter().any(|one| !actions.contains_key(one) && situation.awaitable(one).is_none()) {
+                actions.remove(&workspace);
             }
         }
         self.situation.survey.ahead.extend(ahead);

@@ -48,6 +48,8 @@ pub(crate) struct Survey {
     pub(crate) undone_by: BTreeMap<WorkspaceId, Run>,
     /// Where a merge had no changes, and an earlier one was applied after its plan.
     pub(crate) overtaken: BTreeSet<WorkspaceId>,
+    /// Where a plan has no changes or lacks outputs only so far, each with the names of the workspaces that change them.
+    pub(crate) deferred: BTreeMap<WorkspaceId, String>,
     /// The runs for which those of the pull request wait.
     pub(crate) ahead: BTreeMap<WorkspaceId, Run>,
     pub(crate) default_branch: Option<String>,
@@ -127,10 +129,11 @@ impl Situation {
         match self.outcome(workspace) {
             Outcome::Run(run) if run.kind == Kind::PlanOnly => {
                 run.status == Status::Planned
-                    || run.status == Status::NoChanges && self.survey.overtaken.contains(workspace)
+                    || run.status == Status::NoChanges
+                        && (self.survey.overtaken.contains(workspace) || self.survey.deferred.contains_key(workspace))
             }
             Outcome::Run(run) => run.status.is_terminal() && !matches!(run.status, Status::Applied | Status::NoChanges),
-            outcome => matches!(outcome, Outcome::Undone(_)),
+            outcome => matches!(outcome, Outcome::Undone(_) | Outcome::Deferred(_)),
         }
     }
 
@@ -231,7 +234,10 @@ impl Situation {
             Some(ReportedResult::Unaffected {}) => Outcome::Unaffected,
             Some(ReportedResult::Waiting {}) => Outcome::Expected,
             Some(ReportedResult::Failed { message }) => Outcome::NotPlanned(message),
-            Some(ReportedResult::Planned { .. }) => run.map_or(Outcome::Expected, Outcome::Run),
+            Some(ReportedResult::Planned { .. }) => match self.survey.deferred.get(workspace) {
+                Some(sources) if run.is_some_and(Run::lacks_outputs) => Outcome::Deferred(sources),
+                _ => run.map_or(Outcome::Expected, Outcome::Run),
+            },
             None if self.report.is_some() => Outcome::Unassigned,
             None => run.map_or(Outcome::Expected, Outcome::Run),
         }

@@ -83,6 +83,7 @@ impl<'a> Surveyor<'a> {
                 situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
             }
         }
+        situation.defer();
         let may_apply = ids.iter().any(|id| situation.is_unapplied(id) || situation.pending_apply(id).is_some());
         if situation.stage() != Stage::Closed && (may_apply || situation.is_from_fork()) {
             self.requirements(situation).await?;

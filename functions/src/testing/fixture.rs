@@ -122,13 +122,14 @@ impl<S: Store> Fixture<S> {
             on_behalf_of: None,
             options: Default::default(),
             purpose: None,
+            after: Vec::new(),
         }
     }
 
     pub(crate) async fn propose(&self, person: &str, request: &ProposeRequest, id: &RunId, now: Timestamp) -> Run {
         let (person, arn) = (person.parse().unwrap(), "arn".into());
         let proposer = Proposer { person, arn, on_behalf_of: None, unknown_person: false, changed_by: Vec::new() };
-        propose::propose(&StepContext { now, ..self.context() }, "exchange", request, &proposer, id).await.unwrap()
+        propose::propose(&StepContext { now, ..self.context() }, "exchange", request, &proposer, &[], id).await.unwrap()
     }
 }
 

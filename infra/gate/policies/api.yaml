@@ -48,6 +48,10 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: [!Sub "${ExchangeBucket.Arn}/projections/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
+- Sid: ReadOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*"
 - Sid: StartRuns
   Effect: Allow
   Action: states:StartExecution

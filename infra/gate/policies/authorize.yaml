@@ -14,3 +14,7 @@
   Action: kms:Sign
   # With both keys while there are two, because an update changes the role and the function's variable at different moments.
   Resource: !If [TwoOrderKeys, [!GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn], !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]]
+- Sid: ReadOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"

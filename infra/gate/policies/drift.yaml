@@ -27,7 +27,7 @@
   Resource: !Sub "${MainTable.Arn}/index/lists"
   Condition: !If
   - ChecksIndexKeys
-  - ForAllValues:StringEquals: {dynamodb:LeadingKeys: [CONFIRMATIONS]}
+  - ForAllValues:StringEquals: {dynamodb:LeadingKeys: [CONFIRMATIONS, READERS]}
     "Null": {dynamodb:LeadingKeys: "false"}
   - !Ref AWS::NoValue
 - Sid: SeeBundles # whether they exist, and their checksum
@@ -38,3 +38,7 @@
   Effect: Allow
   Action: states:StartExecution
   Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
+- Sid: ReadOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"

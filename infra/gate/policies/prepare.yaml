@@ -25,3 +25,7 @@
   Effect: Allow
   Action: [s3:PutObject, s3:GetObject]
   Resource: !Sub "${ExchangeBucket.Arn}/orders/*/plan.json"
+- Sid: ReadOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"]

@@ -5,6 +5,7 @@ use plangate_core::plan::setup::EngineWarnings;
 use serde_json::Value;
 
 use crate::engine::lines::Piece;
+use crate::engine::missing::Missing;
 use crate::engine::script_output::ScriptOutput;
 use crate::log::Log;
 use crate::log::mask::{Masker, StreamMasker};
@@ -41,6 +42,7 @@ pub(crate) struct Renderer {
     denied_action: Option<String>,
     first_error: Option<String>,
     pub(super) warnings: EngineWarnings,
+    pub(super) missing: Missing,
 }
 
 /// A line of a stream that comes in parts.
@@ -105,6 +107,9 @@ impl Renderer {
                 }
                 if self.first_error.is_none() && is_error(&text) {
                     self.first_error = place_of_error(&text, log.masker()).map(|place| place + &cause_of_error(&text));
+                }
+                if text.contains("\"diagnostic\"") && is_error(&text) {
+                    self.missing.learn(&text);
                 }
                 count_warning(&text, log.masker(), &mut self.warnings);
                 if log.holds_diagnostics() && is_diagnostic(&text) {

@@ -187,6 +187,11 @@ impl Masker {
         None
     }
 
+    /// The secrets that it knows.
+    pub(crate) fn texts(&self) -> &[SensitiveText] {
+        &self.texts
+    }
+
     /// `text` with every secret replaced by [`MASK`].
     #[must_use]
     pub fn mask(&self, text: &str) -> String {

@@ -1,7 +1,7 @@
 //! The apply phase (`R9`): that very plan, once, after everything that made it that plan has been checked again.
 
 use std::ffi::OsString;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use plangate_bundle::restore_written;
@@ -23,6 +23,7 @@ use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::prepare::{Prepared, bundle_limits, variable_argument};
+use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
 use crate::phases::{approvers, secrets, sections, sensitive};
 use crate::{order, state};
@@ -43,13 +44,22 @@ pub(crate) struct Outcome {
 /// Applies. The order has been checked.
 pub(crate) fn apply(context: &mut PhaseContext<'_>, order_digest: Digest) -> Outcome {
     match ready(context) {
-        Ok((prepared, plan, variables, before)) => start(context, order_digest, &prepared, &plan, variables, before),
+        Ok(ready) => start(context, order_digest, ready),
         Err(error) => Outcome { applied: None, failure: Some(error) },
     }
 }
 
+/// An apply that has passed all checks.
+struct Ready {
+    prepared: Prepared,
+    plan: PathBuf,
+    variables: Option<PathBuf>,
+    before: StateIdentity,
+    publisher: Publisher,
+}
+
 /// Everything before the claim. A failure here ends the run without any change.
-fn ready(context: &mut PhaseContext<'_>) -> Result<(Prepared, PathBuf, Option<PathBuf>, StateIdentity)> {
+fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let Some(approved) = context.order.approved.clone() else {
         return Err(RunnerError::failed(FailureReason::OrderInvalid, "the apply order has no approved plan"));
     };
@@ -70,7 +80,9 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<(Prepared, PathBuf, Option<Pa
     }
     prepared.folder.hand_over(&prepared.folder.source())?;
     let plan = prepared.folder.give("plan.tfplan", compared.as_ref().unwrap_or(&artifact))?;
-    let document = sections::add(prepared.show(context, &plan)?, context.order, &prepared, &context.config.region)?;
+    let document = prepared.show(context, &plan)?;
+    prepared.reads.learn(context.order, &document)?;
+    let document = sections::add(document, context.order, &prepared, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if is_signed {
         approvers::check_variables(&prepared, &document)?;
@@ -87,7 +99,6 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<(Prepared, PathBuf, Option<Pa
         prepared.engine.environment.extend(again.environment().map(|(name, value)| (name.into(), value.into())));
         None
     };
-    drop(document);
 
     order::check_expiry(context.order, (context.clock)())?;
     let now = state::identity(context.cloud, &context.order.state, context.config.limits.document_bytes)?;
@@ -95,9 +106,10 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<(Prepared, PathBuf, Option<Pa
         let detail = format!("the plan was made from {}, and the current state is {now}", approved.state);
         return Err(RunnerError::failed(FailureReason::StateIdentityMismatch, detail));
     }
+    prepared.reads.verify(context)?;
     prepared.enter_again(context)?;
     context.check_stop()?;
-    Ok((prepared, plan, variables, now))
+    Ok(Ready { prepared, plan, variables, before: now, publisher: Publisher { document, redactions: withhold } })
 }
 
 /// Whether the engine accepts a variable file together with a plan file.
@@ -150,17 +162,12 @@ fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -
 }
 
 /// Writes the claim and applies.
-fn start(
-    context: &mut PhaseContext<'_>,
-    order_digest: Digest,
-    prepared: &Prepared,
-    plan: &Path,
-    variables: Option<PathBuf>,
-    before: StateIdentity,
-) -> Outcome {
+fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> Outcome {
+    let Ready { ref prepared, plan, variables, before, publisher } = ready;
     if let Err(error) = claim(context) {
         return Outcome { applied: None, failure: Some(error) };
     }
+    publisher.announce(context, &prepared.folder);
     let mut arguments: Vec<OsString> = ["apply", "-input=false", "-json", LOCK_TIMEOUT].map(OsString::from).into();
     arguments.extend(variables.as_deref().map(variable_argument));
     arguments.push(plan.into());
@@ -182,8 +189,13 @@ fn start(
             // An error can repeat a value that this apply has made.
             let is_readable = matches!(unsaved, UnsavedState::Nothing | UnsavedState::Kept { is_readable: true, .. })
                 && !ended.as_ref().is_ok_and(|ended| ended.state_dumped);
-            let is_known = sensitive_state::learn_state(context, prepared, &state).is_ok();
-            print_held(context.log, is_readable && is_known);
+            let state = sensitive_state::learn_state(context, prepared, state);
+            print_held(context.log, is_readable && state.is_ok());
+            // Before the result, because later runs begin as soon as that is known.
+            let is_whole = !failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
+            if let Some(state) = state.ok().filter(|state| is_whole && !state.is_empty()) {
+                publisher.publish(context, &prepared.folder, &state);
+            }
             state_after
         }
         Err(error) => {

@@ -27,8 +27,8 @@ use crate::providers::new_packages::NewPackages;
 use crate::state;
 
 /// What to do if the configuration reads the state of another workspace without permission.
-const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_state`: permit it with the parameter StateReaderArns of the other \
-     workspace's stack, or read the value from Parameter Store or with a data source of the resource itself";
+const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_state`: name its workspace under `reads` \
+     (docs/guides/layers.md#readers), read the value from Parameter Store, or open the whole state with the parameter StateReaderArns";
 
 /// What to do if the plan role lacks a permission.
 const PROVIDER_DENIED: &str = "if plans should be able to make it, add a policy that allows it to the parameter \
@@ -57,8 +57,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let limits = &context.config.limits;
     let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
-    sensitive_state::learn_state(context, prepared, &state)?;
-    drop(state);
+    sensitive_state::learn_state(context, prepared, state)?;
     let file = prepared.folder.out().join("plan.tfplan");
     let source = prepared.folder.source();
     let files = FolderSnapshot::take(&source)?;
@@ -82,6 +81,8 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options.replace)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;
+    prepared.reads.learn(context.order, &document)?;
+    prepared.reads.verify(context)?;
     let document = sections::add(document, context.order, prepared, &context.config.region)?;
 
     let sealed = &context.order.sealed;
@@ -93,7 +94,8 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let document = store(context.cloud, document_place, &document, Protection::Key(&context.config.document_key))?;
     context.log.text(&format!("plangate: planned; plan file {}, plan document {}", artifact.digest, document.digest));
     let lock_file = prepared.lock_file.clone();
-    Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None })
+    let reads = prepared.reads.used.iter().cloned().collect();
+    Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads })
 }
 
 /// The engine's plan file, with its three kinds of exit told apart.
@@ -116,10 +118,13 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
     if let Ok(Some(artifact)) = &artifact
         && let Ok(state) = state::of_plan_file(artifact, limits.document_bytes)
     {
-        sensitive_state::learn_state(context, prepared, &state)?;
+        sensitive_state::learn_state(context, prepared, state)?;
     }
     print_held(context.log, true);
     check_stopped(&ended, context)?;
+    if ended.code == 1 {
+        prepared.reads.explain(context.order, &ended)?;
+    }
     let exit_code = u8::try_from(ended.code).ok().and_then(|code| PlanExit::try_from(code).ok()).ok_or_else(|| {
         let hint = if ended.remote_state_denied {
             REMOTE_STATE_DENIED.to_owned()

@@ -18,6 +18,7 @@ use crate::error::{Result, RunnerError};
 use crate::estate::{self, EstateSession};
 use crate::folder::{Folder, read_plain};
 use crate::phase_context::PhaseContext;
+use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
 use crate::phases::{backend, cli_config, sensitive};
@@ -42,6 +43,8 @@ pub(crate) struct Prepared {
     pub(crate) dialect: Dialect,
     /// The variable files that the engine gets.
     pub(crate) variables: Variables,
+    /// The outputs of other workspaces that it can read.
+    pub(crate) reads: Reads,
     /// The dependency lock (`R11`).
     pub(crate) lock_file: LockFile,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
@@ -80,6 +83,7 @@ impl Prepared {
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
+        let reads = Reads::prepare(&folder, &source, &configuration, order)?;
         let lock_file = source.lock_file_digest().map_or(LockFile::None, LockFile::Present);
         context.evidence.lock_file = Some(lock_file.clone());
         folder.hand_over(&folder.source())?;
@@ -111,6 +115,7 @@ impl Prepared {
             engine,
             dialect,
             variables,
+            reads,
             lock_file,
             configuration,
             kept,

@@ -19,8 +19,8 @@ pub(crate) fn add(document: Vec<u8>, order: &WorkOrder, prepared: &Prepared, reg
     let variables = prepared.variables.recorded(configuration, &document)?;
     let origin = PlanOrigin { projection: Rules::NEWEST as u32, options: order.options.clone(), variables };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
-    sections
-        .extend(section(SETUP_SECTION, &PlanSetup { warnings: prepared.warnings.clone(), ..configuration.setup() })?);
+    let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
+    sections.extend(section(SETUP_SECTION, &PlanSetup { warnings, replaced_states, ..configuration.setup() })?);
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);
     }

@@ -21,13 +21,13 @@ pub(crate) fn is_encrypted(state: &[u8]) -> bool {
     serde_json::from_slice::<Encrypted>(state).is_ok()
 }
 
-/// Hides what the workspace's state marks. The engine reads an encrypted one.
+/// Hides what the workspace's state marks. The engine reads an encrypted one. Returns the state in plain text.
 ///
 /// # Errors
 /// The log cannot hide so many texts, or the engine cannot read the state.
-pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, state: &[u8]) -> Result<()> {
-    if !is_encrypted(state) {
-        return context.log.learn_sensitive(sensitive_texts_of_state(state));
+pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, state: Vec<u8>) -> Result<Vec<u8>> {
+    if !is_encrypted(&state) {
+        return context.log.learn_sensitive(sensitive_texts_of_state(&state)).map(|()| state);
     }
     let arguments: Vec<OsString> =
         ["state", "pull"].map(OsString::from).into_iter().chain(prepared.variable_arguments()).collect();
@@ -39,5 +39,5 @@ pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, s
             read.describe()
         )));
     }
-    context.log.learn_sensitive(sensitive_texts_of_state(&read.kept))
+    context.log.learn_sensitive(sensitive_texts_of_state(&read.kept)).map(|()| read.kept)
 }

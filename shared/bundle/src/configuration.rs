@@ -10,6 +10,7 @@ pub(crate) mod literals;
 pub(crate) mod lock;
 pub(crate) mod manifest;
 pub(crate) mod notes;
+pub(crate) mod output_uses;
 pub(crate) mod programs;
 pub(crate) mod provider_blocks;
 pub(crate) mod references;

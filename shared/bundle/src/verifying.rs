@@ -2,5 +2,6 @@
 
 pub(crate) mod planned;
 pub(crate) mod ready;
+pub(crate) mod remote_states;
 pub(crate) mod unpack;
 pub(crate) mod written;

@@ -64,6 +64,8 @@ pub enum SectionContent<'a> {
     Waiting,
     /// The pipeline could not propose it, for this reason.
     Failed(&'a str),
+    /// It can be planned only when these workspaces are applied. Their names stand in backticks.
+    Deferred(&'a str),
     /// The workspace runs a later commit: that of this run.
     AppliedWith(&'a Run),
     /// It was applied, and this run has applied a configuration without it since.

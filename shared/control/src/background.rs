@@ -8,6 +8,7 @@ pub mod drift;
 pub mod expire_bundles;
 pub mod notices;
 pub(crate) mod open_run_stats;
+pub mod readers;
 pub mod reviewer_test;
 pub mod sweep;
 pub mod trial;

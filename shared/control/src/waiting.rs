@@ -1,7 +1,8 @@
-//! What a run can wait for before it begins or is applied: the queue of its workspace, a freeze, the hours of applies, Fargate.
+//! What a run can wait for before it begins or is applied: earlier runs, the queue of its workspace, a freeze, the hours of applies, Fargate.
 
 pub mod apply_hours;
 pub mod capacity;
 pub mod decision;
+pub(crate) mod earlier_runs;
 pub mod freeze_state;
 pub mod queue;

@@ -14,6 +14,7 @@ pub mod profile;
 pub mod providers;
 pub mod published_schema;
 pub mod pull_requests;
+pub mod reads;
 pub mod repository;
 pub mod reviewer;
 pub mod source;

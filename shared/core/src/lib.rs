@@ -17,6 +17,8 @@ pub mod display;
 pub mod failure;
 pub mod guardrails;
 pub mod ids;
+pub mod ordering;
+pub mod outputs;
 pub mod overview;
 pub mod pattern;
 pub mod plan;

@@ -12,6 +12,7 @@ mod echo;
 mod former;
 mod masking;
 mod outline;
+mod publication;
 mod redactions;
 mod rule_input;
 mod rules;
@@ -37,6 +38,7 @@ pub use changes::{
 pub use difference::PlanDifference;
 pub use echo::{Secrets, SensitiveText};
 pub use outline::Outline;
+pub use publication::published;
 pub use redactions::Redactions;
 pub(crate) use rule_input::{block_of_address, rule_input};
 pub use rule_input::{shape as rule_shape, type_of_address};

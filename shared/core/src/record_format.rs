@@ -38,6 +38,7 @@ pub enum Feature {
     PlanSetup,
     CapacityWait,
     HarmFindings,
+    Layers,
 }
 
 impl Feature {
@@ -58,6 +59,7 @@ impl Feature {
             Self::Adoption => (RecordFormat::V2, "adopting a state"),
             Self::Purge => (RecordFormat::V2, "purging a bundle"),
             Self::HarmFindings => (RecordFormat::V3, "a finding about harm or the plan role"),
+            Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),
             Self::LapsedApprovals => (RecordFormat::V2, "the failure `approvals-lapsed`"),

@@ -23,6 +23,7 @@ use crate::digest::Digest;
 use crate::failure::FailureReason;
 use crate::guardrails::Eligible;
 use crate::ids::{DocumentId, Person, RunId, WorkspaceId};
+use crate::outputs::{Offer, OutputsRead};
 use crate::plan::provider_target::{ProviderTarget, account_of, common_account};
 use crate::plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion};
 use crate::protocol::approvers::ApproversSummary;
@@ -273,6 +274,9 @@ pub struct PlanRecord {
     /// The people who can sign approvals of the run, if its workspace requires signed approvals.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub approvers: Option<ApproversSummary>,
+    /// The outputs of other workspaces that the plan has read. The apply fails if they have changed.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub reads: Vec<OutputsRead>,
     /// The time at which the receipt was accepted.
     pub received_at: Timestamp,
     /// The time at which the plan expires (`R13`).
@@ -440,6 +444,9 @@ pub struct Run {
     /// Where the run comes from, if that is a pull request or another run.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub provenance: Option<Box<Provenance>>,
+    /// The runs that have to succeed before this one is planned.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub after: Vec<EarlierRun>,
     /// The time of the proposal.
     pub proposed_at: Timestamp,
     /// The time of the last change to this record.
@@ -457,6 +464,9 @@ pub struct Run {
     /// The configuration of the workspace when the plan began.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pinned: Option<PinnedWorkspace>,
+    /// What the workspaces under `reads` offered when the plan began.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub sources: Vec<Offer>,
     /// The digest of the plan order.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub plan_order: Option<Digest>,
@@ -520,6 +530,16 @@ pub struct Run {
     /// The time at which the run ended.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ended_at: Option<Timestamp>,
+}
+
+/// A run of another workspace that comes first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EarlierRun {
+    /// The run.
+    pub run: RunId,
+    /// The name of its workspace.
+    pub name: String,
 }
 
 /// A request to cancel a run.
@@ -592,6 +612,47 @@ impl Run {
     #[must_use]
     pub fn own_account(&self) -> &str {
         common_account(&self.providers, self.account())
+    }
+
+    /// The outputs of other workspaces that the plan has read.
+    #[must_use]
+    pub fn reads(&self) -> &[OutputsRead] {
+        self.plan.as_ref().map_or(&[], |plan| &plan.reads)
+    }
+
+    /// Whether the plan has read outputs of `source` that have another digest.
+    #[must_use]
+    pub fn has_read_other(&self, source: &WorkspaceId, digest: Digest) -> bool {
+        self.reads().iter().any(|read| read.workspace == *source && read.outputs.digest != digest)
+    }
+
+    /// Whether it is a plan-only run that could not be planned, because outputs of another workspace are missing.
+    #[must_use]
+    pub fn lacks_outputs(&self) -> bool {
+        let is_missing = |failure: &PhaseFailure| failure.reason == FailureReason::OutputsUnavailable;
+        self.kind == Kind::PlanOnly && self.failure.as_ref().is_some_and(is_missing)
+    }
+
+    /// The runs that this one comes after, as long as it has not begun.
+    #[must_use]
+    pub fn awaited(&self) -> &[EarlierRun] {
+        if self.status == Status::Proposed { &self.after } else { &[] }
+    }
+
+    /// The workspaces of the runs that this one comes after, in words.
+    #[must_use]
+    pub fn earlier_names(&self) -> String {
+        const NAMED: usize = 5;
+        let mut names: Vec<String> =
+            self.after.iter().take(NAMED).map(|earlier| format!("`{}`", earlier.name)).collect();
+        names.extend((self.after.len() > NAMED).then(|| format!("{} more", self.after.len() - NAMED)));
+        names.join(", ")
+    }
+
+    /// Whether the infrastructure matched the configuration when the run ended.
+    #[must_use]
+    pub const fn has_succeeded(&self) -> bool {
+        matches!(self.status, Status::Applied | Status::NoChanges)
     }
 
     /// The recorded findings of the guardrails.

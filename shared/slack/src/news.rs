@@ -64,7 +64,10 @@ impl Message {
     #[must_use]
     pub fn drift(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
+        let changed: Vec<&str> =
+            run.reads().iter().filter(|read| read.changed).map(|read| read.name.as_str()).collect();
         let headline = match run.drift.as_ref()? {
+            DriftStatus::Found { .. } if !changed.is_empty() => "Outputs that this workspace reads have changed",
             DriftStatus::Found { previous: None } => "Drift: the infrastructure differs from the last apply",
             DriftStatus::Found { previous: Some(_) } => "Drift: the differences from the last apply have changed",
             DriftStatus::Gone { .. } => "Drift resolved: the infrastructure matches the last apply",
@@ -87,7 +90,8 @@ impl Message {
         let counts = if gone { "No changes.".to_owned() } else { counts(run, view.as_ref()) };
         let mut fields = vec![workspace(subject), field("Run", run.id.as_str())];
         fields.extend(run.derived_from.as_ref().map(|applied| field("Last apply", applied.as_str())));
-        fields.push(field("Changes to undo the drift", &counts));
+        fields.extend((!changed.is_empty()).then(|| field("Outputs of", &changed.join(", "))));
+        fields.push(field(if changed.is_empty() { "Changes to undo the drift" } else { "Changes" }, &counts));
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
         if !gone {
             let listed = view.as_ref().and_then(|view| change(&Overview::of(view))).and_then(|shown| {
@@ -98,11 +102,12 @@ impl Message {
             let whole = listed.is_some();
             blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run)]].concat());
             let see = if whole { "" } else { "It is too large for a message. " };
-            blocks.push(section(&format!(
-                "{see}`plangate show {}` shows the whole drift. To undo it, apply the configuration; to keep it, change the \
-                 configuration, propose it, and make it current with `--again RUN --make-current`. The next message follows when the drift changes.",
-                run.id
-            )));
+            let next = match run.derived_from.as_ref().filter(|_| !changed.is_empty()) {
+                Some(applied) => format!("plan. To use the new outputs, propose the configuration again: `plangate propose --again {applied}`."),
+                None => "drift. To undo it, apply the configuration; to keep it, change the configuration, propose it, and make it \
+                    current with `--again RUN --make-current`. The next message follows when the drift changes.".to_owned(),
+            };
+            blocks.push(section(&format!("{see}`plangate show {}` shows the whole {next}", run.id)));
         }
         Some(Self { text: format!("{headline}: {}, {}. {counts}", run.workspace, run.id), blocks })
     }

@@ -71,6 +71,10 @@ pub struct ReportedWorkspace {
     pub folder: String,
     /// The result.
     pub result: ReportedResult,
+    /// The workspaces that `plangate.yaml` and Terragrunt put before it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_WORKSPACES))]
+    pub after: Vec<WorkspaceId>,
 }
 
 /// The result for a workspace.

@@ -76,7 +76,7 @@ plangate_core::coded_enum! {
         NotAdoptable = "not-adoptable" => (409, "bring a state only into a workspace without a state and without runs in progress; see `plangate workspace get`"),
         /// The run has the maximum number of annotations.
         TooManyAnnotations = "too-many-annotations" => (409, "keep further notes elsewhere, together with the run's id"),
-        /// The projection or the log does not exist yet.
+        /// The projection, the log or the outputs do not exist yet.
         NotThereYet = "not-there-yet" => (409, "wait until the phase has ended"),
         /// Another request is changing the same item, or AWS does not respond.
         Unavailable = "unavailable" => (503, "send the same request again"),

@@ -137,6 +137,10 @@ plangate_core::coded_enum! {
             .takes(of::<state::AdoptRequest>)
             .answers(200, of::<state::AdoptAnswer>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, NotAdoptable]),
+        /// Returns the outputs and the addresses that the last apply has published. See docs/guides/layers.md#outputs.
+        GetOutputs = "GET /v1/workspaces/{workspace}/outputs" => |_| iam("configuration", "read-outputs")
+            .answers(200, of::<state::OutputsAnswer>)
+            .refuses(&[NotFound, NoSuchRoute, NotThereYet]),
         /// Freezes the workspace: no run is admitted, approved or started. See docs/api.md#freezes.
         FreezeWorkspace = "POST /v1/workspaces/{workspace}/freeze" => |_| iam("freezes", "administer")
             .takes(of::<freezes::FreezeRequest>)

@@ -15,7 +15,7 @@ use schemars::{JsonSchema, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use crate::{ApplyHoursView, ConfirmationView, FreezeView, QueueView};
+use crate::{ApplyHoursView, ConfirmationView, FreezeView, MOST_WORKSPACES, QueueView};
 
 /// `POST /v1/runs`: a proposal.
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
@@ -52,6 +52,10 @@ pub struct ProposeRequest {
     /// Whether the commit is an ancestor of the workspace's current one. A person then decides.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub rollback: bool,
+    /// Applicable runs of other workspaces that have to succeed before this one is planned. It holds no lock until then.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_WORKSPACES))]
+    pub after: Vec<RunId>,
 }
 
 /// A run, with what to do about a failure.

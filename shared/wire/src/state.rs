@@ -1,8 +1,9 @@
-//! The state of a workspace: what the gate knows of it, and adopting the first one.
+//! The state of a workspace: what the gate knows of it, what it has published, and adopting the first one.
 
 use plangate_core::config::workspace::StateLocation;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{RequestId, RunId};
+use plangate_core::outputs::Outputs;
 use plangate_core::purpose::CommitId;
 use plangate_core::run::state_tracker::ObservedState;
 use plangate_core::schema;
@@ -79,4 +80,29 @@ pub struct AdoptAnswer {
     pub role: String,
     /// The location of the state.
     pub state: StateLocation,
+}
+
+/// What the last apply of a workspace has published.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.OutputsAnswer")]
+pub struct OutputsAnswer {
+    /// The run of that apply.
+    pub run: RunId,
+    /// Whether the state is known to have changed since, or an apply is changing the outputs.
+    pub outdated: bool,
+    /// The outputs.
+    pub outputs: Outputs,
+    /// A JSON list with the addresses of the resources.
+    pub resources: Download,
+}
+
+/// An object to fetch.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+pub struct Download {
+    /// A presigned address.
+    pub url: String,
+    /// Its size in bytes.
+    pub bytes: u64,
+    /// The digest of its bytes.
+    pub digest: Digest,
 }

@@ -57,6 +57,7 @@ pub(super) fn request(
         kind: if args.make_current { Kind::Applicable } else { run.kind },
         make_current: args.make_current,
         rollback: false,
+        after: Vec::new(),
         bundle: run.bundle.digest,
         origin: args.origin.into(),
         derived_from: Some(run.id),

@@ -31,6 +31,7 @@ pub(crate) fn receipt(run: &Run, phase: Phase) -> Receipt {
         lock_file: plan.lock_file,
         state: plan.state,
         approvers: plan.approvers,
+        reads: Vec::new(),
     };
     let applied = Applied {
         exit_code: apply.exit_code.unwrap(),

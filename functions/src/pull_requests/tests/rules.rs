@@ -34,7 +34,7 @@ fn run(number: u32, kind: Kind, status: Status) -> Run {
 fn situation(newest: Run, rules: &Value) -> Situation {
     let planned = run(1, Kind::PlanOnly, if newest.kind == Kind::PlanOnly { newest.status } else { Status::Planned });
     let result = ReportedResult::Planned { run: planned.id.clone() };
-    let reported = ReportedWorkspace { workspace: workspace(1), folder: String::new(), result };
+    let reported = ReportedWorkspace { workspace: workspace(1), folder: String::new(), result, after: Vec::new() };
     Situation {
         facts: FakeForge::new(Fuse::default()).page().facts.clone(),
         report: Some(PullRequestReport {

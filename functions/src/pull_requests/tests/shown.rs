@@ -42,7 +42,12 @@ async fn a_fork_gets_no_plan_and_one_explanation() {
 #[tokio::test]
 async fn on_request_each_workspace_of_the_repository_has_a_status_whatever_the_report_has() {
     let world = World::new(4, json!({ "always_status": true })).await;
-    let reported = |number, result| ReportedWorkspace { workspace: workspace(number), folder: String::new(), result };
+    let reported = |number, result| ReportedWorkspace {
+        workspace: workspace(number),
+        folder: String::new(),
+        result,
+        after: Vec::new(),
+    };
     let message = "no lock file".to_owned();
     let workspaces = vec![
         reported(1, ReportedResult::Failed { message }),

@@ -127,7 +127,12 @@ impl World {
             } else {
                 ReportedResult::Unaffected {}
             };
-            workspaces.push(ReportedWorkspace { workspace: workspace(number), folder: name(number), result });
+            workspaces.push(ReportedWorkspace {
+                workspace: workspace(number),
+                folder: name(number),
+                result,
+                after: Vec::new(),
+            });
         }
         self.report(commit, workspaces).await;
     }

@@ -40,7 +40,7 @@ const ROLE: Kind = (
 const REMOTE_STATE: Kind = (
     "remote-state",
     false,
-    "the workspace needs the permission to read the other state, and its new place once it has moved (docs/configurations.md#outputs-of-another-workspace)",
+    "once the other state has moved into plangate, name its workspace under `reads` (docs/guides/layers.md#readers)",
 );
 const PROGRAM: Kind =
     ("program", false, "this starts a program: add it to the runner's image (docs/configurations.md#programs)");

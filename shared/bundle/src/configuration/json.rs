@@ -16,8 +16,7 @@ pub(crate) enum Json {
     /// `true` or `false`.
     Bool(bool),
     Null,
-    /// A number.
-    Other,
+    Number(String),
 }
 
 impl Json {
@@ -26,7 +25,7 @@ impl Json {
         match self {
             Self::Object(members) => members.iter().map(|(key, value)| (key.as_str(), value)).collect(),
             Self::List(items) => items.iter().flat_map(Self::members).collect(),
-            Self::Text(_) | Self::Bool(_) | Self::Null | Self::Other => Vec::new(),
+            Self::Text(_) | Self::Bool(_) | Self::Null | Self::Number(_) => Vec::new(),
         }
     }
 
@@ -74,14 +73,14 @@ impl<'de> Deserialize<'de> for Json {
             fn visit_bool<E>(self, value: bool) -> Result<Json, E> {
                 Ok(Json::Bool(value))
             }
-            fn visit_i64<E>(self, _: i64) -> Result<Json, E> {
-                Ok(Json::Other)
+            fn visit_i64<E>(self, number: i64) -> Result<Json, E> {
+                Ok(Json::Number(number.to_string()))
             }
-            fn visit_u64<E>(self, _: u64) -> Result<Json, E> {
-                Ok(Json::Other)
+            fn visit_u64<E>(self, number: u64) -> Result<Json, E> {
+                Ok(Json::Number(number.to_string()))
             }
-            fn visit_f64<E>(self, _: f64) -> Result<Json, E> {
-                Ok(Json::Other)
+            fn visit_f64<E>(self, number: f64) -> Result<Json, E> {
+                Ok(Json::Number(number.to_string()))
             }
             fn visit_unit<E>(self) -> Result<Json, E> {
                 Ok(Json::Null)

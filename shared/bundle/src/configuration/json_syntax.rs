@@ -27,7 +27,7 @@ fn expression(json: &Json, string: &mut dyn FnMut(&str) -> Expression) -> Expres
         }
         Json::Bool(flag) => Expression::Bool(*flag),
         Json::Null => Expression::Null,
-        Json::Object(_) | Json::Other => Expression::Operation(Operator::Other, Vec::new()),
+        Json::Object(_) | Json::Number(_) => Expression::Operation(Operator::Other, Vec::new()),
     }
 }
 

@@ -46,7 +46,7 @@ impl Literals {
             Json::Text(text) => self.0.push(text.clone()),
             Json::List(items) => items.iter().for_each(|item| self.add_json(item)),
             Json::Object(fields) => fields.iter().for_each(|(_, field)| self.add_json(field)),
-            Json::Bool(_) | Json::Null | Json::Other => {}
+            Json::Bool(_) | Json::Null | Json::Number(_) => {}
         }
     }
 }

@@ -168,7 +168,7 @@ pub(crate) fn secrets_found(
         if is_json(&path) {
             let content = content.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&content);
             // `found` has refused a file that is no JSON.
-            let file: json::Json = serde_json::from_slice(content).unwrap_or(json::Json::Other);
+            let file: json::Json = serde_json::from_slice(content).unwrap_or(json::Json::Null);
             let given = file.members().into_iter().filter(|(name, _)| is_secret(name));
             secrets.extend(given.map(|(name, value)| (name.to_owned(), Literals::of_json(value))));
         } else {

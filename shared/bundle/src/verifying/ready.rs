@@ -84,7 +84,7 @@ fn refuse_files(source: &Path) -> Result<(), BundleError> {
 }
 
 /// Writes a file that must not exist, through no link.
-fn write_new(path: &Path, bytes: &[u8]) -> Result<(), BundleError> {
+pub(super) fn write_new(path: &Path, bytes: &[u8]) -> Result<(), BundleError> {
     let mut file = OpenOptions::new()
         .write(true)
         .create_new(true)

@@ -101,6 +101,10 @@ fn state(section: &Section<'_>) -> (Urgency, String) {
             let first = why.lines().find(|line| !line.trim().is_empty()).unwrap_or("the pipeline gave no reason");
             (Urgency::Failed, format!("not planned: {}", sentences(&shortened(first, 200))))
         }
+        SectionContent::Deferred(sources) => {
+            let urgency = if section.can_apply { Urgency::Waiting } else { Urgency::Passed };
+            (urgency, format!("planned after the apply of {}, for its outputs", sentences(&shortened(sources, 200))))
+        }
         SectionContent::AppliedWith(run) => (Urgency::Passed, format!("applied with {}", run.short_name())),
         SectionContent::Undone(run) => {
             (Urgency::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
@@ -117,6 +121,7 @@ fn state_of_run(run: &Run, folder: &str, can_apply: bool) -> (Urgency, String) {
         Status::Applied => format!("applied: {}", changes(run)),
         Status::AwaitingApproval => format!("{}, waits for approval{}", changes(run), deadline(run)),
         Status::Queued => "waits for its turn".to_owned(),
+        Status::Proposed if !run.after.is_empty() => format!("waits for {}", sentences(&run.earlier_names())),
         Status::Proposed | Status::Planning => "the plan is being made".to_owned(),
         Status::Evaluating | Status::Reviewing => "the plan is being checked".to_owned(),
         Status::Approved | Status::Applying => format!("{}, being applied", changes(run)),

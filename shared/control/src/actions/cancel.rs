@@ -14,6 +14,7 @@ use crate::error::{Error, Refusal};
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::waiting::earlier_runs::wake_later;
 use crate::waiting::queue::{wake, wake_holder};
 
 /// Cancels a run on behalf of `caller`, who proposed it or may approve or administer. A run that is being planned is marked,
@@ -105,5 +106,6 @@ pub(crate) async fn cancel_as(
         }
     }
     wake_holder(store, workflow, &row.run.workspace).await?;
+    wake_later(store, workflow, &row.run).await?;
     Ok(row.run)
 }

@@ -9,7 +9,7 @@ use plangate_core::record_format::Feature;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::provenance::{Provenance, RepeatedRun};
 use plangate_core::run::purpose::Purpose;
-use plangate_core::run::{Actor, Origin, Proposer, Run, RunSchema};
+use plangate_core::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
 use plangate_core::time::Timestamp;
 use plangate_core::types::{Kind, PlanOptions, StoredObject};
 use plangate_wire::{ProposeRequest, Reason};
@@ -27,6 +27,7 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
+use crate::waiting::earlier_runs;
 use crate::workspaces::workspace_overview;
 
 /// Requires that `caller` may propose a run with these options.
@@ -41,6 +42,21 @@ pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -
         return Err(Refusal::new(Reason::NotPermitted, message));
     }
     Ok(())
+}
+
+/// The runs in `after` of a request, if `caller` may name them.
+///
+/// # Errors
+/// A refusal, or the table does not answer.
+pub async fn earlier(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    request: &ProposeRequest,
+) -> Result<Vec<EarlierRun>, Error> {
+    if !request.after.is_empty() {
+        context.format.require(Feature::Layers)?;
+    }
+    earlier_runs::named(context.store, caller, request).await
 }
 
 /// Prefetches what a proposal reads: the workspace, the answer to an earlier request with this id, and the ledger.
@@ -59,9 +75,10 @@ pub async fn prefetch<'a>(
     Ok(PrefetchedStore::of(store, &keys).await?)
 }
 
-/// The request without its purpose: clients repeat it without one if the function of an older release refuses the field.
+/// The request without its purpose: clients repeat it without one if the function of an older release refuses the field. When an
+/// interrupted command of a pull request is completed, earlier runs may have ended.
 fn idempotent(request: &ProposeRequest, proposer: &Proposer, now: Timestamp) -> Result<IdempotentRequest, Error> {
-    let request = ProposeRequest { purpose: None, ..request.clone() };
+    let request = ProposeRequest { purpose: None, after: Vec::new(), ..request.clone() };
     IdempotentRequest::new(&proposer.person, &request.request_id, &request, now)
 }
 
@@ -79,10 +96,11 @@ pub async fn propose(
     bucket: &str,
     request: &ProposeRequest,
     proposer: &Proposer,
+    after: &[EarlierRun],
     run: &RunId,
 ) -> Result<Run, Error> {
     let actor = Actor::Person { person: proposer.person.clone(), arn: proposer.arn.clone() };
-    propose_as(context, bucket, request, (proposer, &actor), Provenance::default(), run).await
+    propose_as(context, bucket, request, (proposer, &actor), Provenance::default(), after, run).await
 }
 
 /// As [`propose`], by a proposer whom the events name as `actor`.
@@ -95,6 +113,7 @@ pub(crate) async fn propose_as(
     request: &ProposeRequest,
     (proposer, actor): (&Proposer, &Actor),
     provenance: Provenance,
+    after: &[EarlierRun],
     run: &RunId,
 ) -> Result<Run, Error> {
     let StepContext { store, workflow, now, .. } = *context;
@@ -137,6 +156,7 @@ pub(crate) async fn propose_as(
             options: &request.options,
             purpose: request.purpose.as_ref(),
             provenance: is_recorded.then_some(&provenance),
+            after,
             proposer: &proposer,
             actor,
         };
@@ -188,6 +208,8 @@ pub(crate) struct Proposal<'a> {
     pub(crate) purpose: Option<&'a Purpose>,
     /// The pull request or the run that it comes from.
     pub(crate) provenance: Option<&'a Provenance>,
+    /// The runs that have to succeed first.
+    pub(crate) after: &'a [EarlierRun],
     /// The person or function that proposes.
     pub(crate) proposer: &'a Proposer,
     /// The actor of the events.
@@ -215,6 +237,7 @@ pub(crate) async fn record(
         options,
         purpose,
         provenance,
+        after,
         proposer,
         actor,
     } = *proposal;
@@ -230,12 +253,14 @@ pub(crate) async fn record(
         options: options.clone(),
         purpose: purpose.cloned().map(Box::new),
         provenance: provenance.cloned().map(Box::new),
+        after: after.to_vec(),
         proposed_at: now,
         updated_at: now,
         bundle: uploaded_bundle(store, objects, bucket, workspace, digest).await?,
         fence: 0,
         queued_as: None,
         pinned: None,
+        sources: Vec::new(),
         plan_order: None,
         plan_ordered_at: None,
         state_revision: None,

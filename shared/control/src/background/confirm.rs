@@ -115,6 +115,7 @@ async fn attempt(
         options: &options,
         purpose: None,
         provenance: None,
+        after: &[],
         proposer: &Proposer::drift(),
         actor: &Actor::gate("drift"),
     };

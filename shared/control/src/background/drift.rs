@@ -78,9 +78,10 @@ pub async fn propose_drift_checks(
         }
         let none = || StoreError::Unavailable("the random number generator of the system failed".to_owned());
         let run = RunId::new(context.now, random().ok_or_else(none)?);
-        match propose_drift_check(context, bucket, workspace, &run).await {
+        let is_due = async || Ok(due_since(context.store, workspace, context.now).await?.map(|(_, row)| row));
+        match propose_drift_check(context, bucket, workspace, &run, is_due).await {
             Ok(Turn::Proposed(_)) => schedule.proposed += 1,
-            Ok(Turn::Waits) => schedule.waiting += 1,
+            Ok(Turn::Waits | Turn::Purged) => schedule.waiting += 1,
             Ok(Turn::NotDue) => {}
             Err(error) => schedule.fails(workspace, &error),
         }
@@ -145,18 +146,20 @@ async fn due_since(
 }
 
 /// What the schedule did with one workspace.
-enum Turn {
+pub(super) enum Turn {
     Proposed(Box<Run>),
     Waits,
+    Purged,
     NotDue,
 }
 
-/// Proposes the run of one workspace, if it is still due.
-async fn propose_drift_check(
+/// Proposes the run of one workspace, if `is_due` gives its last check.
+pub(super) async fn propose_drift_check(
     context: &StepContext<'_>,
     bucket: &str,
     workspace: &WorkspaceId,
     run: &RunId,
+    is_due: impl AsyncFn() -> Result<Option<DriftCheckRow>, Error>,
 ) -> Result<Turn, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     let (proposer, actor) = (Proposer::drift(), Actor::gate("drift"));
@@ -165,7 +168,7 @@ async fn propose_drift_check(
             // An earlier attempt was committed, and its answer was lost.
             return Ok(Attempt::Done(Turn::Proposed(Box::new(row.run))));
         }
-        let Some((_, row)) = due_since(store, workspace, now).await? else { return Ok(Attempt::Done(Turn::NotDue)) };
+        let Some(row) = is_due().await? else { return Ok(Attempt::Done(Turn::NotDue)) };
         let Some(applied) = StateTrackerRow::load(store, workspace).await?.tracker.applied else {
             return Ok(Attempt::Done(Turn::NotDue));
         };
@@ -181,6 +184,7 @@ async fn propose_drift_check(
             options: &PlanOptions::default(),
             purpose: None,
             provenance: None,
+            after: &[],
             proposer: &proposer,
             actor: &actor,
         };
@@ -190,7 +194,7 @@ async fn propose_drift_check(
             && purged_bundle(store, workspace, &proposal.bundle).await?.is_some()
         {
             // The next apply brings another bundle.
-            return Ok(Attempt::Done(Turn::Waits));
+            return Ok(Attempt::Done(Turn::Purged));
         }
         Ok(proposed?.map(|run| Turn::Proposed(Box::new(run))))
     })

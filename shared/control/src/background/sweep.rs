@@ -28,6 +28,7 @@ use crate::table::keys::run_key;
 use crate::table::metered::emit;
 use crate::table::rows::RunRow;
 use crate::waiting::apply_hours::run_must_wait;
+use crate::waiting::earlier_runs::{self, Earlier};
 
 /// How long a run may be without an execution before it counts as failed, in seconds. Step Functions lists a new execution with
 /// a delay.
@@ -238,7 +239,12 @@ async fn sweep_run(
             let resumable = match status {
                 Status::AwaitingApproval | Status::Approved if run.plan_expired(now) => true,
                 Status::Proposed | Status::Planning | Status::Approved if row.token.is_some() => {
-                    !run_must_wait(store, run, now).await?
+                    match earlier_runs::of(store, run).await? {
+                        Earlier::Open(_) => false,
+                        // It ends, or takes its place in the queue.
+                        _ if !run.awaited().is_empty() && run.kind == Kind::Applicable => true,
+                        _ => !run_must_wait(store, run, now).await?,
+                    }
                 }
                 _ => false,
             };

@@ -75,7 +75,7 @@ async fn of_principal(
             Some(_) => person_of_role(store, &lost.account, &lost.role).await?,
             None => first_administrator()?,
         };
-        let reads = |action: &Action| matches!(action, Action::Read | Action::ReadLogs);
+        let reads = |action: &Action| matches!(action, Action::Read | Action::ReadLogs | Action::ReadOutputs);
         let grants = grants_of(store, &heir, now).await?;
         if heir != before.person && grants.iter().any(|grant| !grant.spec.actions.iter().all(reads)) {
             effects.push(takes_over(&heir, lost));

@@ -14,7 +14,7 @@ use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
-use crate::actions::propose::{permit, propose_as};
+use crate::actions::propose::{earlier, permit, propose_as};
 use crate::approvals::candidates::Candidates;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
@@ -36,8 +36,16 @@ pub async fn plan_again(
     plan: &Run,
     request: &RequestId,
 ) -> Result<Run, Error> {
-    propose_bundle_of(context, bucket, caller, plan, (Kind::PlanOnly, request), proposer(caller), Provenance::default())
-        .await
+    propose_bundle_of(
+        context,
+        bucket,
+        caller,
+        plan,
+        (Kind::PlanOnly, request, &[]),
+        proposer(caller),
+        Provenance::default(),
+    )
+    .await
 }
 
 /// What an applicable run is made of.
@@ -53,6 +61,8 @@ pub struct ApplyRequest<'a> {
     pub request: RequestId,
     /// The pull request, and what the run repeats.
     pub provenance: Provenance,
+    /// The runs that have to succeed first.
+    pub after: Vec<RunId>,
 }
 
 /// Proposes an applicable run from the bundle of a plan-only run. The people behind the change count as proposers. If one of them has no
@@ -68,7 +78,9 @@ pub async fn apply(
 ) -> Result<Run, Error> {
     context.format.require(Feature::PullRequestCommands)?;
     let plan = request.plan;
-    if plan.kind != Kind::PlanOnly || !matches!(plan.status, Status::Planned | Status::NoChanges) {
+    if plan.kind != Kind::PlanOnly
+        || !(matches!(plan.status, Status::Planned | Status::NoChanges) || plan.lacks_outputs())
+    {
         let message = format!("`{}` is no finished plan-only run: it is `{}`", plan.id, plan.status);
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
@@ -81,7 +93,7 @@ pub async fn apply(
         bucket,
         caller,
         plan,
-        (Kind::Applicable, &request.request),
+        (Kind::Applicable, &request.request, &request.after),
         proposer,
         request.provenance.clone(),
     )
@@ -104,7 +116,7 @@ async fn propose_bundle_of(
     bucket: &str,
     caller: &Caller,
     plan: &Run,
-    (kind, request): (Kind, &RequestId),
+    (kind, request, after): (Kind, &RequestId, &[RunId]),
     proposer: Proposer,
     provenance: Provenance,
 ) -> Result<Run, Error> {
@@ -140,11 +152,13 @@ async fn propose_bundle_of(
         purpose: plan.purpose.as_deref().cloned(),
         make_current: provenance.makes_current,
         rollback: false,
+        after: after.to_vec(),
     };
+    let after = earlier(context, caller, &proposal).await?;
     // A request has one id for each person, so the run's id is as unique.
     let name = format!("{}/{}", caller.person(), request.as_str());
     let run = RunId::new(context.now, Digest::of(name.as_bytes()).raw().first_chunk().copied().unwrap_or_default());
-    propose_as(context, bucket, &proposal, (&proposer, caller.actor()), provenance, &run).await
+    propose_as(context, bucket, &proposal, (&proposer, caller.actor()), provenance, &after, &run).await
 }
 
 /// Cancels a run that a new push or the end of its pull request has replaced. A run that is being applied or has ended stays as it is.

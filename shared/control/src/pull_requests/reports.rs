@@ -40,6 +40,9 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     let mut report = checked(report)?;
     require_workspaces(store, caller, &report).await?;
     require_runs(store, &report).await?;
+    if report.workspaces.iter().any(|one| !one.after.is_empty()) {
+        context.format.require(Feature::Layers)?;
+    }
     if !context.format.allows(Feature::TeamRules) {
         report.unknown_folders.clear();
     }
@@ -140,7 +143,7 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
         return Err(invalid(format!("`push.earlier` and `unknown_folders` must have at most {MOST_LISTED} entries")));
     }
     let mut seen = BTreeSet::new();
-    for ReportedWorkspace { workspace, folder, result } in &mut report.workspaces {
+    for ReportedWorkspace { workspace, folder, result, .. } in &mut report.workspaces {
         if !seen.insert(workspace.clone()) {
             return Err(invalid(format!("`workspaces` has `{workspace}` twice")));
         }

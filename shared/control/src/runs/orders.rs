@@ -2,7 +2,8 @@
 
 use plangate_core::config::workspace::WorkspaceSpec;
 use plangate_core::digest::Digest;
-use plangate_core::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, WorkOrder};
+use plangate_core::outputs::{Offer, Offered, Outputs};
+use plangate_core::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, Source, WorkOrder};
 use plangate_core::protocol::receipt::NEW_IMAGE;
 use plangate_core::run::{PinnedWorkspace, Run};
 use plangate_core::time::Timestamp;
@@ -13,6 +14,7 @@ use serde::Serialize;
 use crate::error::Error;
 use crate::ports::objects::{Objects, order_key, put_same};
 use crate::table::rows::write;
+use crate::workspaces::outputs;
 
 /// What the state machine needs to start the task of a phase. The runner reads everything else from its order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -59,7 +61,34 @@ impl TaskParameters {
 }
 
 /// An order for a run, without the approved plan that an apply order has.
-pub(crate) fn unapproved(
+pub(crate) async fn unapproved(
+    objects: &dyn Objects,
+    run: &Run,
+    pinned: &PinnedWorkspace,
+    phase: Phase,
+    issued_at: Timestamp,
+    expires_at: Timestamp,
+) -> Result<WorkOrder, Error> {
+    let mut order = without_outputs(run, pinned, phase, issued_at, expires_at);
+    for (source, offer) in order.sources.iter_mut().zip(&run.sources) {
+        if let Offered::Published(version) = &offer.outputs {
+            source.outputs = Offered::Published(outputs::read(objects, &offer.workspace, version).await?);
+        }
+    }
+    Ok(order)
+}
+
+fn source(offer: &Offer, spec: &WorkspaceSpec) -> Source {
+    let reads = spec.reads.iter().filter(|read| read.workspace == offer.workspace);
+    Source {
+        workspace: offer.workspace.clone(),
+        name: offer.name.clone(),
+        remote_states: reads.filter_map(|read| read.remote_state.clone()).collect(),
+        outputs: offer.outputs.with(|_| Outputs::default()),
+    }
+}
+
+fn without_outputs(
     run: &Run,
     pinned: &PinnedWorkspace,
     phase: Phase,
@@ -90,6 +119,7 @@ pub(crate) fn unapproved(
         var_files: spec.var_files.clone(),
         options: run.options.clone(),
         providers: spec.providers.clone(),
+        sources: run.sources.iter().map(|offer| source(offer, spec)).collect(),
         sealed: Sealed { bucket: spec.sealed_bucket.clone(), key_arn: spec.sealed_key.clone() },
         approved: None,
     }
@@ -97,7 +127,7 @@ pub(crate) fn unapproved(
 
 /// What the plan order of a run has that an older runner refuses, as advice. Such a runner ends without a receipt.
 pub(crate) fn needs_newer_runner(run: &Run) -> Option<String> {
-    let order = unapproved(run, run.pinned.as_ref()?, Phase::Plan, run.updated_at, run.updated_at);
+    let order = without_outputs(run, run.pinned.as_ref()?, Phase::Plan, run.updated_at, run.updated_at);
     let mut order = serde_json::to_value(order).ok()?;
     Shapes::back_to(Release::V0_1).find_map(|shapes| {
         let unknown = shapes.fit_document("work-order", &mut order).into_iter().next()?;

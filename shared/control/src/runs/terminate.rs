@@ -11,9 +11,11 @@ use plangate_core::time::Timestamp;
 
 use crate::error::Error;
 use crate::limits;
-use crate::ports::store::{Store, Write};
+use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
-use crate::table::keys::{apply_history_key, chain_head_key, lock_key, queue_entry_key, state_tracker_key};
+use crate::table::keys::{
+    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_entry_key, readers_key, state_tracker_key,
+};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
@@ -61,7 +63,7 @@ pub(crate) struct TerminatedRun {
 ///
 /// If the run holds the lock, the same transaction grants it to the next run (`R3`), or quarantines it if the result of an
 /// apply is unknown. The last recorded state follows an apply, and the drift results follow a drift check (`R55`, `R56`). If a plan has to
-/// confirm the apply, the transaction asks for it.
+/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks.
 pub(crate) async fn terminate(
     store: &dyn Store,
     mut row: RunRow,
@@ -114,6 +116,12 @@ pub(crate) async fn terminate(
     let mut writes = vec![row.put()?];
     writes.extend(state.into_iter().chain(drift.writes));
     writes.extend(check.map(|check| check.put()).transpose()?);
+    if before == Status::Applying
+        && row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty())
+    {
+        let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));
+        writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
+    }
     if let (Status::Queued, Some(position)) = (before, row.run.queued_as) {
         writes.push(Write::Delete(queue_entry_key(&workspace, position), 1));
     }

@@ -1,6 +1,6 @@
 //! Step `admit`: an applicable run takes its workspace's lock or a place in its queue, a plan-only run needs neither (`R3`).
 //! While a freeze is active no run is admitted: applicable runs are queued, plan-only runs stay `proposed`. Outside of the hours
-//! of applies, applicable runs are queued too.
+//! of applies, applicable runs are queued too. A run that comes after others stays `proposed` until they have succeeded.
 
 use plangate_core::audit::EventKind;
 use plangate_core::config::DocumentKind;
@@ -22,6 +22,7 @@ use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{LockRow, RunRow};
 use crate::waiting::apply_hours::{queue_must_wait, run_must_wait};
+use crate::waiting::earlier_runs::{self, Earlier};
 use crate::waiting::freeze_state::active_freeze;
 use crate::waiting::queue::QueueEntry;
 
@@ -30,7 +31,7 @@ use crate::waiting::queue::QueueEntry;
 pub enum Admission {
     /// The run may continue, and its execution was resumed.
     Admitted,
-    /// The run waits for the lock or for the end of a freeze. Its execution is resumed then.
+    /// The run waits for the lock, an earlier run or the end of a freeze. Its execution is resumed then.
     Parked,
 }
 
@@ -51,7 +52,17 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
                 // An ended run waits for nothing: the next step reads its status.
                 Ok(ended.map(|_| Admission::Admitted))
             }
-            Status::Proposed => admit_proposed(&store, row, token, now).await,
+            Status::Proposed => match earlier_runs::of(&store, &row.run).await? {
+                Earlier::Succeeded => admit_proposed(&store, row, token, now).await,
+                Earlier::Open(earlier) => {
+                    let note = earlier_runs::note(&store, &earlier, run).await?;
+                    Ok(park_and_repeat(waiting(row, token, now)?.into_iter().chain(note)))
+                }
+                Earlier::Failed(failure) => {
+                    let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), now).await?;
+                    Ok(ended.map(|_| Admission::Admitted))
+                }
+            },
             Status::Queued => park(row, token, now),
             // The run was admitted, and a freeze began or the hours ended before its plan was ordered.
             Status::Planning if row.run.plan_order.is_none() && run_must_wait(&store, &row.run, now).await? => {
@@ -83,11 +94,7 @@ async fn admit_proposed(
     let mut writes = Vec::new();
     if row.run.kind == Kind::PlanOnly {
         if active_freeze(store, &lock).await?.is_some() {
-            // The freeze may have been lifted before the token was stored, so the step reads everything again.
-            return Ok(match waiting(row, token, now)? {
-                Some(write) => Attempt::WriteAndRepeat(vec![write]),
-                None => Attempt::Done(Admission::Parked),
-            });
+            return Ok(park_and_repeat(waiting(row, token, now)?));
         }
         // The run does not take the lock. The unchanged lock proves that no freeze began meanwhile.
         writes.push(lock.check());
@@ -121,6 +128,12 @@ fn park(row: RunRow, token: &str, now: Timestamp) -> Result<Attempt<Admission>, 
         Some(write) => Attempt::Write(vec![write], Admission::Parked),
         None => Attempt::Done(Admission::Parked),
     })
+}
+
+/// What the run waits for may have ended before its token was stored, so the step reads everything again.
+fn park_and_repeat(writes: impl IntoIterator<Item = Write>) -> Attempt<Admission> {
+    let writes = Vec::from_iter(writes);
+    if writes.is_empty() { Attempt::Done(Admission::Parked) } else { Attempt::WriteAndRepeat(writes) }
 }
 
 /// The write that stores the token, unless it is stored already or a later call has stored its own.

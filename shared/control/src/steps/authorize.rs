@@ -62,7 +62,7 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
         match row.run.status {
             Status::Applying => {
                 let ordered_at = row.run.apply.as_ref().map_or(now, |apply| apply.ordered_at);
-                let order = apply_order(&policy_of(&store, &row.run).await?, &row.run, ordered_at)?;
+                let order = apply_order(objects, &policy_of(&store, &row.run).await?, &row.run, ordered_at).await?;
                 let approvals = signed_approvals::load(&store, &row.run).await?;
                 // The apply may have waited for Fargate. Its order is signed, so only `conclude` can end it, with the claim.
                 if lapsed(&store, &row.run, approvals.as_deref(), context).await?.is_some() {
@@ -103,7 +103,7 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
             return Ok(terminate(&store, row, termination, now).await?.map(|_| Authorized::Ended(Status::Failed)));
         }
         row.run.step(Status::Applying, now)?;
-        let bytes = apply_order(&policy, &row.run, now)?;
+        let bytes = apply_order(objects, &policy, &row.run, now).await?;
         let order = Digest::of(&bytes);
         row.run.apply = Some(ApplyRecord {
             order,
@@ -209,11 +209,16 @@ async fn policy_of(store: &dyn Store, run: &Run) -> Result<Policy, Error> {
     pinned_policy(store, &pinned.policy).await
 }
 
-fn apply_order(policy: &Policy, run: &Run, ordered_at: Timestamp) -> Result<Vec<u8>, Error> {
+async fn apply_order(
+    objects: &dyn Objects,
+    policy: &Policy,
+    run: &Run,
+    ordered_at: Timestamp,
+) -> Result<Vec<u8>, Error> {
     let (_, projection) = approved_digests(run)?;
     let pinned = run.pinned.as_ref().ok_or_else(|| invalid("it was not prepared"))?;
     let plan = run.plan.as_ref().ok_or_else(|| invalid("it has no plan"))?;
-    let mut order = orders::unapproved(run, pinned, Phase::Apply, ordered_at, plan.expires_at);
+    let mut order = orders::unapproved(objects, run, pinned, Phase::Apply, ordered_at, plan.expires_at).await?;
     order.approved = Some(ApprovedPlan {
         artifact: plan.artifact.clone(),
         projection,

@@ -23,6 +23,7 @@ use crate::runs::terminate::{TerminatedRun, Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::write;
+use crate::waiting::earlier_runs::wake_later;
 use crate::waiting::queue::wake_holder;
 
 /// Ends a run, and resumes the run that holds the workspace's lock then. `caught` is the name of the error that the state
@@ -73,6 +74,7 @@ pub async fn conclude(
     if ended.lock_granted {
         wake_holder(store, workflow, &ended.run.workspace).await?;
     }
+    wake_later(store, workflow, &ended.run).await?;
     Ok(ended.run)
 }
 

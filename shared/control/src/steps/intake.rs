@@ -21,6 +21,7 @@ use crate::table::keys::{lock_key, state_tracker_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::ChainRow;
+use crate::workspaces::outputs;
 use crate::workspaces::state_tracker::compare_state;
 
 /// Records the plan of a run from its receipt, or ends the run if the plan failed. The plan expires as the workspace says, and
@@ -43,7 +44,7 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
         let key = receipt_key(&row.run.workspace, run, Phase::Plan);
         // `conclude` ends the run, once its task has stopped.
         let receipt = objects.get(&key, None, RECEIPT_LIMIT as u64).await?.ok_or(Error::NoReceipt)?;
-        let plan = match plan_of(&row.run, &receipt, longest_expiry, now) {
+        let mut plan = match plan_of(&row.run, &receipt, longest_expiry, now) {
             Ok(plan) => plan,
             Err(failure) => {
                 if context.format.allows(Feature::FailedPlan) {
@@ -53,6 +54,7 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
                 return Ok(terminate(&store, row, termination, now).await?.map(|_| true));
             }
         };
+        outputs::mark_changed(&store, &row.run.workspace, &mut plan.reads).await?;
         row.run.plan = Some(plan.clone());
         row.run.step(Status::Evaluating, now)?;
         store.prefetch(&[state_tracker_key(&row.run.workspace), lock_key(&row.run.workspace)]).await?;
@@ -77,6 +79,9 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
     let expiry = run.pinned.as_ref().map_or(0, |pinned| pinned.spec.plan_expiry_seconds.min(longest_expiry));
+    let not_offered =
+        || failure(FailureReason::ReceiptInvalid, "the plan has read outputs that its order does not have");
+    let reads = outputs::recorded(run, &planned.reads).ok_or_else(not_offered)?;
     Ok(PlanRecord {
         receipt: Digest::of(&object.bytes),
         caller: receipt.caller,
@@ -92,6 +97,7 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         isolation: receipt.isolation,
         log: receipt.log.filter(|log| is_log_of(run, Phase::Plan, log)),
         approvers: planned.approvers,
+        reads,
         received_at: now,
         expires_at: now.plus_seconds(expiry),
     })

@@ -21,6 +21,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::LockRow;
 use crate::waiting::apply_hours;
 use crate::waiting::freeze_state::active_freeze;
+use crate::workspaces::outputs;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// How long a plan order is valid, in seconds: longer than any task needs to start.
@@ -66,7 +67,8 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
         let (policy, pin_policy) = documents::pin_policy(&store, &policy).await?;
         let pinned = PinnedWorkspace { etag: etag.clone(), spec, policy };
         row.run.updated_at = now;
-        let order = Digest::of(&plan_order(&row.run, &pinned, now)?);
+        row.run.sources = outputs::offers(&store, objects, &workspace, &pinned.spec).await?;
+        let order = Digest::of(&plan_order(objects, &row.run, &pinned, now).await?);
         let roles = Roles { plan: pinned.spec.plan_role.clone(), apply: pinned.spec.apply_role.clone() };
         row.run.pinned = Some(pinned);
         row.run.plan_order = Some(order);
@@ -90,11 +92,17 @@ async fn put_plan_order(objects: &dyn Objects, run: &Run) -> Result<TaskParamete
     let (Some(pinned), Some(digest), Some(at)) = (&run.pinned, run.plan_order, run.plan_ordered_at) else {
         return Err(invalid("the run's record lacks a part of it"));
     };
-    orders::put(objects, run, Phase::Plan, &digest, &plan_order(run, pinned, at)?).await?;
+    orders::put(objects, run, Phase::Plan, &digest, &plan_order(objects, run, pinned, at).await?).await?;
     Ok(TaskParameters::of(run, &pinned.spec, Phase::Plan))
 }
 
-fn plan_order(run: &Run, pinned: &PinnedWorkspace, issued_at: Timestamp) -> Result<Vec<u8>, Error> {
-    let order = orders::unapproved(run, pinned, Phase::Plan, issued_at, issued_at.plus_seconds(PLAN_ORDER_SECONDS));
-    orders::bytes(&order)
+async fn plan_order(
+    objects: &dyn Objects,
+    run: &Run,
+    pinned: &PinnedWorkspace,
+    at: Timestamp,
+) -> Result<Vec<u8>, Error> {
+    orders::bytes(
+        &orders::unapproved(objects, run, pinned, Phase::Plan, at, at.plus_seconds(PLAN_ORDER_SECONDS)).await?,
+    )
 }

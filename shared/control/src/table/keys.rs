@@ -160,6 +160,19 @@ pub(crate) fn confirmation_key(applied: &RunId) -> Key {
 /// The partition of the listing index that has the applies for which a check may have to be proposed.
 pub(crate) const OPEN_CONFIRMATIONS: &str = "CONFIRMATIONS";
 
+/// The key of the mark that the readers of a workspace have to be checked after an apply. It is beside the confirmation.
+pub(crate) fn readers_key(applied: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(applied.clone())), "READERS")
+}
+
+/// The partition of the listing index that has the applies whose readers are not checked yet.
+pub(crate) const UNCHECKED_READERS: &str = "READERS";
+
+/// The key of the runs that wait for a run.
+pub(crate) fn later_runs_key(earlier: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(earlier.clone())), "LATER")
+}
+
 /// The key of a run's review in shadow mode. IAM allows only `review` to write it.
 pub(crate) fn shadow_review_key(run: &RunId) -> Key {
     Key::new(format!("AUTO#{run}"), "SHADOW")

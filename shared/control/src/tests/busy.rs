@@ -10,7 +10,7 @@ use plangate_core::digest::Digest;
 use plangate_core::ids::{RunId, WorkspaceId};
 use plangate_core::record_format::RecordFormat;
 use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Choice, Proposer, Run, Surface};
+use plangate_core::run::{Choice, EarlierRun, Proposer, Run, Surface};
 use plangate_core::time::Timestamp;
 use plangate_core::types::Kind;
 use plangate_wire::{CancelRequest, DecisionRequest, ProposeRequest, Reason};
@@ -149,6 +149,12 @@ impl Busy {
 
     /// Proposes; gives the run.
     pub(crate) async fn propose(&self, workspace: &WorkspaceId, kind: Kind) -> RunId {
+        self.propose_after(workspace, kind, &[]).await
+    }
+
+    /// Proposes a run that comes after others.
+    pub(crate) async fn propose_after(&self, workspace: &WorkspaceId, kind: Kind, after: &[RunId]) -> RunId {
+        let earlier = Vec::from_iter(after.iter().map(|run| EarlierRun { run: run.clone(), name: "earlier".into() }));
         let number = {
             let mut proposed = self.proposed.lock().unwrap();
             *proposed += 1;
@@ -176,12 +182,13 @@ impl Busy {
             on_behalf_of: None,
             options: Default::default(),
             purpose: None,
+            after: after.to_vec(),
         };
         let mut noise = [0; 10];
         noise[..8].copy_from_slice(&number.to_be_bytes());
         loop {
             let id = RunId::new(now(), noise);
-            match propose::propose(&self.context(now()), BUCKET, &request, &proposer, &id).await {
+            match propose::propose(&self.context(now()), BUCKET, &request, &proposer, &earlier, &id).await {
                 Ok(run) => return run.id,
                 Err(error) => self.again(&error).await,
             }

@@ -28,7 +28,7 @@ async fn proposes(world: &World, person: &str, number: u8, bundle: &str, mut req
     request.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
     let proposer = Proposer { person: person.parse().unwrap(), arn: "arn".to_owned(), ..Proposer::drift() };
     let request = serde_json::from_value(request).unwrap();
-    Ok(propose(&world.context(now), BUCKET, &request, &proposer, &RunId::new(now, [number; 10])).await?.id)
+    Ok(propose(&world.context(now), BUCKET, &request, &proposer, &[], &RunId::new(now, [number; 10])).await?.id)
 }
 
 /// Applies a proposal, and returns whether it was shown as a rollback.

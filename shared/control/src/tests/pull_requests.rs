@@ -87,6 +87,7 @@ async fn apply_plan(world: &World, plan: &Run, changed_by: &[&str], has_unknown_
         changed_by,
         has_unknown_person,
         request: request("apply"),
+        after: Vec::new(),
         provenance: Default::default(),
     };
     apply(&world.context(at(20)), BUCKET, &ana, &request).await
@@ -188,6 +189,7 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
         changed_by: Vec::new(),
         has_unknown_person: false,
         request: request("early"),
+        after: Vec::new(),
         provenance: Default::default(),
     };
     let early = refusal(apply(&world.context_at_format(1, context.now), BUCKET, &ana, &early).await);
@@ -373,7 +375,12 @@ async fn people_cancel_their_own_runs_in_a_pull_request() {
 // -- reports ---------------------------------------------------------------------------------------------------------
 
 fn report(workspaces: Vec<(WorkspaceId, ReportedResult)>) -> PullRequestReport {
-    let one = |(workspace, result)| ReportedWorkspace { workspace, folder: "environments/test".to_owned(), result };
+    let one = |(workspace, result)| ReportedWorkspace {
+        workspace,
+        folder: "environments/test".to_owned(),
+        result,
+        after: Vec::new(),
+    };
     let workspaces = workspaces.into_iter().map(one).collect();
     PullRequestReport {
         pull_request: Some(pull_request(42)),

@@ -1,7 +1,7 @@
 //! Races, with the true steps: who comes first is drawn by a seed, call by call. A test prints its seeds; `PLANGATE_SEED=N`
 //! runs that one alone.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_core::audit::{Chain, EventKind};
@@ -184,7 +184,7 @@ fn of_many_approvals_at_once_exactly_the_one_that_completes_the_number_is_the_de
 
 #[test]
 fn an_approval_at_the_moment_at_which_the_plan_expires_is_in_time_or_it_is_none() {
-    let ends = &std::cell::RefCell::new(BTreeMap::<_, usize>::new());
+    let ends = &RefCell::new(BTreeMap::<_, usize>::new());
     race(300, |seed| {
         let gate = &Busy::new(1);
         let id = gate.workspace(0).to_string();
@@ -225,6 +225,61 @@ fn an_approval_at_the_moment_at_which_the_plan_expires_is_in_time_or_it_is_none(
             "the race is not close enough: {ends:?}"
         );
     }
+}
+
+// -- runs after others ---------------------------------------------------------------------------------------------
+
+/// Six runs of three workspaces, each after some of the earlier ones. Some are rejected or withdrawn. Without lost wake-ups there is no sweeper.
+#[test]
+fn a_run_is_planned_once_its_earlier_runs_are_applied_and_ends_with_the_first_that_is_not() {
+    let (stopped, served) = (&Cell::new(0), &Cell::new(0));
+    race_until(
+        || stopped.get() > 0 && served.get() > 0,
+        200,
+        |seed| {
+            let gate = &Busy { loses_a_wake_up_of: seed % 2 * 3, ..Busy::new(3) };
+            let (mut schedule, runs) = (Schedule::new(seed), &RefCell::new(Vec::<RunId>::new()));
+            for number in 0..6 {
+                schedule.start(gate.any_execution());
+                schedule.start(async move {
+                    gate.until(|| runs.borrow().len() == number).await;
+                    pause(draw(2000)).await;
+                    let after: Vec<RunId> = runs.borrow().iter().filter(|_| draw(3) == 0).cloned().collect();
+                    let run = gate.propose_after(&gate.workspace(number as u16 % 3), Kind::Applicable, &after).await;
+                    runs.borrow_mut().push(run.clone());
+                    let are_applied = || after.iter().all(|earlier| gate.status(earlier) == Some(Status::Applied));
+                    if draw(8) == 0 {
+                        pause(draw(3000)).await;
+                        let _ = gate.cancel(&run).await;
+                    }
+                    gate.until(|| gate.status(&run) != Some(Status::Proposed)).await;
+                    if !are_applied() {
+                        let record = gate.world.run(&run).await;
+                        let reason = record.failure.map(|failure| failure.reason.code());
+                        assert!(
+                            record.status == Status::Canceled || reason == Some("earlier-run-failed"),
+                            "{reason:?}"
+                        );
+                        assert_eq!(record.fence, 0, "it never had the lock");
+                        return stopped.set(stopped.get() + 1);
+                    }
+                    gate.until(|| gate.status(&run) == Some(Status::AwaitingApproval) || gate.ended(&run)).await;
+                    assert_ne!(gate.status(&run), Some(Status::Failed));
+                    let _ = gate.decide("bob", &run, if draw(4) == 0 { Choice::Reject } else { Choice::Approve }).await;
+                    served.set(served.get() + after.len());
+                });
+            }
+            if gate.loses_a_wake_up_of > 0 {
+                schedule.start(gate.sweeper(6));
+            }
+            schedule.start(async move {
+                gate.until(|| gate.ends() == 6).await;
+                assert!(clock() < 3_000_000, "a run has waited for the hour after which its execution asks again");
+            });
+            schedule.run();
+            gate.check_all_ended();
+        },
+    );
 }
 
 // -- withdrawals ---------------------------------------------------------------------------------------------------
@@ -325,7 +380,7 @@ fn died(gate: &Busy, stage: &str) -> RunId {
 /// Lets `processes` end a run whose execution has died, at each stage, while the task that it had goes on; it ends once, as
 /// what its stores tell. Gives the ends that there were.
 fn ended_by(count: u64, processes: impl for<'a> Fn(&mut Schedule<'a>, &'a Busy, &'a RunId)) -> BTreeSet<String> {
-    let ends = std::cell::RefCell::new(BTreeSet::new());
+    let ends = RefCell::new(BTreeSet::new());
     let complete = || ends.borrow().len() == ENDS.len();
     race_until(complete, count, |seed| {
         for stage in STAGES {

@@ -294,9 +294,10 @@ impl World {
             on_behalf_of: None,
             options: self.options.lock().unwrap().clone(),
             purpose: Some(Purpose { message: PURPOSE.parse().ok(), ..Purpose::default() }),
+            after: Vec::new(),
         };
         let id = RunId::new(now, [number; 10]);
-        propose::propose(&self.context(now), BUCKET, &request, &proposer, &id).await
+        propose::propose(&self.context(now), BUCKET, &request, &proposer, &[], &id).await
     }
 
     pub(crate) async fn run(&self, run: &RunId) -> Run {
@@ -431,6 +432,7 @@ impl World {
             lock_file: LockFile::None,
             state,
             approvers: self.approvers.lock().unwrap().clone(),
+            reads: Vec::new(),
         });
         self.write_receipt(&receipt);
     }

@@ -67,7 +67,10 @@ pub async fn statuses(
 }
 
 /// The last run of each workspace that has one.
-async fn last_runs(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTreeMap<WorkspaceId, LastRun>, Error> {
+pub(crate) async fn last_runs(
+    store: &dyn Store,
+    workspaces: &[WorkspaceId],
+) -> Result<BTreeMap<WorkspaceId, LastRun>, Error> {
     let ledgers = read(store, workspaces, |workspace| chain_head_key(&Chain::Workspace(workspace.clone()))).await?;
     let noted = |workspace: &WorkspaceId| ledgers.get(workspace)?.attributes.get(LAST_RUN)?.parse::<RunId>().ok();
     let mut runs: BTreeMap<WorkspaceId, RunId> =

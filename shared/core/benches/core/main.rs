@@ -7,7 +7,7 @@
 //! compared speeds are measured alternately.
 //!
 //! Then audits of a thousand and of ten thousand events are verified. The time for one event may grow by a limited
-//! factor only.
+//! factor only. And a change of 200 workspaces has to be ordered within a second.
 //!
 //! The limits apply to documents like real ones: a quarter of the document is `resource_changes`, and few resources
 //! change. A document in which every resource changes is measured too, without a limit. It needs more memory than its
@@ -17,6 +17,7 @@
 
 mod audit;
 mod measure;
+mod ordering;
 mod plans;
 
 use std::process::{Command, ExitCode, Stdio};
@@ -53,6 +54,7 @@ fn main() -> Outcome<ExitCode> {
             println!("{}", figures.iter().map(f64::to_string).collect::<Vec<_>>().join(" "));
             Ok(ExitCode::SUCCESS)
         }
+        Some("ordering") => ordering::seconds(200).map(|_| ExitCode::SUCCESS),
         Some("--bench") => compare(),
         // `cargo test` starts benchmarks too, but the results of an unoptimised build are meaningless.
         _ => Ok(ExitCode::SUCCESS),
@@ -154,6 +156,9 @@ fn compare_in(folder: &std::path::Path) -> Outcome<ExitCode> {
     let growth = audit::compare()?;
     if growth > MOST_GROWTH {
         broken.push(format!("verifying grows by {growth:.2} per event, at most {MOST_GROWTH}"));
+    }
+    if ordering::seconds(200)? > 1.0 {
+        broken.push("ordering 200 workspaces takes more than a second".to_owned());
     }
     for bound in &broken {
         println!("BROKEN {bound}");

@@ -25,6 +25,8 @@ pub enum Action {
     Read,
     /// Read the logs of the phases.
     ReadLogs,
+    /// Read the published outputs, and the addresses of the resources.
+    ReadOutputs,
     /// Propose runs.
     Propose,
     /// Propose runs that destroy everything. It needs [`Self::Propose`] too.

@@ -20,7 +20,7 @@ pub struct RepositorySettings {
     #[schemars(with = "Option<Vec<String>>")]
     pub include: Vec<String>,
     /// The workspaces of each folder. In a folder, `*` is any name or part of a name, and the same text replaces a `*`
-    /// in the workspace and in its `var_files`. A folder that is named itself wins over patterns, and of these the one
+    /// in the workspace, its `var_files` and `after`. A folder that is named itself wins over patterns, and of these the one
     /// with the fewest `*`.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<BTreeMap<String, Workspaces>>")]
@@ -59,6 +59,10 @@ pub struct Assignment {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "variables")]
     #[schemars(with = "BTreeMap<String, VariableValue>")]
     pub variables: BTreeMap<String, Value>,
+    /// Workspaces, by id or name, that are applied before this one if a change touches both. See docs/guides/layers.md#order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_several")]
+    #[schemars(with = "Option<Names>")]
+    pub after: Vec<String>,
 }
 
 // With serde's own code for untagged enums, an error would name neither the field nor its line.
@@ -92,6 +96,22 @@ impl<'de> Deserialize<'de> for Workspaces {
 fn workspace<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     Option::deserialize(deserializer)?
         .ok_or_else(|| D::Error::custom("`workspace` needs the name or the id of a workspace"))
+}
+
+/// One name, or a list of them.
+#[derive(Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "`after` needs the name or the id of a workspace, or a list of them")]
+enum Names {
+    One(String),
+    Several(Vec<String>),
+}
+
+fn one_or_several<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    Ok(match Option::deserialize(deserializer)? {
+        None => Vec::new(),
+        Some(Names::One(name)) => vec![name],
+        Some(Names::Several(names)) => names,
+    })
 }
 
 /// Reads the values of variables. YAML reads the version 1.10 as the number 1.1, so such numbers have to be texts. An engine
@@ -166,6 +186,7 @@ impl RepositorySettings {
             workspace: fill(&assignment.workspace, &captured),
             var_files: assignment.var_files.iter().map(|file| fill(file, &captured)).collect(),
             variables: assignment.variables,
+            after: assignment.after.iter().map(|name| fill(name, &captured)).collect(),
         };
         Ok(Some(Rule { pattern, assignments: assignments.into_iter().map(filled).collect() }))
     }

@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::config::approval_budget::ApprovalBudget;
 use crate::config::providers::ProviderSources;
 use crate::config::pull_requests::PullRequestRules;
+use crate::config::reads::{self, MOST_READERS, MOST_READS, Read};
 use crate::config::reviewer::ReviewerBinding;
 use crate::config::task_size::TaskSize;
 use crate::config::{SpecError, plain, require, slack_id};
@@ -243,6 +244,14 @@ pub struct WorkspaceSpec {
     /// docs/configurations.md#private-registries-and-mirrors.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
+    /// The workspaces whose outputs the configuration reads. In one change, they are applied first. See docs/guides/layers.md.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_READS))]
+    pub reads: Vec<Read>,
+    /// The ids of the workspaces that may read the published outputs of this one.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_READERS))]
+    pub output_readers: Vec<WorkspaceId>,
     /// The id of the guardrail policy.
     pub policy: DocumentId,
     /// How long a plan may take, in minutes. Without it, the limit of the runner's image applies: 50 minutes. In
@@ -460,6 +469,8 @@ impl WorkspaceSpec {
         if let Some(providers) = &self.providers {
             providers.validate(id)?;
         }
+        reads::validate(&self.reads, id)?;
+        require("output_readers", self.output_readers.len() <= MOST_READERS, "has at most 1000 entries")?;
         let expiry = (60..=LONGEST_PLAN_EXPIRY).contains(&self.plan_expiry_seconds);
         require("plan_expiry_seconds", expiry, "is between 60 and 604800")?;
         let manages = !(self.manages_gate && self.automatic_approval);

@@ -182,7 +182,9 @@ fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<
     }
     if policy.deny_program_execution {
         findings.extend(facts.provisioners.iter().map(|(address, _)| Finding::at(Reason::ProgramExecution, address)));
-        let sources = PROGRAM_TYPES.iter().filter_map(|kind| facts.sources.get(*kind));
+        let is_replaced = |block: &String| facts.setup.as_ref().is_some_and(|all| all.replaced_states.contains(block));
+        let sources =
+            PROGRAM_TYPES.iter().filter_map(|kind| facts.sources.get(*kind)?.iter().find(|block| !is_replaced(block)));
         findings.extend(sources.map(|address| Finding::at(Reason::ProgramExecution, address)));
         let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
         findings.extend(facts.programs.iter().map(|[address, path]| Finding {

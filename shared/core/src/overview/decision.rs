@@ -78,6 +78,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
         facts.extend((!others.is_empty()).then(|| Fact::new("also", others, Weight::Plain)));
     }
     facts.extend(accounts(run));
+    facts.extend(layers(run));
     facts.extend(new_versions(run));
     facts
         .extend(run.engine_warnings.as_ref().map(|all| Fact::new("warnings", inert(&all.to_string()), Weight::Notice)));
@@ -255,6 +256,23 @@ fn source(purpose: &Purpose, proposer: &str) -> Option<String> {
     let repository = purpose.repository.as_ref().filter(|name| !request.contains(&format!("://{}/", name.as_str())));
     parts.extend(repository.map(|name| format!("of {}", inert(name.as_str()))));
     (!parts.is_empty()).then(|| parts.join(" "))
+}
+
+/// The workspaces that the run comes after, and those whose outputs it has read.
+fn layers(run: &Run) -> Vec<Fact> {
+    let mut facts = Vec::from_iter(
+        (!run.after.is_empty())
+            .then(|| Fact::new("after", inert(&run.earlier_names()).replace('`', ""), Weight::Plain)),
+    );
+    let mut reads: Vec<_> = run.reads().iter().collect();
+    reads.sort_by_key(|read| !read.changed);
+    if let Some(first) = reads.first() {
+        let mut names: Vec<String> = reads.iter().take(NAMED).map(|read| inert(&read.to_string())).collect();
+        names.extend((reads.len() > NAMED).then(|| format!("{} more", reads.len() - NAMED)));
+        let weight = if first.changed { Weight::Notice } else { Weight::Plain };
+        facts.push(Fact::new("reads", format!("outputs of {}", names.join(", ")), weight));
+    }
+    facts
 }
 
 /// The provider versions that the last applied run did not have.

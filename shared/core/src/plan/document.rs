@@ -226,6 +226,12 @@ impl<'a> PlanDocument<'a> {
         accounts.next().filter(|first| accounts.all(|other| other == *first))
     }
 
+    /// Whether an apply changes an output.
+    #[must_use]
+    pub fn changes_outputs(&self) -> bool {
+        self.planned.outputs.iter().any(|output| !output.actions.is_no_op())
+    }
+
     /// The options of the plan, if the runner recorded them.
     pub(crate) fn options(&self) -> Option<&PlanOptions> {
         self.origin.as_ref().map(|origin| &origin.options)

@@ -22,6 +22,8 @@ pub struct PlanSetup {
     pub dynamic_blocks: Option<BTreeSet<String>>,
     /// The warnings of the plan.
     pub warnings: EngineWarnings,
+    /// The `terraform_remote_state` blocks of which every instance has read published outputs in place of its backend.
+    pub replaced_states: BTreeSet<String>,
 }
 
 /// The version of a provider in a run.

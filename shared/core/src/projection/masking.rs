@@ -170,7 +170,7 @@ fn collect_below<'d>(node: DiffNode<'_, 'd>, redacted: &[&Pattern], path: &mut S
 }
 
 /// Whether a redaction hides `path`. Redactions apply to paths inside a resource and never to the whole resource.
-fn is_redacted(redacted: &[&Pattern], path: &str) -> bool {
+pub(super) fn is_redacted(redacted: &[&Pattern], path: &str) -> bool {
     !path.is_empty() && redacted.iter().any(|pattern| pattern.matches(path))
 }
 

@@ -1,12 +1,14 @@
 //! The sensitive strings of a plan, a state and a variable, for hiding them where the engine and its providers repeat them, as in
 //! a log. The exceptions of projections hold here too.
 
+use crate::pattern::Pattern;
 use crate::plan::document::PlanDocument;
 use crate::plan::json::{ReadResult, Reader};
 use crate::plan::path::{self, PathStep};
 use crate::plan::value::Value;
 use crate::projection::collect::masked_strings;
-use crate::projection::echo::{MaskedStrings, SensitiveText, is_plain_parameter};
+use crate::projection::echo::{MaskedStrings, Secrets, SensitiveText, is_plain_parameter};
+use crate::projection::masking::is_redacted;
 use crate::projection::redactions::Redactions;
 use crate::projection::rules::Rules;
 
@@ -20,7 +22,31 @@ pub fn sensitive_texts_of_plan(document: &PlanDocument<'_>, redactions: &Redacti
 #[must_use]
 pub fn sensitive_texts_of_state(state: &[u8]) -> Vec<SensitiveText> {
     let mut masked = MaskedStrings::new(Rules::NEWEST);
-    let read = Reader::new(state).and_then(|mut reader| {
+    // A damaged state ends the phase elsewhere. The strings before the damage are hidden all the same.
+    drop(read_state(state, &Redactions::nothing(), &mut masked));
+    masked.into_texts()
+}
+
+impl Secrets {
+    /// The search for the secrets of the state that the apply of `document` has written. `known` are further marked strings.
+    /// `None` if the state cannot be read.
+    #[must_use]
+    pub fn after_apply(
+        document: &PlanDocument<'_>,
+        state: &[u8],
+        redactions: &Redactions,
+        known: &[SensitiveText],
+    ) -> Option<Self> {
+        let mut masked = masked_strings(document, redactions, Rules::NEWEST);
+        masked.within("", false);
+        known.iter().for_each(|known| masked.add_at("", &Value::String(known.text.as_str().into())));
+        read_state(state, redactions, &mut masked).ok()?;
+        Some(masked.into_echoes(&redactions.public).newest)
+    }
+}
+
+fn read_state<'d>(state: &'d [u8], redactions: &Redactions, masked: &mut MaskedStrings<'d>) -> ReadResult<()> {
+    Reader::new(state).and_then(|mut reader| {
         reader.object(|reader, key| match key.as_ref() {
             "outputs" => reader.object(|reader, _| {
                 let output = Value::read(reader)?;
@@ -29,13 +55,10 @@ pub fn sensitive_texts_of_state(state: &[u8]) -> Vec<SensitiveText> {
                 }
                 Ok(())
             }),
-            "resources" => reader.array(|reader, _| read_resource(reader, &mut masked)),
+            "resources" => reader.array(|reader, _| read_resource(reader, redactions, masked)),
             _ => reader.skip(),
         })
-    });
-    // A damaged state ends the phase elsewhere. The strings before the damage are hidden all the same.
-    drop(read);
-    masked.into_texts()
+    })
 }
 
 /// The strings in the value of a sensitive variable. `value` is JSON.
@@ -48,7 +71,11 @@ pub fn sensitive_texts_of_variable(value: &[u8]) -> Vec<SensitiveText> {
     masked.into_texts()
 }
 
-fn read_resource<'d>(reader: &mut Reader<'d>, masked: &mut MaskedStrings<'d>) -> ReadResult<()> {
+fn read_resource<'d>(
+    reader: &mut Reader<'d>,
+    redactions: &Redactions,
+    masked: &mut MaskedStrings<'d>,
+) -> ReadResult<()> {
     // Engines write the type first.
     let mut kind = "".into();
     reader.object(|reader, key| match key.as_ref() {
@@ -59,6 +86,7 @@ fn read_resource<'d>(reader: &mut Reader<'d>, masked: &mut MaskedStrings<'d>) ->
             masked.within(&kind, is_plain_parameter(&kind, [attributes]));
             let marked = instance.field("sensitive_attributes").map(Value::elements).unwrap_or_default();
             marked.iter().for_each(|steps| add_marked(attributes, steps.elements(), masked));
+            add_withheld(attributes, &redactions.paths_for(&kind), &mut String::new(), masked);
             Ok(())
         }),
         _ => reader.skip(),
@@ -88,6 +116,23 @@ fn add_marked<'d>(attributes: &Value<'d>, steps: &[Value<'d>], masked: &mut Mask
         marked = part;
     }
     masked.add_at(&path, without_type(marked));
+}
+
+/// Adds the parts of `stored`, which is at `path` of a resource, that the policy withholds.
+fn add_withheld<'d>(stored: &Value<'d>, redacted: &[&Pattern], path: &mut String, masked: &mut MaskedStrings<'d>) {
+    let value = without_type(stored);
+    if is_redacted(redacted, path) {
+        masked.add_withheld(value);
+    } else if !redacted.is_empty() {
+        let fields = value.fields().iter().map(|(name, field)| (PathStep::Key(name), field));
+        let elements = value.elements().iter().enumerate().map(|(at, element)| (PathStep::Position(at), element));
+        let length = path.len();
+        for (step, part) in fields.chain(elements) {
+            path::push(path, step);
+            add_withheld(part, redacted, path, masked);
+            path.truncate(length);
+        }
+    }
 }
 
 /// A state stores a value of a dynamic type together with that type, and words like `string` are no secrets.

@@ -108,6 +108,24 @@ pub fn result_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("results/{workspace}/{run}.json")
 }
 
+/// The key of the [`Head`](crate::outputs::Head) of a workspace's outputs. It is the only object that is overwritten.
+#[must_use]
+pub fn outputs_head_key(workspace: &WorkspaceId) -> String {
+    format!("outputs/{workspace}/head.json")
+}
+
+/// The key of the [`Outputs`](crate::outputs::Outputs) that an apply has published.
+#[must_use]
+pub fn outputs_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/outputs.json")
+}
+
+/// The key of the addresses that an apply has published: a JSON list.
+#[must_use]
+pub fn resources_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/resources.json")
+}
+
 /// The key of a phase's log, or of its first part.
 #[must_use]
 pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {

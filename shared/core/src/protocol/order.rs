@@ -7,16 +7,18 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::config::providers::ProviderSources;
+use crate::config::reads::RemoteState;
 use crate::config::workspace::{Engine, Estate, SecretReference, StateLocation};
 use crate::digest::Digest;
 use crate::ids::{RunId, WorkspaceId};
+use crate::outputs::{Offered, Outputs, SOURCES_LIMIT};
 use crate::state::StateIdentity;
 use crate::time::Timestamp;
 use crate::types::{Kind, LockFile, Phase, PlanOptions, RedactionRule, StoredObject};
 use crate::untrusted::{self, UntrustedError};
 
 /// The maximum size of an order, in bytes.
-pub const ORDER_LIMIT: usize = 256 * 1024;
+pub const ORDER_LIMIT: usize = SOURCES_LIMIT + 1024 * 1024;
 
 schema_tag!(pub OrderSchema = "plangate.work-order.v1");
 
@@ -49,7 +51,7 @@ pub struct Sealed {
     pub key_arn: String,
 }
 
-/// An order to the runner; at most 262144 bytes. An apply has `approved` and detached signatures, and a plan has
+/// An order to the runner; at most 262144 bytes, and 9 MiB with `sources`. An apply has `approved` and detached signatures, and a plan has
 /// neither.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -111,11 +113,29 @@ pub struct WorkOrder {
     /// The settings for private registries and mirrors of providers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
+    /// The workspaces whose outputs the configuration can read. Both orders of a run have the same.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub sources: Vec<Source>,
     /// The storage for the artifact.
     pub sealed: Sealed,
     /// The approved plan. Present exactly if the phase is apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub approved: Option<ApprovedPlan>,
+}
+
+/// A workspace whose outputs a configuration can read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Source {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// Its name, or its id if it may not be read.
+    pub name: String,
+    /// The locations at which `terraform_remote_state` blocks look for its state.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub remote_states: Vec<RemoteState>,
+    /// Its outputs. The runner compares them with what the workspace itself has published.
+    pub outputs: Offered<Outputs>,
 }
 
 /// The approved plan, identified by its exact content.

@@ -112,6 +112,9 @@ pub struct Planned {
     /// The people who can sign the approval, if the workspace requires signed approvals.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub approvers: Option<ApproversSummary>,
+    /// The workspaces whose outputs the plan has read.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub reads: Vec<WorkspaceId>,
 }
 
 /// The result of an apply phase.

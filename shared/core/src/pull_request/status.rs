@@ -38,6 +38,8 @@ pub enum Outcome<'a> {
     Expected,
     /// The pipeline could not propose it, for this reason.
     NotPlanned(&'a str),
+    /// It can be planned only when these workspaces are applied, because it reads their outputs.
+    Deferred(&'a str),
     /// Its newest run.
     Run(&'a Run),
     /// The workspace runs a commit that contains this one: that of this run.
@@ -71,6 +73,11 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
         Outcome::Unassigned => Summary::new(State::Passed, "Not affected: `plangate.yaml` gives it no folder"),
         Outcome::Expected => Summary::new(State::Running, "Waits for the pipeline"),
         Outcome::NotPlanned(why) => Summary::new(State::Failed, format!("Not planned: {}", why.replace('\n', " "))),
+        Outcome::Deferred(sources) => {
+            let state =
+                if (apply, stage) == (ApplyTime::BeforeMerge, Stage::Open) { State::Waiting } else { State::Passed };
+            Summary::new(state, format!("Planned after the apply of {sources}"))
+        }
         Outcome::AppliedWith(run) => Summary::new(State::Passed, format!("Applied with {}", run.short_name())),
         Outcome::Undone(run) => {
             Summary::new(State::Waiting, format!("Replaced by {}, which lacks this commit", run.short_name()))
@@ -102,6 +109,9 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
         Status::Queued => Summary::new(State::Running, QUEUED),
         Status::Planning | Status::Applying if run.waits_for_capacity.is_some() => {
             Summary::new(State::Running, "Waits for capacity of Fargate")
+        }
+        Status::Proposed if !run.after.is_empty() => {
+            Summary::new(State::Running, format!("Waits for {}", run.earlier_names()))
         }
         Status::Proposed | Status::Planning => Summary::new(State::Running, "The plan is being made"),
         Status::Evaluating | Status::Reviewing => Summary::new(State::Running, "The plan is being checked"),

@@ -247,6 +247,7 @@ impl Team {
             workspace: workspace(1),
             folder: String::new(),
             result: ReportedResult::Planned { run },
+            after: Vec::new(),
         }];
         let pull_request = number.map(|number| PullRequestId { number, ..id() });
         let report = PullRequestReport { pull_request, push, commit, workspaces, unknown_folders: Vec::new() };
@@ -379,6 +380,7 @@ impl Team {
                 lock_file: LockFile::None,
                 state: before,
                 approvers: None,
+                reads: Vec::new(),
             });
         } else {
             let claim = Claim {

@@ -78,6 +78,8 @@ impl Class {
             | F::EngineVersionMismatch
             | F::BackendMismatch
             | F::SecretUnavailable
+            | F::OutputsUnavailable
+            | F::OutputWithheld
             | F::InitFailed
             | F::PlanErrored
             | F::PlanTimedOut
@@ -89,6 +91,8 @@ impl Class {
             | F::NoApprover
             | F::DestroyNotPermitted
             | F::WorkspaceReserved
+            | F::OutputsChanged
+            | F::EarlierRunFailed
             | F::ApprovalsLapsed => Self::Overtaken,
             F::ApplyErrored | F::EstateUnavailable | F::ApproversInvalid => Self::Estate,
             F::PlanTaskFailed | F::ApplyNotStarted | F::ExecutionAborted => Self::Task,

@@ -86,6 +86,8 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         sealed_bucket,
         sealed_key,
         providers,
+        reads,
+        output_readers,
         plan_expiry_seconds,
         automatic_approval,
         automatic_approval_budget,
@@ -138,6 +140,17 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         replaced.iter().filter(|(_, is_replaced)| *is_replaced).map(|(field, _)| *field).collect();
     if !replaced.is_empty() {
         effects.push((EffectKind::WeakerWorkspace, format!("{} changes", in_code(&replaced))));
+    }
+    let readers = after.output_readers.iter().filter(|reader| !output_readers.contains(reader));
+    let readers: Vec<&str> = readers.map(WorkspaceId::as_str).collect();
+    if !readers.is_empty() {
+        effects.push((EffectKind::NewRight, format!("{} can read its outputs", in_code(&readers))));
+    }
+    // Their values reach plans that may be approved automatically.
+    let sources = after.reads.iter().filter(|read| !reads.contains(read));
+    let sources: Vec<&str> = sources.map(|read| read.workspace.as_str()).collect();
+    if !sources.is_empty() {
+        effects.push((EffectKind::WeakerWorkspace, format!("it takes values from {}", in_code(&sources))));
     }
     if after.plan_expiry_seconds > *plan_expiry_seconds {
         let text = format!(

@@ -116,7 +116,7 @@ impl<'a> GuardFacts<'a> {
         match (mode.as_deref(), kind) {
             (Some("managed"), Some(_)) => {}
             (Some("data" | "ephemeral"), Some(kind)) => {
-                self.sources.entry(kind).or_insert(address);
+                self.sources.entry(kind).or_default().push(address);
             }
             _ => self.set_not_understood(SECTION),
         }

@@ -20,8 +20,8 @@ pub(crate) struct GuardFacts<'a> {
     pub(crate) failed_checks: Vec<Cow<'a, str>>,
     /// Blocks with a provisioner: the address of the block and the type of the provisioner.
     pub(crate) provisioners: Vec<(String, Cow<'a, str>)>,
-    /// Types of data sources and ephemeral resources in the configuration, each with its first address.
-    pub(crate) sources: BTreeMap<Cow<'a, str>, String>,
+    /// Types of data sources and ephemeral resources in the configuration, each with the addresses of its blocks.
+    pub(crate) sources: BTreeMap<Cow<'a, str>, Vec<String>>,
     /// Full names of the providers in the configuration.
     pub(crate) providers: Vec<Cow<'a, str>>,
     /// Where the AWS providers among them act.

@@ -149,6 +149,6 @@ fn blocks_that_run_programs_are_found_in_modules() {
     let facts = document.facts();
     assert_eq!(facts.not_understood, None);
     assert_eq!(facts.provisioners, [("module.m.null_resource.y".to_owned(), "local-exec".into())]);
-    assert_eq!(facts.sources.get("external").map(String::as_str), Some("data.external.x"));
+    assert_eq!(facts.sources["external"], ["data.external.x"]);
     assert_eq!(facts.providers, ["registry.example/a/aws"]);
 }

@@ -243,7 +243,7 @@ impl Secrets {
         self.whole.iter().any(|secret| search.is_in(secret))
     }
 
-    pub(super) fn is_in_number(&self, digits: &str) -> bool {
+    pub(crate) fn is_in_number(&self, digits: &str) -> bool {
         // Of the short secrets, only the withheld ones are searched for anywhere.
         if PORTS.contains(&digits) { self.copies.short.is_in(digits, false) } else { self.is_in(digits) }
     }

@@ -1,0 +1,46 @@
+//! The route that returns what a workspace has published.
+
+use plangate_control::access::Caller;
+use plangate_control::documents::known_workspace;
+use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::outputs;
+use plangate_control::workspaces::state_tracker::StateTrackerRow;
+use plangate_control::{Error, Refusal};
+use plangate_core::config::grant::Action;
+use plangate_core::ids::WorkspaceId;
+use plangate_core::outputs::Head;
+use plangate_core::protocol::keys::resources_key;
+use plangate_wire::{Download, OutputsAnswer, Reason};
+
+use crate::api::context::RequestContext;
+use crate::events::api_gateway::HttpAnswer;
+
+/// `GET /v1/workspaces/{id}/outputs`.
+pub(crate) async fn get(context: &RequestContext<'_>, caller: &Caller, id: &str) -> Result<HttpAnswer, Error> {
+    let RequestContext { store, objects, presigner, .. } = *context;
+    let workspace: WorkspaceId =
+        id.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "this is no id of a workspace"))?;
+    caller.require(Action::ReadOutputs, Some(&workspace))?;
+    known_workspace(store, &workspace).await?;
+    let Some(Head { current, changing }) = outputs::head(objects, &workspace).await? else {
+        let message = "the workspace has published nothing yet. Each apply publishes, also that of a run without changes after \
+            `plangate propose --again RUN --make-current`";
+        return Err(Refusal::new(Reason::NotThereYet, message).into());
+    };
+    let key = resources_key(&workspace, &current.run);
+    let Some((bytes, Some(digest))) = objects.head(&key).await? else {
+        return Err(Error::RecordInvalid {
+            what: "the addresses of a workspace",
+            error: "they are missing".to_owned(),
+        });
+    };
+    let published = RunRow::find(store, &current.run).await?.and_then(|row| row.run.apply?.state_after);
+    let seen = StateTrackerRow::load(store, &workspace).await?.tracker.seen;
+    let answer = OutputsAnswer {
+        outdated: changing.is_some() || published.zip(seen).is_some_and(|(published, seen)| published != seen.state),
+        outputs: outputs::read(objects, &workspace, &current).await?,
+        resources: Download { url: presigner.get(&key).await?.url, bytes, digest },
+        run: current.run,
+    };
+    Ok(HttpAnswer::of(200, &answer)?)
+}

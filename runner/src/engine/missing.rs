@@ -1,0 +1,50 @@
+//! What the errors of an engine have missed, to tell a missing output from other faults.
+
+use std::collections::BTreeSet;
+
+use serde_json::Value;
+
+/// The most fields that are remembered.
+const FIELDS: usize = 100;
+
+/// What errors have missed.
+#[derive(Clone, Default)]
+pub struct Missing {
+    /// Whether `terraform_remote_state` has found no state.
+    pub state: bool,
+    /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
+    pub fields: BTreeSet<String>,
+}
+
+impl std::fmt::Debug for Missing {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Missing").field("state", &self.state).finish_non_exhaustive()
+    }
+}
+
+impl Missing {
+    /// Reads a line with an error.
+    pub(super) fn learn(&mut self, line: &str) {
+        let Ok(message) = serde_json::from_str::<Value>(line) else { return };
+        let part = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
+        let named = match part("/diagnostic/summary") {
+            "Unable to find remote state" => {
+                self.state = true;
+                return;
+            }
+            "Unsupported attribute" | "Error in function call" | "Invalid function argument" => {
+                part("/diagnostic/detail")
+            }
+            // Only the marked code has the key.
+            "Invalid index" => {
+                let offset = |pointer| usize::try_from(message.pointer(pointer)?.as_u64()?).ok();
+                let range = offset("/diagnostic/snippet/highlight_start_offset")
+                    .zip(offset("/diagnostic/snippet/highlight_end_offset"));
+                range.and_then(|(start, end)| part("/diagnostic/snippet/code").get(start..end)).unwrap_or_default()
+            }
+            _ => return,
+        };
+        let name = named.rsplit('"').nth(1).filter(|_| self.fields.len() < FIELDS);
+        self.fields.extend(name.map(str::to_owned));
+    }
+}

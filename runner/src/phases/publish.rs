@@ -1,0 +1,77 @@
+//! Publishes the outputs and addresses of the state after an apply. A plan runs code that nobody has reviewed, so it publishes nothing.
+
+use plangate_core::digest::Digest;
+use plangate_core::outputs::{HEAD_LIMIT, Head, Publication};
+use plangate_core::plan::document::PlanDocument;
+use plangate_core::projection::{Redactions, Secrets, published};
+use plangate_core::protocol::keys::{outputs_head_key, outputs_key, resources_key};
+use plangate_core::record_format::Feature;
+use plangate_core::untrusted;
+use serde::Serialize;
+
+use crate::cloud::{LocalFile, Place};
+use crate::error::{Result, RunnerError, io};
+use crate::folder::Folder;
+use crate::phase_context::PhaseContext;
+use crate::stop::Stop;
+
+/// The plan that is applied, which knows secrets that its state does not mark.
+pub(super) struct Publisher {
+    pub(super) document: Vec<u8>,
+    pub(super) redactions: Redactions,
+}
+
+impl Publisher {
+    /// Tells readers that the outputs are about to change, if they are. The mark stays if the apply ends without a publication.
+    pub(super) fn announce(&self, context: &mut PhaseContext<'_>, folder: &Folder) {
+        let changes = || PlanDocument::parse_untrusted(&self.document).is_ok_and(|plan| plan.changes_outputs());
+        let key = outputs_head_key(&context.order.workspace);
+        if is_enabled(context)
+            && changes()
+            // The role may not list objects, so the first apply gets an error here.
+            && let Ok(Some(found)) = context.cloud.fetch(Place { bucket: &context.config.exchange_bucket, key: &key }, HEAD_LIMIT as u64)
+            && let Ok(head) = untrusted::parse::<Head>("head", &found.bytes, HEAD_LIMIT)
+            && let Err(error) = write(context, folder, &key, &Head { changing: Some(context.order.run.clone()), ..head })
+        {
+            context.log.text(&format!("plangate: readers were not told that outputs change: {error}"));
+        }
+    }
+
+    /// Publishes what the `state` after the apply has. A failure leaves the apply as it is.
+    pub(super) fn publish(&self, context: &mut PhaseContext<'_>, folder: &Folder, state: &[u8]) {
+        if is_enabled(context) {
+            let said = self.attempt(context, folder, state).unwrap_or_else(|error| {
+                format!("the outputs were not published (`make install` updates the roles of a workspace): {error}")
+            });
+            context.log.text(&format!("plangate: {said}"));
+        }
+    }
+
+    fn attempt(&self, context: &PhaseContext<'_>, folder: &Folder, state: &[u8]) -> Result<String> {
+        let (workspace, run) = (&context.order.workspace, &context.order.run);
+        let document = PlanDocument::parse_untrusted(&self.document).ok();
+        let known = context.log.masker().texts();
+        let secrets = document.and_then(|document| Secrets::after_apply(&document, state, &self.redactions, known));
+        let (outputs, resources) = secrets
+            .and_then(|secrets| published(state, &secrets))
+            .ok_or_else(|| RunnerError::gate("the state cannot be read"))?;
+        write(context, folder, &outputs_key(workspace, run), &outputs)?;
+        write(context, folder, &resources_key(workspace, run), &resources)?;
+        let current = Publication { run: run.clone(), digest: outputs.digest() };
+        write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None })?;
+        Ok(format!("outputs: {} published, {} withheld", outputs.values.len(), outputs.withheld.len()))
+    }
+}
+
+fn is_enabled(context: &PhaseContext<'_>) -> bool {
+    context.invocation.record_format.allows(Feature::Layers)
+}
+
+fn write(context: &PhaseContext<'_>, folder: &Folder, key: &str, content: &impl Serialize) -> Result<()> {
+    let bytes = serde_json::to_vec(content).map_err(|_| RunnerError::gate("the outputs cannot be written"))?;
+    let path = folder.scratch();
+    std::fs::write(&path, &bytes).map_err(io("write the outputs"))?;
+    let file = LocalFile { path: &path, digest: Digest::of(&bytes), bytes: bytes.len() as u64 };
+    // An apply that was told to stop has changed the state all the same.
+    context.cloud.replace(Place { bucket: &context.config.exchange_bucket, key }, file, &Stop::default())
+}

@@ -1,0 +1,119 @@
+//! Runs that wait for runs of other workspaces. They stay `proposed`, so they hold no lock and no place in a queue.
+//!
+//! A run notes itself beside the first run that it waits for, and then reads that one again. The end of a run is written before
+//! its notes are read. So one of the two sees the other, and the sweeper makes up for a lost call.
+
+use std::collections::BTreeSet;
+
+use plangate_core::config::grant::Action;
+use plangate_core::failure::FailureReason;
+use plangate_core::ids::RunId;
+use plangate_core::protocol::receipt::PhaseFailure;
+use plangate_core::run::lifecycle::Status;
+use plangate_core::run::{EarlierRun, Run, failure};
+use plangate_core::types::Kind;
+use plangate_wire::{MOST_WORKSPACES, ProposeRequest, Reason};
+
+use crate::access::Caller;
+use crate::documents::find_workspace;
+use crate::error::{Error, Refusal};
+use crate::ports::store::{Item, MOST_KEYS, Store, Write};
+use crate::ports::workflow::Workflow;
+use crate::table::keys::{later_runs_key, run_key};
+use crate::table::rows::{RunRow, read, write};
+use crate::waiting::queue::wake;
+
+/// How the earlier runs of a run are.
+#[derive(Debug)]
+pub(crate) enum Earlier {
+    /// All have succeeded, or there are none.
+    Succeeded,
+    /// This one has not ended.
+    Open(RunId),
+    /// One has ended otherwise.
+    Failed(PhaseFailure),
+}
+
+async fn rows<'a>(store: &dyn Store, runs: impl Iterator<Item = &'a RunId>) -> Result<Vec<Option<RunRow>>, Error> {
+    let mut rows = Vec::new();
+    for keys in runs.map(run_key).collect::<Vec<_>>().chunks(MOST_KEYS) {
+        for item in store.get_all(keys).await? {
+            rows.push(item.as_ref().map(RunRow::from_item).transpose()?);
+        }
+    }
+    Ok(rows)
+}
+
+/// The runs that a proposal comes after. They exist before it, so there is no cycle.
+pub(crate) async fn named(
+    store: &dyn Store,
+    caller: &Caller,
+    request: &ProposeRequest,
+) -> Result<Vec<EarlierRun>, Error> {
+    let invalid = |message: String| Error::from(Refusal::new(Reason::InvalidRequest, message));
+    let ids: BTreeSet<&RunId> = request.after.iter().collect();
+    if ids.len() > MOST_WORKSPACES {
+        return Err(invalid(format!("`after` must have at most {MOST_WORKSPACES} entries")));
+    }
+    let mut named = Vec::new();
+    for (id, row) in ids.iter().zip(rows(store, ids.iter().copied()).await?) {
+        let is_known =
+            |run: &Run| [Action::Read, Action::Propose].iter().any(|one| caller.may(*one, Some(&run.workspace)));
+        let Some(run) = row.map(|row| row.run).filter(|run| run.kind == Kind::Applicable && is_known(run)) else {
+            return Err(invalid(format!("`{id}` in `after` is no applicable run that you may read")));
+        };
+        let name = find_workspace(store, &run.workspace).await?.map_or(run.workspace.to_string(), |spec| spec.name);
+        named.push(EarlierRun { run: run.id, name });
+    }
+    Ok(named)
+}
+
+/// How the runs are that `run` waits for.
+pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
+    let (awaited, mut open) = (run.awaited(), None);
+    for (earlier, row) in awaited.iter().zip(rows(store, awaited.iter().map(|earlier| &earlier.run)).await?) {
+        let found = row.ok_or(Error::NoSuchRun)?.run;
+        if !found.status.is_terminal() {
+            open.get_or_insert(found.id);
+        } else if !found.has_succeeded() {
+            let EarlierRun { run, name } = earlier;
+            let detail = format!(
+                "it was not planned, because it comes after `{name}`, where {run} has ended as `{}`",
+                found.status
+            );
+            return Ok(Earlier::Failed(failure(FailureReason::EarlierRunFailed, detail)));
+        }
+    }
+    Ok(open.map_or(Earlier::Succeeded, Earlier::Open))
+}
+
+async fn later_runs(store: &dyn Store, earlier: &RunId) -> Result<(BTreeSet<RunId>, u64), Error> {
+    match store.get(&later_runs_key(earlier)).await? {
+        Some(item) => Ok((read(&item)?, item.version)),
+        None => Ok((BTreeSet::new(), 0)),
+    }
+}
+
+/// The write that notes `later` beside `earlier`, unless it is noted.
+pub(crate) async fn note(store: &dyn Store, earlier: &RunId, later: &RunId) -> Result<Option<Write>, Error> {
+    let (mut runs, version) = later_runs(store, earlier).await?;
+    // The sweeper resumes those for which the item has no room.
+    if runs.len() >= MOST_WORKSPACES || !runs.insert(later.clone()) {
+        return Ok(None);
+    }
+    Ok(Some(Write::Put(Item { version, ..Item::new(later_runs_key(earlier), write("the later runs", &runs)?) })))
+}
+
+/// Resumes the runs that wait for `ended`. Each finds out for itself whether it may begin.
+pub(crate) async fn wake_later(store: &dyn Store, workflow: &dyn Workflow, ended: &Run) -> Result<(), Error> {
+    if ended.kind == Kind::PlanOnly || !ended.status.is_terminal() {
+        return Ok(());
+    }
+    let (later, _) = later_runs(store, &ended.id).await?;
+    for row in rows(store, later.iter()).await?.into_iter().flatten() {
+        if let (Status::Proposed, Some(token)) = (row.run.status, &row.token) {
+            wake(workflow, &row.run.id, token).await;
+        }
+    }
+    Ok(())
+}

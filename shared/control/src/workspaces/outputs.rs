@@ -1,0 +1,93 @@
+//! The outputs that workspaces have published. The control plane decides who gets them, and cannot write them.
+
+use std::collections::BTreeSet;
+
+use plangate_core::config::workspace::WorkspaceSpec;
+use plangate_core::ids::WorkspaceId;
+use plangate_core::outputs::{
+    HEAD_LIMIT, Head, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
+};
+use plangate_core::protocol::keys::{outputs_head_key, outputs_key};
+use plangate_core::run::Run;
+use plangate_core::untrusted;
+
+use crate::documents::find_workspace;
+use crate::error::Error;
+use crate::ports::objects::Objects;
+use crate::ports::store::Store;
+use crate::workspaces::last_applied::last_applied;
+
+fn invalid(error: impl ToString) -> Error {
+    Error::RecordInvalid { what: "the outputs of a workspace", error: error.to_string() }
+}
+
+/// What a workspace has published last, if anything.
+///
+/// # Errors
+/// The bucket does not answer, or the object is corrupt.
+pub async fn head(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<Head>, Error> {
+    let object = objects.get(&outputs_head_key(workspace), None, HEAD_LIMIT as u64).await?;
+    object.map(|object| untrusted::parse("head", &object.bytes, HEAD_LIMIT).map_err(invalid)).transpose()
+}
+
+/// The outputs of a publication.
+///
+/// # Errors
+/// The bucket does not answer, or the object is missing or has another digest.
+pub async fn read(objects: &dyn Objects, workspace: &WorkspaceId, version: &Publication) -> Result<Outputs, Error> {
+    let object = objects.get(&outputs_key(workspace, &version.run), None, OUTPUTS_LIMIT as u64).await?;
+    let bytes = object.ok_or_else(|| invalid("they are missing"))?.bytes;
+    let outputs: Outputs = untrusted::parse("outputs", &bytes, OUTPUTS_LIMIT).map_err(invalid)?;
+    if outputs.digest() == version.digest { Ok(outputs) } else { Err(invalid("they have another digest")) }
+}
+
+/// What each workspace under `reads` offers to `reader` now.
+pub(crate) async fn offers(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    reader: &WorkspaceId,
+    spec: &WorkspaceSpec,
+) -> Result<Vec<Offer>, Error> {
+    let (mut offers, mut room) = (Vec::new(), SOURCES_LIMIT as u64);
+    for workspace in spec.reads.iter().map(|read| read.workspace.clone()).collect::<BTreeSet<_>>() {
+        let source = find_workspace(store, &workspace).await?.filter(|source| source.output_readers.contains(reader));
+        let Some(source) = source else {
+            offers.push(Offer { name: workspace.to_string(), workspace, outputs: Offered::NotPermitted });
+            continue;
+        };
+        let mut outputs = Offered::Unpublished;
+        if let Some(Head { current, .. }) = head(objects, &workspace).await? {
+            let bytes = objects.head(&outputs_key(&workspace, &current.run)).await?.map_or(0, |(bytes, _)| bytes);
+            outputs = if bytes <= room { Offered::Published(current) } else { Offered::TooLarge };
+            room = room.checked_sub(bytes).unwrap_or(room);
+        }
+        offers.push(Offer { workspace, name: source.name, outputs });
+    }
+    Ok(offers)
+}
+
+/// What to record of the workspaces that the plan of `run` has read. `None` if one of them was not offered.
+pub(crate) fn recorded(run: &Run, read: &[WorkspaceId]) -> Option<Vec<OutputsRead>> {
+    let record = |workspace: &WorkspaceId| {
+        let offer = run.sources.iter().find(|offer| offer.workspace == *workspace)?;
+        let outputs = offer.outputs.get().ok()?.clone();
+        Some(OutputsRead { workspace: workspace.clone(), name: offer.name.clone(), outputs, changed: false })
+    };
+    read.iter().collect::<BTreeSet<_>>().into_iter().map(record).collect()
+}
+
+/// Marks the outputs that differ from those which the last applied run of `reader` has read.
+pub(crate) async fn mark_changed(
+    store: &dyn Store,
+    reader: &WorkspaceId,
+    reads: &mut [OutputsRead],
+) -> Result<(), Error> {
+    if !reads.is_empty()
+        && let Some(applied) = last_applied(store, reader).await?
+    {
+        for read in reads {
+            read.changed = applied.has_read_other(&read.workspace, read.outputs.digest);
+        }
+    }
+    Ok(())
+}

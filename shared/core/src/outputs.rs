@@ -1,0 +1,182 @@
+//! The outputs that a workspace publishes after an apply, and what a run records of those that it reads.
+
+use std::collections::BTreeMap;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::digest::Digest;
+use crate::ids::{RunId, WorkspaceId};
+
+/// The most bytes of the published outputs of a workspace.
+pub const OUTPUTS_LIMIT: usize = 2 * 1024 * 1024;
+/// The most bytes of all outputs that one run gets.
+pub const SOURCES_LIMIT: usize = 8 * 1024 * 1024;
+/// The most bytes of a [`Head`].
+pub const HEAD_LIMIT: usize = 4096;
+
+/// A published output.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Output {
+    /// The value.
+    pub value: Value,
+    /// The type, as engines write it.
+    #[serde(rename = "type")]
+    pub kind: Value,
+}
+
+/// Why an output is not published.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Withheld {
+    /// The configuration marks it as sensitive.
+    Sensitive,
+    /// It contains a copy of a secret.
+    ContainsSecret,
+    /// The outputs together exceed their limit, and this is one of the largest.
+    TooLarge,
+}
+
+impl std::fmt::Display for Withheld {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::Sensitive => "it is sensitive",
+            Self::ContainsSecret => "it contains a copy of a secret",
+            Self::TooLarge => "it is too large",
+        })
+    }
+}
+
+/// The outputs of a workspace.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.outputs")]
+pub struct Outputs {
+    /// A digest of the state's lineage. All workspaces can read the digest of the outputs, and this keeps them from
+    /// guessing the values.
+    pub salt: String,
+    /// The published outputs, by name.
+    pub values: BTreeMap<String, Output>,
+    /// The other outputs, each with the cause.
+    pub withheld: BTreeMap<String, Withheld>,
+}
+
+impl Outputs {
+    /// The stored form.
+    #[must_use]
+    pub fn bytes(&self) -> Vec<u8> {
+        serde_json::to_vec(self).unwrap_or_default()
+    }
+
+    /// The digest of the stored form.
+    #[must_use]
+    pub fn digest(&self) -> Digest {
+        Digest::of(&self.bytes())
+    }
+
+    /// A state with only these outputs, for `terraform_remote_state`.
+    #[must_use]
+    pub fn as_state(&self) -> Vec<u8> {
+        let state = json!({
+            "version": 4, "terraform_version": "1.0.0", "serial": 1, "lineage": "outputs", "outputs": self.values, "resources": [],
+        });
+        state.to_string().into_bytes()
+    }
+}
+
+/// One version of a workspace's outputs.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Publication {
+    /// The run whose apply has published them.
+    pub run: RunId,
+    /// Their digest.
+    pub digest: Digest,
+}
+
+/// Names the current outputs of a workspace. Only its apply role can write this, and a reader's runner reads it itself. So the
+/// control plane, which hands on the values, can neither forge them nor pass old ones for current.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Head {
+    /// The last publication.
+    pub current: Publication,
+    /// A later run whose apply changes outputs, and has not published them.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub changing: Option<RunId>,
+}
+
+/// What a run gets of a workspace that it may want to read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(inline)]
+pub enum Offered<T> {
+    /// Its outputs.
+    Published(T),
+    /// Nothing, because it has published none.
+    Unpublished,
+    /// Nothing, because it does not exist or does not name the reader.
+    NotPermitted,
+    /// Nothing, because the outputs of the workspaces before it have reached the limit of a run.
+    TooLarge,
+}
+
+impl<T> Offered<T> {
+    /// The outputs, or why there are none and what to do.
+    ///
+    /// # Errors
+    /// The end of a sentence that begins with the workspace.
+    pub const fn get(&self) -> Result<&T, &'static str> {
+        match self {
+            Self::Published(outputs) => Ok(outputs),
+            Self::Unpublished => Err("has published no outputs yet: apply it first"),
+            Self::NotPermitted => Err("does not exist, or does not name this workspace in `output_readers`"),
+            Self::TooLarge => Err("has outputs that exceed, with the others under `reads`, the 8 MiB of a run"),
+        }
+    }
+
+    /// The same offer with other content.
+    pub fn with<U>(&self, content: impl FnOnce(&T) -> U) -> Offered<U> {
+        match self {
+            Self::Published(outputs) => Offered::Published(content(outputs)),
+            Self::Unpublished => Offered::Unpublished,
+            Self::NotPermitted => Offered::NotPermitted,
+            Self::TooLarge => Offered::TooLarge,
+        }
+    }
+}
+
+/// A workspace under `reads`, as it was when the plan was ordered.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Offer {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// Its name, or its id if it may not be read.
+    pub name: String,
+    /// The version of its outputs.
+    pub outputs: Offered<Publication>,
+}
+
+/// Outputs that a plan has read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct OutputsRead {
+    /// Their workspace.
+    pub workspace: WorkspaceId,
+    /// Its name.
+    pub name: String,
+    /// Their version.
+    pub outputs: Publication,
+    /// Whether the last applied run has read other outputs of that workspace.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub changed: bool,
+}
+
+impl std::fmt::Display for OutputsRead {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{}{}", self.name, if self.changed { " (changed since the last apply)" } else { "" })
+    }
+}

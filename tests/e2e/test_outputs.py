@@ -1,0 +1,208 @@
+"""Published outputs: who gets them, what is withheld, and what happens when they change or are forged."""
+
+import json
+
+import pytest
+
+from attackers import refused, role_of, stolen
+from mischief import exit_code, order_key, receipt_key, replace, task_held
+from patience import moment
+from runs import ACTIONS
+from signers import Signers
+from test_stolen_roles import Thief
+
+OWNERS = {"alice": (*ACTIONS, "read-outputs"), "bob": ACTIONS}
+NETWORK = """variable "database_password" {
+  type      = string
+  sensitive = true
+}
+resource "terraform_data" "vpc" {
+  input = "one"
+}
+resource "terraform_data" "subnet" {
+  for_each = toset(["a", nonsensitive(var.database_password)])
+}
+output "vpc" {
+  value = "vpc-${terraform_data.vpc.output}"
+}
+output "subnets" {
+  value = { a = [1, 2.5], b = toset(["x"]), large = 12345678901234567890123 }
+}
+output "password" {
+  value     = var.database_password
+  sensitive = true
+}
+output "connection" {
+  value = { url = "postgres://shop:${nonsensitive(var.database_password)}@db" }
+}
+"""
+LOCATION = {"backend": "s3", "config": {"bucket": "acme-states", "key": "network.tfstate"}}
+BLOCK = """data "terraform_remote_state" "network" {
+  backend = "s3"
+  config  = { bucket = "acme-states", key = "${"network"}.tfstate", region = "eu-central-1" }
+}
+"""
+OUTPUTS = "data.terraform_remote_state.network.outputs"
+
+
+def using(expression, block=BLOCK):
+    return f'{block}resource "terraform_data" "cluster" {{\n  input = {expression}\n}}\n'
+
+
+@pytest.fixture
+def network(workspace):
+    network = workspace(grants=OWNERS)
+    network.configure(NETWORK)
+    network.applied().settled()
+    return network
+
+
+@pytest.fixture
+def reader(workspace, network):
+    reader = workspace(grants=OWNERS, spec={"secrets": [], "reads": [{"workspace": network.id, "remote_state": LOCATION}]})
+    network.change(output_readers=[reader.id])
+    reader.configure(using(f"{OUTPUTS}.vpc"))
+    return reader
+
+
+def findings(run):
+    return json.dumps(run.record["guardrails"])
+
+
+def fails(run, reason, *parts):
+    assert (run.end(), run.failure) == ("failed", reason), run.story()
+    assert all(part in run.record["failure"]["detail"] for part in parts), run.record["failure"]
+
+
+def test_outputs_and_addresses_are_read_under_a_grant_and_without_secrets(world, workspace, network):
+    alice = world.person("alice")
+    outputs = alice.cli("output", network.name).json
+    assert {name: one.get("value") for name, one in outputs.items()} == {
+        "vpc": "vpc-one", "subnets": {"a": [1, 2.5], "b": ["x"], "large": 12345678901234567890123}, "password": None, "connection": None}
+    assert alice.cli("output", network.name, "vpc").json == "vpc-one"
+    assert "withheld" in str(alice.cli("output", network.name, "connection", expect=2))
+    addresses = alice.cli("state", "list", network.name).json
+    assert len(addresses) == 3 and {"terraform_data.vpc", 'terraform_data.subnet["a"]'} < set(addresses)
+    for command in (("output",), ("state", "list")):
+        assert world.person("bob").cli(*command, network.name, expect=3).reason == "not-permitted"
+        assert "--make-current" in str(alice.cli(*command, workspace(grants=OWNERS).name, expect=3))
+    world.scan_for_secrets()
+
+
+def test_a_block_gets_the_published_outputs_in_every_form_and_needs_no_person_for_it(reader):
+    (reader.folder / "inner").mkdir()
+    reader.configure(json.dumps({
+        "variable": {"key": {}},
+        "data": {"terraform_remote_state": {"each": {
+            "for_each": '${toset(["network"])}', "backend": "s3", "config": {"bucket": "acme-states", "key": "${each.key}.${var.key}"}}}},
+        "output": {"subnets": {"value": '${data.terraform_remote_state.each["network"].outputs.subnets}'}}}), "inner/main.tf.json")
+    reader.configure(using(f"{OUTPUTS}.vpc") + """module "inner" {
+  source = "./inner"
+  key    = "tfstate"
+}
+output "all" {
+  value = [terraform_data.cluster.output, module.inner.subnets, module.inner.subnets.b == toset(["x"])]
+}
+""")
+    run = reader.applied().settled()
+    assert "program-execution" not in findings(run)
+    assert reader.world.person("alice").cli("output", reader.name, "all").json == [
+        "vpc-one", {"a": [1, 2.5], "b": ["x"], "large": 12345678901234567890123}, True]
+    assert [read["workspace"] for read in run.record["plan"]["reads"]] == [reader.spec["reads"][0]["workspace"]]
+
+
+def test_a_block_with_one_instance_that_keeps_its_backend_keeps_its_finding(reader):
+    reader.configure(json.dumps({"version": 4, "serial": 1, "lineage": "a", "terraform_version": "1.0.0", "outputs": {
+        "vpc": {"value": "vpc-own", "type": "string"}}}), "own.json")
+    reader.configure(using("[for one in data.terraform_remote_state.network : one.outputs.vpc]", """data "terraform_remote_state" "network" {
+  count   = 2
+  backend = ["s3", "local"][count.index]
+  config  = [{ bucket = "acme-states", key = "network.tfstate" }, { path = "own.json" }][count.index]
+}
+"""))
+    run = reader.propose("--plan-only")
+    assert run.end() == "planned", run.story()
+    assert "program-execution" in findings(run)
+    assert all(vpc in json.dumps(run.projection()) for vpc in ("vpc-one", "vpc-own"))
+
+
+def test_using_what_is_withheld_or_not_permitted_fails_the_plan(network, reader):
+    for expression, name in ((f"{OUTPUTS}.password", "password"), (f'try({OUTPUTS}["connection"], "none")', "connection"),
+                             (f'lookup({OUTPUTS}, "password", "")', "password"), (f"jsonencode({OUTPUTS})", "connection")):
+        reader.configure(using(expression))
+        fails(reader.propose("--plan-only"), "output-withheld", f"`{name}`", network.name, "main.tf")
+    reader.configure(using(f"{OUTPUTS}.gateway"))
+    fails(reader.propose("--plan-only"), "outputs-unavailable", "`gateway`")
+    reader.configure(using(f"{OUTPUTS}.vpc"))
+    network.change(output_readers=[])
+    fails(reader.propose("--plan-only"), "output-withheld", "output_readers")
+
+
+def test_a_changed_output_fails_the_apply_that_read_it_and_is_reported_to_readers(world, network, reader):
+    reader.applied().settled()
+    reader.configure(using(f'"${{{OUTPUTS}.vpc}}-large"'))
+    run, state = reader.waiting(), reader.state()
+    network.edit('"one"', '"two"')
+    network.applied().settled()
+    run.approve()
+    fails(run, "outputs-changed", network.name)
+    assert reader.state() == state
+    reader.no_lock_left()
+
+    answer = world.stack.client("lambda").invoke(FunctionName=world.outputs["DriftFunctionArn"], Payload=b"{}")
+    assert "FunctionError" not in answer, answer["Payload"].read()
+    [check] = reader.drift_runs()
+    assert check.end() == "planned" and "vpc-two" in json.dumps(check.projection())
+
+
+def test_only_the_apply_role_of_a_workspace_writes_its_outputs_and_no_other_workspace_reads_them(world, network, reader):
+    place = {"Bucket": world.outputs["ExchangeBucket"], "Key": f"outputs/{network.id}/head.json"}
+    values = f"outputs/{network.id}/{json.loads(world.object(place['Key']))['current']['run']}/outputs.json"
+    assert b"vpc-one" in world.object(values) and b"vpc-one" not in world.object(place["Key"])
+    others = [reader.outputs["PlanRoleArn"], reader.outputs["ApplyRoleArn"], network.outputs["PlanRoleArn"]]
+    for role in (*others, *(role_of(world, function) for function in ("api", "prepare", "authorize", "conclude"))):
+        assert refused(stolen(world, role).client("s3").put_object, Body=b"{}", **place), role
+    for role in others[:2]:
+        assert refused(stolen(world, role).client("s3").get_object, **{**place, "Key": values}), role
+
+
+def test_outputs_that_the_control_plane_has_forged_are_neither_planned_nor_applied(world, reader, tmp_path):
+    def forge(order):
+        order["sources"][0]["outputs"]["published"]["values"]["vpc"]["value"] = "vpc-forged"
+        return order
+
+    signers = Signers(reader, tmp_path, ["alice", "bob"])
+    with task_held(world, "plan") as post:
+        run = reader.propose()
+        post.reached()
+        key = order_key(run, "plan.json")
+        replace(world, key, json.dumps(forge(json.loads(world.object(key)))).encode())
+        post.open()
+        assert run.end() == "failed"
+    receipt = json.loads(world.object(receipt_key(run, "plan")))
+    assert receipt["failure"]["reason"] == "outputs-changed" and not receipt.get("planned")
+
+    # People sign a plan with the true outputs, and its apply is ordered with others.
+    run = reader.waiting()
+    thief = Thief(run)
+    approved = {"bundle": thief.order["bundle"]["digest"], "artifact": thief.order["approved"]["artifact"]["digest"], "projection": run.digest}
+    fixed = {"schema": "plangate.approval.v1", "scope": "apply", "decision": "approve", "workspace": reader.id, "run": run.id}
+    text = json.dumps({**fixed, **approved, "signed_at": moment(), "expires_at": thief.order["expires_at"]}, separators=(",", ":"))
+    exit_code(world, thief.apply(run, forge(thief.order), [{"statement": text, "signature": signers.sign("bob", text)}]))
+    assert json.loads(world.object(receipt_key(run, "apply")))["failure"]["reason"] == "outputs-changed"
+    assert reader.state() is None
+    run.reject()
+
+
+def test_a_run_after_another_one_waits_without_a_lock_and_stops_with_it(workspace):
+    staging, production, last = workspace(), workspace(), workspace()
+    first = staging.waiting()
+    second = production.propose("--after", first.id)
+    third = last.propose("--after", second.id)
+    assert production.propose("--plan-only").end() == "planned"
+    assert second.status == "proposed"
+    production.no_lock_left()
+    first.approve()
+    second.wait("awaiting_approval").reject()
+    third.ended_well("failed", "earlier-run-failed")
+    assert all(part in third.record["failure"]["detail"] for part in (production.name, second.id, "rejected"))
