@@ -1,6 +1,6 @@
-"""Writes docs/conformance.md: python -m tests.conformance
+"""Writes docs/develop/conformance.md: python -m tests.conformance
 
-The page contains the requirements of docs/concepts.md, each with its code and its tests from tests/requirements.json.
+The page contains the requirements of docs/develop/requirements.md, each with its code and its tests from tests/requirements.json.
 """
 
 import json
@@ -10,17 +10,16 @@ import textwrap
 from typing import TypedDict
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-PAGE = ROOT / "docs/conformance.md"
+PAGE = ROOT / "docs/develop/conformance.md"
 
 INTRODUCTION = """\
 # Conformance
 
-This page lists the code and the tests of each [requirement](concepts.md#requirements). `make test` and `make test-rare` run these tests. In some points
-plangate is [stricter than required](concepts.md#stricter-than-required).
+<!-- `.venv/bin/python -m tests.conformance` writes this page from requirements.md and tests/requirements.json. -->
 
-Another implementation can run the cases in [vectors](../vectors/README.md). They include one for every reason that the guardrails can give.
+This page lists the code and the tests of each [requirement](requirements.md). `make test` and `make test-rare` run these tests.
 
-The page is generated. To change it, edit `tests/requirements.json` or `docs/concepts.md`, then run `.venv/bin/python -m tests.conformance`.
+Another implementation can run the cases in [vectors](../../vectors/README.md).
 """
 
 
@@ -48,10 +47,10 @@ def section(requirement: str, sentence: str, shown: Evidence) -> str:
 
 def render() -> str:
     """The text of the page."""
-    requirements = (ROOT / "docs/concepts.md").read_text().split("\n## Requirements\n")[1].split("\n## ")[0]
+    requirements = (ROOT / "docs/develop/requirements.md").read_text().split("\n## Stricter than required\n")[0]
     shown = evidence()
     parts = [INTRODUCTION.rstrip()]
-    for topic, requirement, sentence in re.findall(r"^### (.+)$|^\| (R\d+) \| (.+) \|$", requirements, re.MULTILINE):
+    for topic, requirement, sentence in re.findall(r"^## (.+)$|^- \*\*(R\d+)\*\* (.+)$", requirements, re.MULTILINE):
         parts.append(f"## {topic}" if topic else section(requirement, sentence, shown[requirement]))
     return "\n\n".join(parts) + "\n"
 

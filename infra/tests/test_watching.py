@@ -153,7 +153,7 @@ def test_what_is_watched_is_what_is_told(rule):
 
 def test_each_alarm_has_its_section_and_each_section_its_alarm():
     """docs/operations.md: a heading by the alarm's name, and below it what it means, what to look at, and what to do."""
-    text = (DOCS / "operations.md").read_text()
+    text = (DOCS / "operate/monitoring.md").read_text()
     sections = dict(re.findall(r"^### ([^\n]+)\n(.*?)(?=^#|\Z)", text, re.MULTILINE | re.DOTALL))
     alarms = {each["AlarmName"]["Fn::Sub"].removeprefix("${GateName}-") for each in of_type(GATE, "AWS::CloudWatch::Alarm").values()}
     of_functions = {f"errors-{name}" for name in functions(GATE)}
@@ -161,7 +161,7 @@ def test_each_alarm_has_its_section_and_each_section_its_alarm():
     assert of_functions <= alarms and "`errors-FUNCTION`" in sections
     for name, section in sections.items():
         if name.startswith("`"):
-            assert all(f"**{part}**" in section for part in ("Means", "Look", "Do")), name
+            assert all(f"**{part}:**" in section for part in ("Means", "Look", "Do")), name
 
 
 def test_a_gates_name_has_no_hyphen():

@@ -1,4 +1,4 @@
-"""Restoring what somebody has damaged in the tables, with the very commands of docs/operations.md."""
+"""Restoring what somebody has damaged in the tables, with the very commands of docs/operate/recovery.md."""
 
 import json
 import re
@@ -13,7 +13,7 @@ from local import deploy
 from local.stack import ROOT
 
 pytestmark = pytest.mark.rare
-GUIDE = (ROOT / "docs/operations.md").read_text()
+GUIDE = (ROOT / "docs/operate/recovery.md").read_text()
 
 
 @pytest.fixture(scope="module")
