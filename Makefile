@@ -169,7 +169,7 @@ bench-growth: setup build ## count the requests and bytes of each operation in c
 	@$(PYTHON) -m tests.bench.exports
 	@$(PYTHON) -m tests.bench.file_calls
 
-# ---- Into an account: docs/deploy.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
+# ---- Into an account: docs/operate/deploy.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
 SETTINGS ?= deploy.json
 # Empty unless the option of this name is switched on.
 on = $(filter-out 0 n% N% f% F% off Off OFF,$($1))

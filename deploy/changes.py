@@ -96,7 +96,7 @@ def _refuse_replacements(cloudformation, change_set, status):
     if replaced:
         discard(cloudformation, change_set)
         raise DeployError(f"`{change_set.stack}` is {status}, and CloudFormation cannot replace resources before the stack is complete: {', '.join(replaced)}. "
-                          "Undo the change of these properties, repeat this command, and change them afterwards (docs/deploy.md#after-a-failed-deployment)")
+                          "Undo the change of these properties, repeat this command, and change them afterwards (docs/operate/deploy.md#after-a-failed-deployment)")
 
 
 def _ready(cloudformation, identity, stack, pause):
@@ -181,7 +181,7 @@ def execute(cloudformation, change_set, pause=PAUSE):
         if not unfinished:
             raise
         raise DeployError(f"{error}\nThe other resources remain. Remove the cause and repeat this command: it continues "
-                          "(docs/deploy.md#after-a-failed-deployment)") from None
+                          "(docs/operate/deploy.md#after-a-failed-deployment)") from None
 
 
 def _executed(cloudformation: Any, change_set: ChangeSet, pause: float) -> None:

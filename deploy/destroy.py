@@ -57,7 +57,7 @@ def destroy(account, settings, confirm=None, quiet=False):
     say("\nstill there, and how each would be removed for good:")
     for things in stays.values():
         say(removal(things))
-    say("docs/deploy.md says how a new gate takes them over.")
+    say("docs/operate/deploy.md says how a new gate takes them over.")
     return stays
 
 

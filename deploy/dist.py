@@ -61,7 +61,7 @@ def take(source: str | None, architecture: str) -> tuple[Release, str | None]:
             shutil.rmtree(package.OUT, ignore_errors=True)
             shutil.copytree(folder, package.OUT)
     elif "://" not in source and not folder.is_dir():
-        raise DeployError(f"`{source}` is no folder: RELEASE is the folder or the https address with the files of a release (docs/releasing.md)")
+        raise DeployError(f"`{source}` is no folder: RELEASE is the folder or the https address with the files of a release (docs/develop/releasing.md)")
     else:
         published = downloads.Published.release(source if "://" in source else folder.as_uri())
         _unpack(published.file(rf"plangate-.*-aws-{architecture}\.tar\.gz"), package.OUT)

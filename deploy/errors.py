@@ -14,7 +14,7 @@ from . import DeployError
 # By the code or the class of an error. The first that matches counts.
 ADVICE = (
     ("Token|Credential|Login|SSO|UnrecognizedClient|InvalidAccessKey|Signature|Profile", "Sign in again (`aws login` or `aws sso login`), or set AWS_PROFILE"),
-    ("AccessDenied|Unauthorized|Forbidden|403", "Use the identity that deploys, not plangate's administrator role (docs/deploy.md#permissions)"),
+    ("AccessDenied|Unauthorized|Forbidden|403", "Use the identity that deploys, not plangate's administrator role (docs/operate/deploy.md#permissions)"),
     ("Throttl|TooManyRequests|RequestLimit|SlowDown|Unavailable|Internal", "Wait a minute"),
     ("Limit|Quota", "Ask for a higher quota in Service Quotas"),
     ("Connect|Timeout|SSL", "Check the connection, and `region` in the settings"),

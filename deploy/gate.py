@@ -3,7 +3,7 @@
     python -m deploy.gate SETTINGS [--release FOLDER] [--yes]
 
 Checks the account first (deploy/preflight). Uploads the release under a prefix of its own, makes a change set, shows it, asks, carries it out. Runs in flight go on: the revisions of the
-runner that they name stay allowed, and an update that would take something else from under them is refused (docs/upgrade.md).
+runner that they name stay allowed, and an update that would take something else from under them is refused (docs/operate/upgrade.md).
 """
 
 import argparse
@@ -88,7 +88,7 @@ class Deployment:
         forbids = change_set.parameters.get("SharedRolePaths") == "DISABLED" != change_set.before.get("SharedRolePaths")
         if change_set.creates or not forbids:
             return []
-        return [f"runs of the workspace `{tags.get(NAME)}` would fail, because its roles are in the shared paths: move it first (docs/upgrade.md#roles-of-older-workspaces)"
+        return [f"runs of the workspace `{tags.get(NAME)}` would fail, because its roles are in the shared paths: move it first (docs/operate/upgrade.md#roles-of-older-workspaces)"
                 for tags, stack in stacks(self.account.client("cloudformation"), self.settings.stack) if not changes.parameters(stack).get("GateName")]
 
     def objections(self, change_set, flying, retire):
@@ -175,7 +175,7 @@ def main():
     parser.add_argument("settings", type=pathlib.Path)
     parser.add_argument("--release", type=pathlib.Path, default=OUT, help="the release's folder")
     parser.add_argument("--yes", action="store_true", help="carry the change set out without asking")
-    parser.add_argument("--retire-runners", action="store_true", help="allow no earlier revision of the runner, even if runs name it: see docs/key-rotation.md")
+    parser.add_argument("--retire-runners", action="store_true", help="allow no earlier revision of the runner, even if runs name it: see docs/operate/key-rotation.md")
     parser.add_argument("--anyway", action="store_true", help="carry out an update that takes something from runs in flight")
     parser.add_argument("--keep-format", action="store_true", help="do not raise RecordFormat, so that the way back stays open")
     parser.add_argument("--unchecked", action="store_true", help="deploy even if the checks before it find a problem")

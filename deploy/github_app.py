@@ -89,7 +89,7 @@ def install(kms: Any, told: dict[str, str], key: rsa.RSAPrivateKey, chosen: str)
             return f"{done}\nplangate signs with it. Delete its file, because nobody needs it any more"
         return f"{done}\nplangate still signs with the other key. Set `GitHubAppKey` to `{NEXT[chosen]}` in `parameters`, and run `make deploy`"
     raise DeployError(f"KMS has another private key of the App, and never replaces it. Set `GitHubAppKey` to `{NEXT[chosen]}` in `parameters`, run "
-                      "`make deploy`, and repeat this command (docs/key-rotation.md#private-key-of-the-github-app)")
+                      "`make deploy`, and repeat this command (docs/operate/key-rotation.md#private-key-of-the-github-app)")
 
 
 def main() -> None:

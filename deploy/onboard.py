@@ -80,7 +80,7 @@ class Administrator:
                 assumed = sts.assume_role(RoleArn=role, RoleSessionName="plangate-onboard")
             except sts.exceptions.ClientError as error:
                 raise DeployError(f"{role} administers the gate, and this is {account.caller['Arn']}, which may not take that role: {error}. "
-                                  "Add your role or user to its trust policy in IAM (docs/deploy.md#administrator-role)") from None
+                                  "Add your role or user to its trust policy in IAM (docs/operate/deploy.md#administrator-role)") from None
             given, self.arn = assumed["Credentials"], assumed["AssumedRoleUser"]["Arn"]
             self.environment.update(AWS_ACCESS_KEY_ID=given["AccessKeyId"], AWS_SECRET_ACCESS_KEY=given["SecretAccessKey"], AWS_SESSION_TOKEN=given["SessionToken"])
             self.environment.pop("AWS_PROFILE", None)
@@ -135,7 +135,7 @@ def create_default_policy(administrator, workspace):
         return
     policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": {"schema": "plangate.policy.v1"}}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
-    say("\ncreated the policy `default` with the default rules (docs/policies.md)")
+    say("\ncreated the policy `default` with the default rules (docs/guides/policies.md)")
 
 
 def gate_name(cloudformation, settings, release, stack, told):

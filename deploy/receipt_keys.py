@@ -1,4 +1,4 @@
-"""The keys that sign the receipts of a workspace: whether its stack has them, and their public keys for auditors (docs/audit.md)."""
+"""The keys that sign the receipts of a workspace: whether its stack has them, and their public keys for auditors (docs/operate/audit.md)."""
 
 import base64
 import datetime
@@ -29,7 +29,7 @@ def parameter(account: Account, release: Release, identity: str, settings: dict[
         return {}
     is_known, told = bool(_stored(account, identity)), settings.get("parameters", {}).get("SignReceipts")
     if is_known and told == "DISABLED":
-        raise DeployError(f"the workspace signs its receipts. Before you end this, export the audit, and delete the parameter {name(identity)} (docs/audit.md)")
+        raise DeployError(f"the workspace signs its receipts. Before you end this, export the audit, and delete the parameter {name(identity)} (docs/operate/audit.md)")
     return {"SignReceipts": "ENABLED" if is_known or "approvers" in settings else "DISABLED"}
 
 

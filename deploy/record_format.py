@@ -1,4 +1,4 @@
-"""Which format of records a deployment lets the functions write, and which clients they expect (docs/upgrade.md)."""
+"""Which format of records a deployment lets the functions write, and which clients they expect (docs/operate/upgrade.md)."""
 
 from typing import Any
 
@@ -39,7 +39,7 @@ def require_readable(before: dict[str, str], release: Release) -> None:
     if stored > readable:
         raise DeployError(
             f"nothing was changed: the records have format {stored} (RecordFormat), and release {READERS[readable]} cannot read them, so lists of runs would "
-            "fail. The way back to it is closed: deploy a release that reads this format (docs/upgrade.md#go-back)")
+            "fail. The way back to it is closed: deploy a release that reads this format (docs/operate/upgrade.md#go-back)")
 
 
 def way_back(old: int, new: int) -> str:
@@ -60,7 +60,7 @@ def next_steps(after: dict[str, str], release: Release) -> list[str]:
     steps, now, last = [], of_stack(after), newest(release)
     if now < last:
         steps.append(f"run make deploy once more when you want to stay with this release: it turns on the features of record format {last}, "
-                     f"and {way_back(now, last)} (docs/upgrade.md#record-formats)")
+                     f"and {way_back(now, last)} (docs/operate/upgrade.md#record-formats)")
     if after.get("OldestClient") == "0.1":
-        steps.append('when no command line of release 0.1 is left, write "OldestClient": "0.2" into `parameters` (docs/upgrade.md#command-lines-and-pipelines)')
+        steps.append('when no command line of release 0.1 is left, write "OldestClient": "0.2" into `parameters` (docs/operate/upgrade.md#command-lines-and-pipelines)')
     return steps

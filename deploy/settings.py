@@ -152,7 +152,7 @@ def _is(told, fields, needed, where):
         raise DeployError(f"{where}: `{missing[0]}` is missing")
     for name, value in told.items():
         if not isinstance(value, fields[name]):
-            raise DeployError(f"{where}: `{name}` is of the wrong type: it is {_TYPES[fields[name]]} (docs/deploy.md#settings)")
+            raise DeployError(f"{where}: `{name}` is of the wrong type: it is {_TYPES[fields[name]]} (docs/operate/deploy.md#settings)")
 
 
 def _texts(told, where):

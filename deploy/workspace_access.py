@@ -44,13 +44,13 @@ def ask(settings: Settings, name: str, questions: bool) -> Settings:
         return settings
     given: dict[str, str] | None = {}
     if questions and sys.stdin.isatty() and not {PRINCIPALS, PERMISSION_SET} & set(parameters):
-        say(f"\nWho may change the infrastructure of `{name}` by hand if plangate does not work (docs/break-glass.md)?")
+        say(f"\nWho may change the infrastructure of `{name}` by hand if plangate does not work (docs/operate/break-glass.md)?")
         say("Enter ARNs of IAM users, separated by commas, or the name of a permission set of IAM Identity Center. Enter nothing for nobody.")
         while (given := answered(input("> "))) is None:
             say("These are neither ARNs of IAM users nor the name of a permission set.")
     if not given:
         say(f"nobody can change the infrastructure of `{name}` by hand if plangate does not work, and nobody can read its state. To allow it, set {PRINCIPALS} "
-            f"or {PERMISSION_SET} in its `parameters`, and repeat this command (docs/break-glass.md)")
+            f"or {PERMISSION_SET} in its `parameters`, and repeat this command (docs/operate/break-glass.md)")
         return settings
     (parameter, value), = given.items()
     say(f'Add this to the `parameters` of `{name}` in the settings. Otherwise the next `make onboard` removes the role:\n  "{parameter}": "{value}"')

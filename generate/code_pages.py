@@ -12,7 +12,7 @@ Json = dict[str, Any]
 def commands(program: Json) -> str:
     index = table(["command", "purpose"], [
         (f"[`{each['name']}`](#{each['name'].replace(' ', '-')})", each["about"].split("\n")[0]) for each in program["commands"]])
-    introduction = prose("`plangate COMMAND --help` prints the same. docs/cli.md describes what the commands have in common.")
+    introduction = prose("`plangate COMMAND --help` prints the same. docs/guides/command-line.md describes what the commands have in common.")
     return page("Commands", "cli/src/args", introduction, index, *command_blocks(program, []))
 
 
@@ -35,7 +35,7 @@ def argument_row(argument: Json) -> tuple[str, str]:
 
 
 def routes(api: Json, schemas: Json) -> str:
-    blocks = [prose("docs/api.md explains requests. [openapi.json](../openapi.json) has the bodies and the refusals of each route.")]
+    blocks = [prose("docs/guides/api.md explains requests. [openapi.json](../openapi.json) has the bodies and the refusals of each route.")]
     operations = [(method, path, each) for path, item in api["paths"].items() for method, each in item.items() if method != "parameters"]
     for tag in api["tags"]:
         rows = []
@@ -64,13 +64,13 @@ def reasons(code: Json) -> str:
     findings = [(reason, meaning, f"`{setting}`" if setting else "none") for reason, meaning, setting in coded("findings")]
     return page(
         "Reasons", "the lists of codes in shared/core and shared/wire", "The codes are stable. A release can add new ones.",
-        "## Refusals", prose("Why the API refused a request: `error.reason`. See docs/api.md#refusals."),
+        "## Refusals", prose("Why the API refused a request: `error.reason`. See docs/guides/api.md#refusals."),
         table(["reason", "status", "when", "what to do next"], coded("refusals")),
         "## Failures", "Why a run failed: `failure.reason` in its record.",
         table(["reason", "when", "what to do next"], coded("failures")),
-        "## Findings", prose("Why a plan cannot be approved automatically. Without a setting, a person always decides. See docs/policies.md#reasons."),
+        "## Findings", prose("Why a plan cannot be approved automatically. Without a setting, a person always decides. See docs/guides/findings.md."),
         table(["reason", "meaning", "setting that allows it"], findings),
-        "## Causes of reviews", prose("Why an eligible plan still needs a person: `review.cause` in the record of its run. See docs/reviewer.md."),
+        "## Causes of reviews", prose("Why an eligible plan still needs a person: `review.cause` in the record of its run. See docs/guides/reviewer.md."),
         table(["cause", "when"], coded("causes")))
 
 
@@ -79,5 +79,5 @@ def metrics(published: Json) -> str:
         return f"`{by['dimension']}`" + (f": {codes(by['values'])}" if by["values"] else "") if by else ""
 
     rows = [(f"`{each['name']}`", each["unit"], dimension(each["by"]), each["meaning"]) for each in published["metrics"]]
-    introduction = f"The namespace is `{published['namespace']}`, and each metric has the dimension `{published['gate']}`. See docs/operations.md#metrics."
+    introduction = f"The namespace is `{published['namespace']}`, and each metric has the dimension `{published['gate']}`. See docs/operate/monitoring.md#metrics."
     return page("Metrics", "shared/core/src/audit/measure.rs", prose(introduction), table(["metric", "unit", "second dimension", "meaning"], rows))

@@ -13,7 +13,7 @@ COLUMNS = ["statement", "actions", "on", "only if"]
 
 
 def parameters(templates: dict[str, Json]) -> str:
-    blocks = [prose("docs/parameters.md says where to set them. `make deploy` and `make onboard` fill in those that follow from the release or a stack.")]
+    blocks = [prose("docs/operate/aws-account.md says where to set them. `make deploy` and `make onboard` fill in those that follow from the release or a stack.")]
     for file, template in templates.items():
         rows = []
         for name, each in template["Parameters"].items():
@@ -28,7 +28,7 @@ def parameters(templates: dict[str, Json]) -> str:
 def roles(templates: dict[str, Json]) -> str:
     blocks = [prose("""All statements of the templates. A role has its own and those of its attached policies. The policies of keys, buckets, topics and
         functions follow the roles, and allow or deny more. A statement "for" somebody in a role says who can assume it.
-        `${Name}` is a parameter or a resource, and "if" names a condition of the template. docs/threat-model.md has the consequences.""")]
+        `${Name}` is a parameter or a resource, and "if" names a condition of the template. docs/operate/threat-model.md has the consequences.""")]
     for file, template in templates.items():
         resources = template["Resources"]
         blocks += [f"## {TITLES[file]}", f"`infra/{file}`"]

@@ -2,7 +2,7 @@ AWSTemplateFormatVersion: "2010-09-09"
 Description: plangate, what one workspace needs in the account of its estate, where that is another than the gate's.
 
 # Deployed in the estate's account, in one region, by whoever runs that account or by a StackSet; after workspace.yaml in the
-# gate's account, since a role that is trusted has to be there. See docs/accounts.md.
+# gate's account, since a role that is trusted has to be there. See docs/operate/accounts.md.
 
 Parameters:
   WorkspaceId:
@@ -89,7 +89,7 @@ Resources:
           Condition: {StringLike: {sts:SourceIdentity: "run-??????????????????????????"}}
       ManagedPolicyArns: !If [HasApplyPolicies, !Ref ApplyPolicyArns, !Ref AWS::NoValue]
 
-  # For people, if plangate cannot apply (docs/break-glass.md). Only the workspace's break-glass role can assume it, and that role requires a
+  # For people, if plangate cannot apply (docs/operate/break-glass.md). Only the workspace's break-glass role can assume it, and that role requires a
   # second factor. The condition names it because IAM would refuse a principal that does not exist, and many workspaces have no such role.
   BreakGlassRole:
     Type: AWS::IAM::Role

@@ -61,7 +61,7 @@ Parameters:
     Type: String
     Default: first
     AllowedValues: [first, first-second, second-first, second]
-    Description: Which signing keys for apply orders exist. The function authorize signs with the key named first. See docs/key-rotation.md.
+    Description: Which signing keys for apply orders exist. The function authorize signs with the key named first. See docs/operate/key-rotation.md.
   RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of a task, unless its workspace has `task_size`. 1024 are one vCPU."}
   RunnerMemory: {Type: String, Default: "4096", Description: "MiB of memory of a task, unless its workspace has `task_size`."}
   AdministratorRoleArn:
@@ -72,9 +72,9 @@ Parameters:
     Type: String
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether a second person must accept changes of workspaces, policies, grants and principals that loosen control (docs/configuration.md).
+    Description: Whether a second person must accept changes of workspaces, policies, grants and principals that loosen control (docs/guides/administration.md).
       deploy/example.json enables it.
-  VpcId: {Type: String, Default: "", Description: "VPC of the runner. If empty, the stack creates one with two public subnets in the region's first two zones. Fargate is missing in some zones of us-west-1 and ap-northeast-1, so give a VPC there (docs/parameters.md#own-subnets). The created VPC allows only outgoing HTTPS."}
+  VpcId: {Type: String, Default: "", Description: "VPC of the runner. If empty, the stack creates one with two public subnets in the region's first two zones. Fargate is missing in some zones of us-west-1 and ap-northeast-1, so give a VPC there (docs/operate/aws-account.md#own-subnets). The created VPC allows only outgoing HTTPS."}
   Subnets: {Type: CommaDelimitedList, Default: "", Description: Subnets of the runner in VpcId.}
   SecurityGroups:
     Type: String
@@ -110,7 +110,7 @@ Parameters:
     Type: String
     Default: default
     AllowedPattern: "[A-Za-z0-9._-]{1,256}"
-    Description: EventBridge bus in this account and region that receives each status change of a run. See docs/notifications.md.
+    Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/events.md.
   AlarmTopicArn:
     Type: String
     Default: ""
@@ -126,13 +126,13 @@ Parameters:
     Default: ENABLED
     AllowedValues: [ENABLED, DISABLED]
     Description: Whether plangate makes links to a page with the change of a run. Whoever has such a link can read the page until the plan ends.
-  # Slack (docs/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
+  # Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
   SlackSigningSecretParameter:
     Type: String
     Default: ""
     AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
     Description: SSM parameter with the signing secret of the Slack app, a SecureString under the key in the output GateKeyArn. Its name must not begin with /plangate/, which is for workspaces.
-      If empty, Slack is off. See docs/slack.md.
+      If empty, Slack is off. See docs/guides/slack.md.
   SlackPreviousSecretParameter:
     Type: String
     Default: ""
@@ -155,14 +155,14 @@ Parameters:
     Default: ""
     AllowedPattern: "([CG][A-Z0-9]{2,31})?"
     Description: Id of the Slack channel for changes of the configuration that wait for a second person. If empty, there are no such messages.
-  # Pull requests (docs/pull-requests.md). GitHub needs GitHubAppId and GitHubWebhookSecretParameter, and GitLab its two parameters of SSM. Without them there is
+  # Pull requests (docs/guides/pull-requests.md). GitHub needs GitHubAppId and GitHubWebhookSecretParameter, and GitLab its two parameters of SSM. Without them there is
   # no route, no function and no key.
   GitHubAppId:
     Type: String
     Default: ""
     AllowedPattern: "[0-9]*"
     Description: Number of the GitHub App (App ID) that shows plans in pull requests. `make github-app` imports its private key into KMS.
-      If empty, GitHub is off. See docs/pull-requests.md#setting-it-up.
+      If empty, GitHub is off. See docs/guides/pull-requests.md#setting-it-up.
   GitHubWebhookSecretParameter:
     Type: String
     Default: ""
@@ -182,7 +182,7 @@ Parameters:
     Type: String
     Default: first
     AllowedValues: [first, first-second, second-first, second]
-    Description: Which KMS keys for private keys of the GitHub App exist. plangate signs with the key named first. See docs/key-rotation.md.
+    Description: Which KMS keys for private keys of the GitHub App exist. plangate signs with the key named first. See docs/operate/key-rotation.md.
   GitLabTokenParameter:
     Type: String
     Default: ""
@@ -205,12 +205,12 @@ Parameters:
     AllowedValues: [ENABLED, DISABLED]
     Description: Whether people can approve and reject runs with comments on pull requests, in workspaces that allow it. Otherwise the function pull-requests has no right to record decisions.
   LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which logs of functions, runner and API are kept. The logs of runs are in the exchange bucket and do not expire."}
-  # Limits for all workspaces, and resources that an account already has (docs/parameters.md).
+  # Limits for all workspaces, and resources that an account already has (docs/operate/aws-account.md).
   SharedRolePaths:
     Type: String
     Default: ENABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/upgrade.md). `make deploy` disables this for a new control plane.
+    Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/operate/upgrade.md). `make deploy` disables this for a new control plane.
   LongestPlanExpirySeconds:
     Type: Number
     Default: 604800
@@ -234,12 +234,12 @@ Parameters:
     Type: String
     Default: ITEM
     AllowedValues: [ITEM, TABLE]
-    Description: Which keys AWS compares with the policies of an item in a DynamoDB transaction, those of this ITEM or of all items of the TABLE. Use TABLE only if functions fail with AccessDenied (docs/parameters.md), because some can then write more.
+    Description: Which keys AWS compares with the policies of an item in a DynamoDB transaction, those of this ITEM or of all items of the TABLE. Use TABLE only if functions fail with AccessDenied (docs/operate/aws-account.md), because some can then write more.
   IndexKeys:
     Type: String
     Default: CHECKED
     AllowedValues: [CHECKED, UNCHECKED]
-    Description: Whether policies restrict queries of a DynamoDB index by its keys. Use UNCHECKED only if functions fail with AccessDenied (docs/parameters.md).
+    Description: Whether policies restrict queries of a DynamoDB index by its keys. Use UNCHECKED only if functions fail with AccessDenied (docs/operate/aws-account.md).
   PermissionsBoundaryArn:
     Type: String
     Default: ""
@@ -406,7 +406,7 @@ Resources:
               - !Sub arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-guard
 
   # Apply orders: authorize signs; every role with a policy for it can fetch the public key and verify. There are two keys, so that one can
-  # replace the other (docs/key-rotation.md).
+  # replace the other (docs/operate/key-rotation.md).
   OrderKey:
     Type: AWS::KMS::Key
     Condition: FirstOrderKey
@@ -511,7 +511,7 @@ Resources:
           Condition: {ArnEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-page"}}
 
   # For the private key of the GitHub App, which `make github-app` imports. KMS never replaces an imported key, so there are two KMS keys, as for
-  # apply orders (docs/key-rotation.md). They may go with their stack, because GitHub creates a new private key at any time.
+  # apply orders (docs/operate/key-rotation.md). They may go with their stack, because GitHub creates a new private key at any time.
   GitHubKey:
     Type: AWS::KMS::Key
     Condition: FirstGitHubKey
@@ -3428,7 +3428,7 @@ Resources:
           OutputLocation: !Sub "s3://${ExchangeBucket}/queries/"
           EncryptionConfiguration: {EncryptionOption: SSE_KMS, KmsKey: !If [MakesGateKey, !GetAtt GateKey.Arn, !Ref ExistingGateKeyArn]}
 
-  # Tables for Athena; docs/audit.md has queries. Partitions are computed from the object keys, so no crawler is needed.
+  # Tables for Athena; docs/operate/audit.md has queries. Partitions are computed from the object keys, so no crawler is needed.
   AuditDatabase:
     Type: AWS::Glue::Database
     Properties:
@@ -3494,7 +3494,7 @@ Resources:
           - {Name: actor, Type: string}
           - {Name: what, Type: string}
 
-  # ---- Alarms and dashboard: docs/operations.md ----
+  # ---- Alarms and dashboard: docs/operate/monitoring.md ----
   # The topic of the alarms, unless AlarmTopicArn names one.
   AlarmTopic:
     Type: AWS::SNS::Topic
@@ -3526,7 +3526,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-audit-tampering
-      AlarmDescription: An audit event was changed, replaced or removed. See docs/operations.md.
+      AlarmDescription: An audit event was changed, replaced or removed. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: AuditTampering
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3541,7 +3541,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-audit-gaps
-      AlarmDescription: The audit table's stream did not deliver events to the archive. The hourly backfill has copied them. See docs/operations.md.
+      AlarmDescription: The audit table's stream did not deliver events to the archive. The hourly backfill has copied them. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: AuditGaps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3556,7 +3556,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-audit-behind
-      AlarmDescription: The audit archive is at least 15 minutes behind the audit table. See docs/operations.md.
+      AlarmDescription: The audit archive is at least 15 minutes behind the audit table. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref ArchiveFunction}]
@@ -3571,7 +3571,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-archive-failures
-      AlarmDescription: The function archive has given up on a batch of audit events. See docs/operations.md.
+      AlarmDescription: The function archive has given up on a batch of audit events. See docs/operate/monitoring.md.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt ArchiveFailures.QueueName}]
@@ -3586,7 +3586,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-runs-failing
-      AlarmDescription: A run failed because of a fault in plangate. See docs/operations.md.
+      AlarmDescription: A run failed because of a fault in plangate. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: gate}]
@@ -3601,7 +3601,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-tasks-failing
-      AlarmDescription: A task or an execution of a run ended too early. Nothing was applied. See docs/operations.md.
+      AlarmDescription: A task or an execution of a run ended too early. Nothing was applied. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: task}]
@@ -3616,7 +3616,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-runs-unsound
-      AlarmDescription: An object, an order, an identity or a receipt of a run differs from its record, so plangate stopped the run. See docs/operations.md.
+      AlarmDescription: An object, an order, an identity or a receipt of a run differs from its record, so plangate stopped the run. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: integrity}]
@@ -3631,7 +3631,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-workspace-closed
-      AlarmDescription: The result of an apply is unknown, so its workspace is quarantined. See docs/operations.md.
+      AlarmDescription: The result of an apply is unknown, so its workspace is quarantined. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: LocksClosed
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3646,7 +3646,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-state-locked
-      AlarmDescription: After an apply, the state was still locked. Further applies of the workspace fail until the lock is removed. See docs/operations.md.
+      AlarmDescription: After an apply, the state was still locked. Further applies of the workspace fail until the lock is removed. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: StatesLeftLocked
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3661,7 +3661,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-items-unreadable
-      AlarmDescription: The record of an open run or the lock of its workspace is corrupt, and has to be repaired by hand. See docs/operations.md.
+      AlarmDescription: The record of an open run or the lock of its workspace is corrupt, and has to be repaired by hand. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: ItemsUnreadable
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3676,7 +3676,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-locks-held
-      AlarmDescription: A run has held the lock of its workspace at least 15 minutes longer than it should. See docs/operations.md.
+      AlarmDescription: A run has held the lock of its workspace at least 15 minutes longer than it should. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: LockOverdue
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3691,7 +3691,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-runs-reaped
-      AlarmDescription: The sweeper ended a run whose execution had stopped without ending it. See docs/operations.md.
+      AlarmDescription: The sweeper ended a run whose execution had stopped without ending it. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: RunsReaped
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3706,7 +3706,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-runs-not-seen-to
-      AlarmDescription: Every sweep of the last 15 minutes failed to process at least one open run. See docs/operations.md.
+      AlarmDescription: Every sweep of the last 15 minutes failed to process at least one open run. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: RunsNotSeenTo
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3721,7 +3721,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-sweeper-silent
-      AlarmDescription: No sweep has finished in the last 15 minutes. See docs/operations.md.
+      AlarmDescription: No sweep has finished in the last 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: Sweeps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3736,7 +3736,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-api-failing
-      AlarmDescription: A request to the API failed with an internal error. See docs/operations.md.
+      AlarmDescription: A request to the API failed with an internal error. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: Refusals
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Reason, Value: internal}]
@@ -3751,7 +3751,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-functions-throttled
-      AlarmDescription: Lambda has throttled functions in this account and region for 15 minutes, because the concurrency limit is reached. See docs/operations.md.
+      AlarmDescription: Lambda has throttled functions in this account and region for 15 minutes, because the concurrency limit is reached. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Statistic: Sum
@@ -3766,7 +3766,7 @@ Resources:
     Condition: HasForge
     Properties:
       AlarmName: !Sub ${GateName}-pull-requests-failures
-      AlarmDescription: The function pull-requests has given up on changes, so pull requests may show an earlier state. See docs/operations.md.
+      AlarmDescription: The function pull-requests has given up on changes, so pull requests may show an earlier state. See docs/operate/monitoring.md.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt PullRequestsFailures.QueueName}]
@@ -3782,7 +3782,7 @@ Resources:
     Condition: HasForge
     Properties:
       AlarmName: !Sub ${GateName}-pull-requests-behind
-      AlarmDescription: Pull requests show the state of at least 15 minutes ago. See docs/operations.md.
+      AlarmDescription: Pull requests show the state of at least 15 minutes ago. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref PullRequestsFunction}]
@@ -3797,7 +3797,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-announce-failures
-      AlarmDescription: The function announce has given up on status changes of runs, so they are not announced. See docs/operations.md.
+      AlarmDescription: The function announce has given up on status changes of runs, so they are not announced. See docs/operate/monitoring.md.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt AnnounceFailures.QueueName}]
@@ -3812,7 +3812,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-announce-behind
-      AlarmDescription: Status changes of runs are announced at least 15 minutes late. See docs/operations.md.
+      AlarmDescription: Status changes of runs are announced at least 15 minutes late. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref AnnounceFunction}]
@@ -3828,7 +3828,7 @@ Resources:
     Condition: HasSlackOrForge
     Properties:
       AlarmName: !Sub ${GateName}-callbacks-refused
-      AlarmDescription: Ten or more requests of Slack, GitHub or GitLab were refused in five minutes (bad signature, replay, invalid content or unknown user). See docs/operations.md.
+      AlarmDescription: Ten or more requests of Slack, GitHub or GitLab were refused in five minutes (bad signature, replay, invalid content or unknown user). See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: CallbacksRefused
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3844,7 +3844,7 @@ Resources:
     Condition: HasSlackOrForge
     Properties:
       AlarmName: !Sub ${GateName}-notifications-failed
-      AlarmDescription: Slack, GitHub or GitLab did not accept a message about a run. See docs/operations.md.
+      AlarmDescription: Slack, GitHub or GitLab did not accept a message about a run. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: NotificationsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -3860,7 +3860,7 @@ Resources:
     Condition: HasSlack
     Properties:
       AlarmName: !Sub ${GateName}-slack-throttled
-      AlarmDescription: More Slack interactions arrived at once than SlackConcurrency allows. See docs/operations.md.
+      AlarmDescription: More Slack interactions arrived at once than SlackConcurrency allows. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Dimensions: [{Name: FunctionName, Value: !Ref SlackFunction}]
@@ -3875,7 +3875,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-admit
-      AlarmDescription: Three or more calls of admit failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of admit failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: admit}]
@@ -3890,7 +3890,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-prepare
-      AlarmDescription: Three or more calls of prepare failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of prepare failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: prepare}]
@@ -3905,7 +3905,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-intake
-      AlarmDescription: Three or more calls of intake failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of intake failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: intake}]
@@ -3920,7 +3920,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-project
-      AlarmDescription: Three or more calls of project failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of project failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: project}]
@@ -3935,7 +3935,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-guard
-      AlarmDescription: Three or more calls of guard failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of guard failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: guard}]
@@ -3950,7 +3950,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-review
-      AlarmDescription: Three or more calls of review failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of review failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: review}]
@@ -3965,7 +3965,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-request-approval
-      AlarmDescription: Three or more calls of request-approval failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of request-approval failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: request-approval}]
@@ -3980,7 +3980,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-authorize
-      AlarmDescription: Three or more calls of authorize failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of authorize failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: authorize}]
@@ -3995,7 +3995,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-conclude
-      AlarmDescription: Three or more calls of conclude failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of conclude failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: conclude}]
@@ -4010,7 +4010,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-api
-      AlarmDescription: Three or more calls of api failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of api failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ApiFunction}]
@@ -4026,7 +4026,7 @@ Resources:
     Condition: HasPages
     Properties:
       AlarmName: !Sub ${GateName}-errors-page
-      AlarmDescription: Three or more calls of page failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of page failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PageFunction}]
@@ -4041,7 +4041,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-purge
-      AlarmDescription: Three or more calls of purge failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of purge failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PurgeFunction}]
@@ -4056,7 +4056,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-test-reviewer
-      AlarmDescription: Three or more calls of test-reviewer failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of test-reviewer failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref TestReviewerFunction}]
@@ -4072,7 +4072,7 @@ Resources:
     Condition: HasSlack
     Properties:
       AlarmName: !Sub ${GateName}-errors-slack
-      AlarmDescription: Three or more calls of slack failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of slack failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref SlackFunction}]
@@ -4088,7 +4088,7 @@ Resources:
     Condition: HasForge
     Properties:
       AlarmName: !Sub ${GateName}-errors-webhook
-      AlarmDescription: Three or more calls of webhook failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of webhook failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref WebhookFunction}]
@@ -4103,7 +4103,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-sweep
-      AlarmDescription: Three or more calls of sweep failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of sweep failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref SweepFunction}]
@@ -4118,7 +4118,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-drift
-      AlarmDescription: Three or more calls of drift failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of drift failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref DriftFunction}]
@@ -4133,7 +4133,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-configure
-      AlarmDescription: Three or more calls of configure failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of configure failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ConfigureFunction}]
@@ -4148,7 +4148,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-archive
-      AlarmDescription: Three or more calls of archive failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of archive failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ArchiveFunction}]
@@ -4163,7 +4163,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-witness
-      AlarmDescription: Three or more calls of witness failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of witness failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref WitnessFunction}]
@@ -4178,7 +4178,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Properties:
       AlarmName: !Sub ${GateName}-errors-announce
-      AlarmDescription: Three or more calls of announce failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of announce failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref AnnounceFunction}]
@@ -4194,7 +4194,7 @@ Resources:
     Condition: HasSlack
     Properties:
       AlarmName: !Sub ${GateName}-errors-notify
-      AlarmDescription: Three or more calls of notify failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of notify failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref NotifyFunction}]
@@ -4210,7 +4210,7 @@ Resources:
     Condition: HasForge
     Properties:
       AlarmName: !Sub ${GateName}-errors-pull-requests
-      AlarmDescription: Three or more calls of pull-requests failed in 15 minutes. See docs/operations.md.
+      AlarmDescription: Three or more calls of pull-requests failed in 15 minutes. See docs/operate/monitoring.md.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PullRequestsFunction}]

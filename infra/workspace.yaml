@@ -24,7 +24,7 @@ Parameters:
     Description: >-
       Parameter GateName of the control plane's stack. It is a part of the paths and names of the plan role and the apply role, so that no other
       control plane of the account can use them. If empty, the roles have the shared paths of release 0.1. A change replaces both
-      roles: see docs/upgrade.md.
+      roles: see docs/operate/upgrade.md.
   ExchangeBucket: {Type: String, Description: Output ExchangeBucket of the control plane's stack.}
   DocumentKeyArn: {Type: String, Description: Output DocumentKeyArn of the control plane's stack.}
   PlanPolicyArns: {Type: CommaDelimitedList, Default: "", Description: Managed policies that allow the plan role to read the managed infrastructure.}
@@ -49,8 +49,8 @@ Parameters:
     AllowedValues: [ENABLED, DISABLED]
     Description: >-
       `ENABLED` creates a key in KMS for the plan role, and one for the apply role, which sign the receipts of the runner. `make onboard` stores their
-      public keys for auditors. See docs/audit.md.
-  # Where the estate is in another account (docs/accounts.md): the roles that infra/estate.yaml makes there, and nobody else assumes.
+      public keys for auditors. See docs/operate/audit.md.
+  # Where the estate is in another account (docs/operate/accounts.md): the roles that infra/estate.yaml makes there, and nobody else assumes.
   EstatePlanRoleArn:
     Type: String
     Default: ""
@@ -68,7 +68,7 @@ Parameters:
   BreakGlassPrincipalArns:
     Type: CommaDelimitedList
     Default: ""
-    Description: IAM users (or roles) that can assume the break-glass role with MFA, to apply by hand when plangate cannot. See docs/break-glass.md.
+    Description: IAM users (or roles) that can assume the break-glass role with MFA, to apply by hand when plangate cannot. See docs/operate/break-glass.md.
   BreakGlassPermissionSet:
     Type: String
     Default: ""
@@ -82,7 +82,7 @@ Parameters:
     Default: ""
     Description: >-
       IAM roles or users that can bring an existing state into the workspace, with `plangate state adopt`. They can create the state
-      if there is none, and neither read nor replace it. See docs/existing-infrastructure.md.
+      if there is none, and neither read nor replace it. See docs/guides/migrating.md.
   StateReaderArns:
     Type: CommaDelimitedList
     Default: ""
@@ -488,7 +488,7 @@ Resources:
               Action: kms:Sign
               Resource: !GetAtt PlanReceiptKey.Arn
             - !Ref AWS::NoValue
-          - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/signed-approvals.md)
+          - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/signed-approvals.md)
             Effect: Deny
             Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
             Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*
@@ -850,7 +850,7 @@ Resources:
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/results/${WorkspaceId}/*
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/receipts/${WorkspaceId}/*/apply.json
           - !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/logs/${WorkspaceId}/*/apply.log
-        - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/signed-approvals.md)
+        - Sid: LeaveApprovers # whatever other policies allow: an apply must not change who can sign the next one (docs/guides/signed-approvals.md)
           Effect: Deny
           Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
           Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*

@@ -143,7 +143,7 @@ The workspace `{name}` is ready. Propose the folder with your configuration, as 
 
     plangate propose FOLDER --workspace {shlex.quote(name)} --watch
 
-Its resources are created in the emulator, not in AWS. docs/emulator.md lists what the emulator lacks.
+Its resources are created in the emulator, not in AWS. docs/guides/getting-started.md lists what the emulator lacks.
 """)
 
 

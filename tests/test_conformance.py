@@ -1,4 +1,4 @@
-"""The ledger in tests/requirements.json: every requirement has its row, and what a row names exists. docs/conformance.md is made from it."""
+"""The ledger in tests/requirements.json: every requirement has its row, and what a row names exists. docs/develop/conformance.md is made from it."""
 
 import pathlib
 import re

@@ -1,11 +1,11 @@
-"""The threat model in docs/threat-model.md: every row says how an attack ends, and each test that tests/attacks.json names for it exists."""
+"""The threat model in docs/operate/threat-model.md: every row says how an attack ends, and each test that tests/attacks.json names for it exists."""
 
 import json
 import pathlib
 import re
 
 ROOT = pathlib.Path(__file__).parents[1]
-MODEL = (ROOT / "docs/threat-model.md").read_text()
+MODEL = (ROOT / "docs/operate/threat-model.md").read_text()
 SHOWN = json.loads((ROOT / "tests/attacks.json").read_text())
 NAMED = [name for attacks in SHOWN.values() for tests in attacks.values() for name in tests]
 

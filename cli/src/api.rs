@@ -308,7 +308,7 @@ fn refusal(response: &Response) -> CliError {
             let release = response.release.map_or_else(|| "0.2 or 0.1".to_owned(), |release| release.to_string());
             error.message = format!(
                 "{}. If nothing is misspelt: the control plane has release {release}, which is too old for this, and needs an \
-                 update (docs/upgrade.md)",
+                 update (docs/operate/upgrade.md)",
                 error.message
             );
         }

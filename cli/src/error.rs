@@ -101,7 +101,7 @@ pub(crate) enum CliError {
         message: String,
     },
     /// The state of a workspace was not written.
-    #[error("the state was not written: {0}; see docs/existing-infrastructure.md")]
+    #[error("the state was not written: {0}; see docs/guides/migrating.md")]
     StateNotWritten(String),
     /// The downloaded bytes do not have the expected digest.
     #[error(

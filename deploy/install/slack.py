@@ -37,7 +37,7 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
     except (OSError, ValueError) as error:
         raise DeployError(f"{url} does not answer ({type(error).__name__}). Repeat the command: it continues") from None
     if not answer.get("ok"):
-        about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/slack.md")
+        about, advice = next(iter(arguments.values()), "the token"), ADVICE.get(answer.get("error"), "See docs/guides/slack.md")
         raise DeployError(f"Slack answers `{answer.get('error')}` for {about}. {advice}. Then repeat the command: it continues")
     return answer
 
@@ -84,7 +84,7 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
     for name, exists in unprotected.items():
         if exists:
             value = stored(name)
-            say(f"{name} was under another key, so others may have read it: replace it in Slack (docs/slack.md)")
+            say(f"{name} was under another key, so others may have read it: replace it in Slack (docs/guides/slack.md)")
         elif name == settings.parameters[TOKEN]:
             value = secret.line("Bot User OAuth Token, under OAuth & Permissions", "xoxb-[!-~]+", "begins with xoxb-")
             _call(settings, value, "auth.test")

@@ -194,7 +194,7 @@ class Installation:
         if old >= new:
             return
         step("record format")
-        say(f"Record format {new} turns on the remaining features of this release, and {record_format.way_back(old, new)} (docs/upgrade.md#record-formats).")
+        say(f"Record format {new} turns on the remaining features of this release, and {record_format.way_back(old, new)} (docs/operate/upgrade.md#record-formats).")
         if options.raise_format or (not options.yes and sys.stdin.isatty() and agreed("Close the way back?", "yes")):
             gate.carry_out(self.account, self.change_set({}, keep_format=False))
         else:
@@ -274,6 +274,6 @@ def install(account: Account, settings: Settings, options: Options) -> None:
     if behind := workspaces.behind_profiles(one.administrator(), one.workspaces):
         say(f"\nnote: these workspaces get the present values of their profile when they are written again: {', '.join(behind)}")
     if any(not {workspace_access.PRINCIPALS, workspace_access.PERMISSION_SET} & set(each.get("parameters", {})) for each in settings.workspaces.values()):
-        say("\nnote: not every workspace has people who can apply by hand if plangate does not work (docs/break-glass.md)")
+        say("\nnote: not every workspace has people who can apply by hand if plangate does not work (docs/operate/break-glass.md)")
     step(f"plangate {one.release.manifest['version']} is installed")
     say(f"To use it, with your own role:\n  . {os.path.relpath(ENVIRONMENT)}\n  plangate propose FOLDER --workspace NAME --watch")

@@ -91,13 +91,13 @@ def deployer_rights(target: Target) -> Iterator[Finding]:
                    f"If the deployment fails on them, ask its administrators whether {account.region} and your role are allowed")
     if missing:
         yield Finding("\n  ".join([f"{source} lacks permissions:", *missing]),
-                      "Deploy with a role that may create everything in infra/gate.yaml (docs/deploy.md#permissions)")
+                      "Deploy with a role that may create everything in infra/gate.yaml (docs/operate/deploy.md#permissions)")
 
 
 def administrator(target: Target) -> Iterator[Finding]:
     """The administrator role exists, may call the API, and the caller can assume it."""
     account, arn = target.account, target.template.values.get("AdministratorRoleArn")
-    iam, documented = account.client("iam"), "docs/deploy.md#administrator-role"
+    iam, documented = account.client("iam"), "docs/operate/deploy.md#administrator-role"
     if not arn:
         yield Finding("The settings have no `parameters.AdministratorRoleArn`.", f"Create the role, and write its ARN there ({documented})")
         return

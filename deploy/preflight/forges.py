@@ -7,7 +7,7 @@ from .findings import Finding, Target, note
 
 # Parameters that have an effect only together.
 TOGETHER = {"GitHub": ("GitHubAppId", "GitHubWebhookSecretParameter"), "GitLab": ("GitLabTokenParameter", "GitLabWebhookSecretParameter")}
-REGISTER = {"GitHub": "`make github-app` prints how to register the App", "GitLab": "See docs/pull-requests.md#setting-it-up"}
+REGISTER = {"GitHub": "`make github-app` prints how to register the App", "GitLab": "See docs/guides/pull-requests.md#setting-it-up"}
 
 
 def connections(target: Target) -> Iterator[Finding]:
@@ -70,7 +70,7 @@ def _private_key(target: Target) -> Iterator[Finding]:
         return
     if signs(deployed[0]):
         yield Finding(f"GitHubAppKey would make plangate sign with the {wanted} key, which has no private key of the GitHub App yet.",
-                      f"Set GitHubAppKey to {deployed[0]}-{wanted}, and follow docs/key-rotation.md#private-key-of-the-github-app")
+                      f"Set GitHubAppKey to {deployed[0]}-{wanted}, and follow docs/operate/key-rotation.md#private-key-of-the-github-app")
     else:
         yield note("The private key of the GitHub App is not imported yet, so plangate cannot show anything on GitHub.",
                    "After the deployment, run `make github-app KEY=FILE`")

@@ -10,7 +10,7 @@ FARGATE_ZONES = {
     "cn-north-1": {"cnn1-az1", "cnn1-az2"},
     "us-west-1": {"usw1-az1", "usw1-az3"},
 }
-OWN = "Set VpcId and Subnets to a VPC with subnets in zones with Fargate (docs/parameters.md)"
+OWN = "Set VpcId and Subnets to a VPC with subnets in zones with Fargate (docs/operate/aws-account.md)"
 
 
 def zones(target: Target) -> Iterator[Finding]:

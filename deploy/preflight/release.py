@@ -38,7 +38,7 @@ def engines(settings: Settings) -> Iterator[Finding]:
     """The engine files are those of the settings. `make deploy` does not need them, but `make image` does."""
     given = settings.image.get("engines", [])
     if not given:
-        yield note("`image.engines` is empty.", "Add an engine before `make image` (docs/deploy.md#settings)")
+        yield note("`image.engines` is empty.", "Add an engine before `make image` (docs/operate/deploy.md#settings)")
     for engine in (each for each in given if "file" in each):
         label, path = f"{engine['name']} {engine['version']}", pathlib.Path(engine["file"])
         if not path.is_file():
@@ -55,7 +55,7 @@ def engines(settings: Settings) -> Iterator[Finding]:
                     yield note(f"{path} needs libraries, and the runner's image has none.", "Take the program that the makers of the engine publish")
                 elif program.loader and program.loader not in [each["path"] for each in settings.image.get("programs", [])]:
                     yield note(f"{path} needs the loader {program.loader}. `make image` would refuse it.",
-                               "Add the loader to `image.programs` (docs/deploy.md#make-image), or take the program that the makers of the engine publish")
+                               "Add the loader to `image.programs` (docs/operate/deploy.md#make-image), or take the program that the makers of the engine publish")
             except DeployError as error:
                 yield note(f"{error}. `make image` would refuse it.", "Take the engine for Linux")
     known = [(engine["name"], engine["version"]) for engine in given]

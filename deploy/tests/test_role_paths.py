@@ -44,7 +44,7 @@ def test_only_a_control_plane_with_older_workspaces_uses_the_shared_paths(
 def test_the_shared_paths_stay_until_the_last_workspace_has_moved(workspace: dict[str, Any], before: str, refused: bool) -> None:
     change_set = changes.ChangeSet("gate", "id", False, [], {"SharedRolePaths": "DISABLED"}, {"SharedRolePaths": before})
     objections = deployment({}, workspace).objections(change_set, None, False)
-    assert [("`shop`" in each, "docs/upgrade.md" in each) for each in objections] == ([(True, True)] if refused else [])
+    assert [("`shop`" in each, "docs/operate/upgrade.md" in each) for each in objections] == ([(True, True)] if refused else [])
 
 
 @pytest.mark.parametrize(("found", "expected"), [(None, "gate"), (stack(), ""), (stack(GateName=""), ""), (stack(GateName="gate"), "gate")])

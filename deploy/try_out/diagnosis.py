@@ -4,7 +4,7 @@ import dataclasses
 import re
 from typing import Any
 
-PRIVATE = "docs/parameters.md#own-subnets"
+PRIVATE = "docs/operate/aws-account.md#own-subnets"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -54,4 +54,4 @@ def find(run: dict[str, Any], log: list[str]) -> Fault:
     for pattern, part, advice in REPORTED:
         if re.search(pattern, "\n".join([detail, *errors])):
             return Fault(part, what, advice)
-    return Fault("run", what, f"Read `plangate show {run['id']}` and `plangate log {run['id']} plan`, and see docs/operations.md")
+    return Fault("run", what, f"Read `plangate show {run['id']}` and `plangate log {run['id']} plan`, and see docs/operate/monitoring.md")

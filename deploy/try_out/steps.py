@@ -69,7 +69,7 @@ class TryOut:
         deadline = time.monotonic() + SECONDS
         while (found := self.administrator.ask("show", run, "--no-projection")["run"])["status"] not in statuses:
             if time.monotonic() > deadline:
-                raise Stopped(Fault("run", f"the run {run} has been {found['status']} for {SECONDS // 60} minutes", "See docs/operations.md"))
+                raise Stopped(Fault("run", f"the run {run} has been {found['status']} for {SECONDS // 60} minutes", "See docs/operate/monitoring.md"))
             time.sleep(self.account.pause / 2)
         return found
 
@@ -158,7 +158,7 @@ class TryOut:
             self.works("Slack", f"the request for approval is in the channel {channel}")
         else:
             self.fails(Fault("Slack", f"no message about the run {run} is in the channel {channel} after {SLACK_SECONDS} seconds",
-                             "Invite the app to the channel, and compare the token. The log of the function `notify` has the reason (docs/slack.md)"))
+                             "Invite the app to the channel, and compare the token. The log of the function `notify` has the reason (docs/guides/slack.md)"))
 
     def sample(self, channel: str | None) -> None:
         """Creates and destroys a resource that exists only in the state."""
@@ -173,7 +173,7 @@ class TryOut:
         self.works("keys", "a secret was read, the state was encrypted, and the apply order was signed and verified")
         for phase in ("plan", "apply"):
             if not self.log(applied["id"], phase):
-                raise Stopped(Fault("logs", f"the {phase} log of the run {applied['id']} is empty", "See the log group /GATE/runner, and docs/operations.md"))
+                raise Stopped(Fault("logs", f"the {phase} log of the run {applied['id']} is empty", "See the log group /GATE/runner, and docs/operate/monitoring.md"))
         self.works("logs", f"plangate log {applied['id']} plan, plangate log {applied['id']} apply")
         self.applied(self.run(folder, "--destroy"))
         self.works("destroy", "the sample is gone")
@@ -186,7 +186,7 @@ class TryOut:
             self.works("registry", f"the runner downloaded {sample.PROVIDER} {sample.VERSION} from {registry}")
             return
         fault = diagnosis.find(found, self.log(found["id"], "plan"))
-        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or give workspaces a mirror (docs/configurations.md)"
+        advice = f"Let the runner's subnets reach {registry} and github.com by HTTPS, or give workspaces a mirror (docs/guides/repositories.md)"
         if not needed:
             say(f"  -       registry: {fault.what}\n          => {advice}")
             return

@@ -42,7 +42,7 @@ OrderKeys:
   Type: String
   Default: first
   AllowedValues: [first, first-second, second-first, second]
-  Description: Which signing keys for apply orders exist. The function authorize signs with the key named first. See docs/key-rotation.md.
+  Description: Which signing keys for apply orders exist. The function authorize signs with the key named first. See docs/operate/key-rotation.md.
 RunnerCpu: {Type: String, Default: "1024", Description: "CPU units of a task, unless its workspace has `task_size`. 1024 are one vCPU."}
 RunnerMemory: {Type: String, Default: "4096", Description: "MiB of memory of a task, unless its workspace has `task_size`."}
 AdministratorRoleArn:
@@ -53,9 +53,9 @@ ConfigurationReview:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether a second person must accept changes of workspaces, policies, grants and principals that loosen control (docs/configuration.md).
+  Description: Whether a second person must accept changes of workspaces, policies, grants and principals that loosen control (docs/guides/administration.md).
     deploy/example.json enables it.
-VpcId: {Type: String, Default: "", Description: "VPC of the runner. If empty, the stack creates one with two public subnets in the region's first two zones. Fargate is missing in some zones of us-west-1 and ap-northeast-1, so give a VPC there (docs/parameters.md#own-subnets). The created VPC allows only outgoing HTTPS."}
+VpcId: {Type: String, Default: "", Description: "VPC of the runner. If empty, the stack creates one with two public subnets in the region's first two zones. Fargate is missing in some zones of us-west-1 and ap-northeast-1, so give a VPC there (docs/operate/aws-account.md#own-subnets). The created VPC allows only outgoing HTTPS."}
 Subnets: {Type: CommaDelimitedList, Default: "", Description: Subnets of the runner in VpcId.}
 SecurityGroups:
   Type: String
@@ -91,7 +91,7 @@ EventBusName:
   Type: String
   Default: default
   AllowedPattern: "[A-Za-z0-9._-]{1,256}"
-  Description: EventBridge bus in this account and region that receives each status change of a run. See docs/notifications.md.
+  Description: EventBridge bus in this account and region that receives each status change of a run. See docs/guides/events.md.
 AlarmTopicArn:
   Type: String
   Default: ""
@@ -107,13 +107,13 @@ PageLinks:
   Default: ENABLED
   AllowedValues: [ENABLED, DISABLED]
   Description: Whether plangate makes links to a page with the change of a run. Whoever has such a link can read the page until the plan ends.
-# Slack (docs/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
+# Slack (docs/guides/slack.md). Without SlackSigningSecretParameter and SlackBotTokenParameter there is no route, no function and no message.
 SlackSigningSecretParameter:
   Type: String
   Default: ""
   AllowedPattern: "(/(?!plangate/)[A-Za-z0-9_./-]+)?"
   Description: SSM parameter with the signing secret of the Slack app, a SecureString under the key in the output GateKeyArn. Its name must not begin with /plangate/, which is for workspaces.
-    If empty, Slack is off. See docs/slack.md.
+    If empty, Slack is off. See docs/guides/slack.md.
 SlackPreviousSecretParameter:
   Type: String
   Default: ""
@@ -136,14 +136,14 @@ ConfigurationChannel:
   Default: ""
   AllowedPattern: "([CG][A-Z0-9]{2,31})?"
   Description: Id of the Slack channel for changes of the configuration that wait for a second person. If empty, there are no such messages.
-# Pull requests (docs/pull-requests.md). GitHub needs GitHubAppId and GitHubWebhookSecretParameter, and GitLab its two parameters of SSM. Without them there is
+# Pull requests (docs/guides/pull-requests.md). GitHub needs GitHubAppId and GitHubWebhookSecretParameter, and GitLab its two parameters of SSM. Without them there is
 # no route, no function and no key.
 GitHubAppId:
   Type: String
   Default: ""
   AllowedPattern: "[0-9]*"
   Description: Number of the GitHub App (App ID) that shows plans in pull requests. `make github-app` imports its private key into KMS.
-    If empty, GitHub is off. See docs/pull-requests.md#setting-it-up.
+    If empty, GitHub is off. See docs/guides/pull-requests.md#setting-it-up.
 GitHubWebhookSecretParameter:
   Type: String
   Default: ""
@@ -163,7 +163,7 @@ GitHubAppKey:
   Type: String
   Default: first
   AllowedValues: [first, first-second, second-first, second]
-  Description: Which KMS keys for private keys of the GitHub App exist. plangate signs with the key named first. See docs/key-rotation.md.
+  Description: Which KMS keys for private keys of the GitHub App exist. plangate signs with the key named first. See docs/operate/key-rotation.md.
 GitLabTokenParameter:
   Type: String
   Default: ""
@@ -186,12 +186,12 @@ PullRequestDecisions:
   AllowedValues: [ENABLED, DISABLED]
   Description: Whether people can approve and reject runs with comments on pull requests, in workspaces that allow it. Otherwise the function pull-requests has no right to record decisions.
 LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: "Days for which logs of functions, runner and API are kept. The logs of runs are in the exchange bucket and do not expire."}
-# Limits for all workspaces, and resources that an account already has (docs/parameters.md).
+# Limits for all workspaces, and resources that an account already has (docs/operate/aws-account.md).
 SharedRolePaths:
   Type: String
   Default: ENABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/upgrade.md). `make deploy` disables this for a new control plane.
+  Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/operate/upgrade.md). `make deploy` disables this for a new control plane.
 LongestPlanExpirySeconds:
   Type: Number
   Default: 604800
@@ -215,12 +215,12 @@ TransactionKeys:
   Type: String
   Default: ITEM
   AllowedValues: [ITEM, TABLE]
-  Description: Which keys AWS compares with the policies of an item in a DynamoDB transaction, those of this ITEM or of all items of the TABLE. Use TABLE only if functions fail with AccessDenied (docs/parameters.md), because some can then write more.
+  Description: Which keys AWS compares with the policies of an item in a DynamoDB transaction, those of this ITEM or of all items of the TABLE. Use TABLE only if functions fail with AccessDenied (docs/operate/aws-account.md), because some can then write more.
 IndexKeys:
   Type: String
   Default: CHECKED
   AllowedValues: [CHECKED, UNCHECKED]
-  Description: Whether policies restrict queries of a DynamoDB index by its keys. Use UNCHECKED only if functions fail with AccessDenied (docs/parameters.md).
+  Description: Whether policies restrict queries of a DynamoDB index by its keys. Use UNCHECKED only if functions fail with AccessDenied (docs/operate/aws-account.md).
 PermissionsBoundaryArn:
   Type: String
   Default: ""

@@ -1,4 +1,4 @@
-"""An older workspace gets the roles of its control plane: the stack replaces the shared ones (docs/upgrade.md)."""
+"""An older workspace gets the roles of its control plane: the stack replaces the shared ones (docs/operate/upgrade.md)."""
 
 from deployed import ACCOUNT, ROOT
 from local.stack import refused

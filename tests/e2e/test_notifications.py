@@ -10,7 +10,7 @@ from patience import wait_until
 
 from local.stack import ACCOUNT, REGION, ROOT
 
-DOCUMENT = (ROOT / "docs/notifications.md").read_text()
+DOCUMENT = (ROOT / "docs/guides/events.md").read_text()
 EXAMPLE, *PATTERNS = (json.loads(block) for block in re.findall(r"^```json\n(.+?)^```", DOCUMENT, re.S | re.M))
 ASKED = ["proposed", "planning", "evaluating", "awaiting_approval"]
 
@@ -57,7 +57,7 @@ class Subscription:
 
 
 def each_once(events):
-    """The events in the order of their runs, without those that have come again. The bus promises neither (docs/notifications.md)."""
+    """The events in the order of their runs, without those that have come again. The bus promises neither (docs/guides/events.md)."""
     return sorted({event["detail"]["id"]: event for event in events}.values(), key=lambda event: (event["detail"]["run"], event["detail"]["event"]["seq"]))
 
 

@@ -1,4 +1,4 @@
-"""A workspace of an earlier release, whose roles every control plane of the account can use, until it is moved as docs/upgrade.md says."""
+"""A workspace of an earlier release, whose roles every control plane of the account can use, until it is moved as docs/operate/upgrade.md says."""
 
 import json
 from types import SimpleNamespace

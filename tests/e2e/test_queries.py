@@ -1,4 +1,4 @@
-"""The auditors' queries, as docs/audit.md has them, over what a gate has archived: each finds what it must, and nothing else.
+"""The auditors' queries, as docs/operate/audit.md has them, over what a gate has archived: each finds what it must, and nothing else.
 
 Athena is not here: the queries are translated to another engine (sqlglot to DuckDB), over tables as the Glue tables of infra/gate.yaml lay
 them over the locked bucket. What differs between the engines stays untested.
@@ -42,7 +42,7 @@ def months_later(day, months):
 def documented():
     """The queries of the document, each by the words that begin the paragraph before it and its number behind them."""
     found, lead, block, fresh = {}, None, [], True
-    for line in [*(ROOT / "docs/audit.md").read_text().split("\n## Ask\n")[1].splitlines(), "end"]:
+    for line in [*(ROOT / "docs/operate/audit.md").read_text().split("\n## Ask\n")[1].splitlines(), "end"]:
         if line.startswith("    ") or (block and not line):
             block.append(line.strip())
             continue

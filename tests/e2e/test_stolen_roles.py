@@ -1,5 +1,5 @@
 """Somebody has roles of the control plane. Without signed approvals, this person gets changes applied, and with them none: see the first table in
-docs/threat-model.md."""
+docs/operate/threat-model.md."""
 
 import base64
 import copy

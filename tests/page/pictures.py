@@ -1,4 +1,4 @@
-"""Draws the pictures of docs/reading-a-change.md: .venv/bin/python -m tests.page.pictures"""
+"""Draws the pictures of docs/guides/approving.md: .venv/bin/python -m tests.page.pictures"""
 
 import pathlib
 import tempfile

@@ -113,7 +113,7 @@ pub(crate) enum WorkspaceCommand {
 /// Commands for states.
 #[derive(Debug, Subcommand)]
 pub(crate) enum StateCommand {
-    /// Make an existing state the first state of a workspace (docs/existing-infrastructure.md)
+    /// Make an existing state the first state of a workspace (docs/guides/migrating.md)
     Adopt {
         /// Id or name of the workspace
         workspace: String,

@@ -22,7 +22,7 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["validate", "test"], "`plangate propose --plan-only --watch` shows whether a configuration can be planned"),
     (&["refresh"], "`plangate propose --refresh-only` plans an update of the state"),
     (&["taint", "replace"], "`plangate propose --replace ADDRESS` plans to replace a resource"),
-    (&["import"], "write an `import` block and propose it; docs/existing-infrastructure.md has the steps"),
+    (&["import"], "write an `import` block and propose it; docs/guides/migrating.md has the steps"),
     (&["version"], "`plangate --version` shows the version"),
 ];
 

@@ -83,7 +83,7 @@ pub(crate) fn build_bundle(
                     format!("calls the top of the repository `{name}`")
                 });
                 console.note(&inert(&format!(
-                    "note: {} reads an absolute path, and the workspace {how} (docs/configurations.md#paths)",
+                    "note: {} reads an absolute path, and the workspace {how} (docs/guides/repositories.md#paths)",
                     reader.place
                 )));
             }
@@ -161,7 +161,7 @@ fn download(source: &Source, workspace: Option<&ProposedWorkspace>, console: &Co
         mirror,
     };
     let starts = || {
-        console.note("completing the lock file for the bundle; a committed one saves this download (docs/configurations.md#lock-file)")
+        console.note("completing the lock file for the bundle; a committed one saves this download (docs/guides/repositories.md#lock-file)")
     };
     let lock_file = match locker.complete(source, &modules, known, &limits, &starts) {
         // The folder's own file may do. If not, the bundle or the runner refuses it.

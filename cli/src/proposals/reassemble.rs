@@ -47,7 +47,7 @@ pub(crate) fn reassemble(api: &Api<'_>, console: &Console, args: &Reassemble) ->
     let workspace = configuration::proposed_workspace(api, run.workspace.as_str())?;
     let Some(rules) = workspace.reassembly.clone() else {
         return Err(CliError::Usage(format!(
-            "the policy of `{}` names no variables that avoid findings; an administrator can add some (docs/variants.md)",
+            "the policy of `{}` names no variables that avoid findings; an administrator can add some (docs/guides/variants.md)",
             inert(run.workspace_name())
         )));
     };

@@ -208,7 +208,7 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     }
     let cell = |_: usize, _: usize, cell: &str| cell.to_owned();
     let mut text = if rows.is_empty() {
-        "No `plangate.yaml` assigns folders to workspaces yet (docs/configurations.md).\n".to_owned()
+        "No `plangate.yaml` assigns folders to workspaces yet (docs/guides/repositories.md).\n".to_owned()
     } else {
         table(&["FOLDER", "WORKSPACE", "RULE"], &rows, cell, |name| paint.tone(Tone::Dim, name))
     };

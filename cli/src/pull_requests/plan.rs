@@ -35,7 +35,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     let checked_out = SettingsFile::read(&top)?;
     if change.settings.is_none() && checked_out.is_none() {
         let [name, _] = SETTINGS_FILE_NAMES;
-        let next = "it assigns folders to workspaces; see docs/configurations.md";
+        let next = "it assigns folders to workspaces; see docs/guides/repositories.md";
         return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
     }
     // What the pull request itself assigns has no effect before people have merged it.

@@ -1,4 +1,4 @@
-# The rules that decide whether a plan needs a person (docs/policies.md).
+# The rules that decide whether a plan needs a person (docs/guides/policies.md).
 kind: policy
 id: default
 namespace: platform

@@ -32,7 +32,7 @@ fn check_in<'a>(root: &Path, provisioners: impl IntoIterator<Item = &'a LocalExe
         };
         if let Some(provisioner) = missing.iter().find(runs) {
             let detail = format!(
-                "`local-exec` in {} starts `{}`, which the runner's image does not have: add it to the image's `programs` (docs/deploy.md)",
+                "`local-exec` in {} starts `{}`, which the runner's image does not have: add it to the image's `programs` (docs/operate/deploy.md)",
                 resource.address,
                 provisioner.program.as_deref().unwrap_or_default()
             );

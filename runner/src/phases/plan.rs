@@ -32,7 +32,7 @@ const REMOTE_STATE_DENIED: &str = "; S3 refused the state of `terraform_remote_s
 
 /// What to do if the plan role lacks a permission.
 const PROVIDER_DENIED: &str = "if plans should be able to make it, add a policy that allows it to the parameter \
-     PlanPolicyArns (docs/first-workspace.md#rights-of-the-plan-role)";
+     PlanPolicyArns (docs/guides/workspaces.md#rights-of-the-plan-role)";
 
 /// Plans. The order has been checked.
 ///
@@ -145,7 +145,7 @@ fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
         return Ok(());
     }
     let detail = format!(
-        "the engine workspace `{name}` has no state yet, and a plan cannot create one: bring its state in first (docs/first-workspace.md)"
+        "the engine workspace `{name}` has no state yet, and a plan cannot create one: bring its state in first (docs/guides/workspaces.md)"
     );
     Err(RunnerError::failed(FailureReason::InitFailed, detail))
 }

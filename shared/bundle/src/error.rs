@@ -168,7 +168,7 @@ pub enum BundleError {
     OnlyTofuFiles,
     /// The folder is a unit of Terragrunt.
     #[error(
-        "`{path}` makes the folder a Terragrunt unit, whose inputs, dependencies and generated files the plan would lack: see docs/configurations.md#not-supported"
+        "`{path}` makes the folder a Terragrunt unit, whose inputs, dependencies and generated files the plan would lack: see docs/guides/repositories.md#not-supported"
     )]
     TerragruntUnit {
         /// The unit's file.
@@ -192,7 +192,7 @@ pub enum BundleError {
     },
     /// With the files that it reads, the folder would lose the name that 0.2 gave it.
     #[error(
-        "the configuration reads its absolute path and files around it, but the workspace keeps the paths of 0.2, in which the folder stands alone as `source`: an administrator has to set `top_folder` (docs/configurations.md#paths)"
+        "the configuration reads its absolute path and files around it, but the workspace keeps the paths of 0.2, in which the folder stands alone as `source`: an administrator has to set `top_folder` (docs/guides/repositories.md#paths)"
     )]
     PathWouldChange,
     /// The configuration needs a part of the repository that this clone lacks.

@@ -35,7 +35,7 @@ plangate_core::coded_enum! {
         /// Other documents or open runs still use the document.
         InUse = "in-use" => (409, "change or delete first what is named"),
         /// The caller has written too much in the last minute, or the control plane has the maximum number of such items.
-        LimitReached = "limit-reached" => (429, "wait a minute and continue; docs/configuration.md has the limits"),
+        LimitReached = "limit-reached" => (429, "wait a minute and continue; docs/guides/administration.md has the limits"),
         /// The change of the configuration is not the one that was seen, or does not wait any more.
         ChangeMoved = "change-moved" => (409, "read the change again with `plangate config changes`, or that of a folder with `plangate config plan`"),
         /// The bundle was not uploaded.

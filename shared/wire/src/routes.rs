@@ -36,7 +36,7 @@ plangate_core::coded_enum! {
             .takes(of::<runs::ProposeRequest>)
             .answers(201, of::<runs::RunAnswer>)
             .refuses(&[NotFound, RequestIdReused, BundleMissing, LimitReached]),
-        /// Lists runs, newest first. See docs/api.md#lists-of-runs.
+        /// Lists runs, newest first. See docs/guides/api.md#lists.
         ListRuns = "GET /v1/runs" => |_| iam("runs", "read")
             .query("workspace", of::<WorkspaceId>, "Only runs of this workspace.")
             .query("status", list_of::<Status>, "Only runs with one of these statuses, separated by commas.")
@@ -44,12 +44,12 @@ plangate_core::coded_enum! {
             .query("cursor", of::<RunId>, CURSOR)
             .query("limit", page_size, "The most runs of a page.")
             .answers(200, of::<runs::RunsAnswer>),
-        /// Returns the record of a run, and what it waits for. See docs/api.md#waiting-runs.
+        /// Returns the record of a run, and what it waits for. See docs/guides/api.md#runs.
         GetRun = "GET /v1/runs/{run}" => |_| iam("runs", "read")
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute]),
         /// Returns the exact bytes of the projection and their digest. Above 3 MB, it returns a presigned address. See
-        /// docs/api.md#formats-of-the-projection.
+        /// docs/guides/api.md#formats-of-the-projection.
         GetProjection = "GET /v1/runs/{run}/projection" => |_| iam("runs", "read")
             .query("format", |_, _| json_schema!({ "enum": ["1", "2"], "default": "1" }), "2 if the run has a `whole_projection`.")
             .answers(200, of::<runs::ProjectionAnswer>)
@@ -65,7 +65,7 @@ plangate_core::coded_enum! {
             .answers(200, of::<audit::AuditAnswer>)
             .refuses(&[NoSuchRoute]),
         /// Approves or rejects a run. The request has the digest of the projection that the approver has read, and a
-        /// rejection needs a reason. For `signed`, see docs/api.md#signed-approvals.
+        /// rejection needs a reason. For `signed`, see docs/guides/api.md#signed-approvals.
         Decide = "POST /v1/runs/{run}/decision" => |_| iam("runs", "approve")
             .takes(of::<decisions::DecisionRequest>)
             .answers(200, of::<decisions::DecisionAnswer>)
@@ -78,14 +78,14 @@ plangate_core::coded_enum! {
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, AlreadyApplying]),
         /// Deletes all versions of the bundle of an ended run. The record keeps its digest, and who deleted it, when
-        /// and why. See docs/operations.md#purge-a-bundle-with-a-secret.
+        /// and why. See docs/operate/recovery.md#purge-a-bundle-with-a-secret.
         PurgeBundle = "POST /v1/runs/{run}/purge-bundle" => |_|
             iam("runs", "the role in the parameter `AdministratorRoleArn`")
             .takes(of::<bundles::PurgeRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NotFound, NoSuchRoute, BundleInUse]),
         /// Judges the plan of a run again, by another policy. Nothing is recorded. See
-        /// docs/policies.md#try-a-policy-on-past-runs.
+        /// docs/guides/policies.md#try-a-policy-on-past-runs.
         TryPolicy = "POST /v1/runs/{run}/trial" => |_| iam("runs", "administer on `*`")
             .takes(of::<trial::TrialRequest>)
             .answers(200, of::<trial::TrialAnswer>)
@@ -97,20 +97,20 @@ plangate_core::coded_enum! {
             .refuses(&[NoSuchRoute, RequestIdReused, TooManyAnnotations]),
         /// Reports what a commit of a pull request changes. A later report for the same commit replaces an earlier one.
         /// The workspaces must name the repository in `pull_requests`. At most 4 MiB. See
-        /// docs/api.md#reports-about-pull-requests.
+        /// docs/guides/api.md#reports.
         ReportPullRequest = "PUT /v1/pull-requests" => |_| iam("runs", "propose in each reported workspace")
             .takes(of::<pull_requests::PullRequestReport>)
             .answers(200, of::<pull_requests::PullRequestAnswer>)
             .refuses(&[InvalidDocument]),
         /// Makes the documents of a source those of a folder. If one has a problem, nothing is written. If the time
-        /// runs out, the same request continues. At most 4 MiB. See docs/api.md#configuration-from-a-folder.
+        /// runs out, the same request continues. At most 4 MiB. See docs/guides/api.md#documents.
         ApplyConfiguration = "POST /v1/configuration" => |_|
             iam("configuration", "administer or configure for each document")
             .takes(of::<configuration::ConfigurationRequest>)
             .answers(200, of::<configuration::ConfigurationAnswer>)
             .refuses(&[ChangeMoved, LimitReached]),
         /// Lists the changes that wait for a second person, oldest first, and those of the last week that have ended.
-        /// The content of their documents is left out. See docs/configuration.md#a-second-person.
+        /// The content of their documents is left out. See docs/guides/administration.md#a-second-person.
         ListChanges = "GET /v1/configuration/changes" => |_|
             iam("configuration", "administer for all that a change concerns, or its author")
             .answers(200, of::<configuration::ChangesAnswer>)
@@ -132,12 +132,12 @@ plangate_core::coded_enum! {
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NothingToAcknowledge]),
         /// Records that a person brings an existing state into the workspace. The answer has the role under which the
-        /// person can create the state object. See docs/existing-infrastructure.md.
+        /// person can create the state object. See docs/guides/migrating.md.
         Adopt = "POST /v1/workspaces/{workspace}/adopt" => |_| iam("configuration", "administer")
             .takes(of::<state::AdoptRequest>)
             .answers(200, of::<state::AdoptAnswer>)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, NotAdoptable]),
-        /// Freezes the workspace: no run is admitted, approved or started. See docs/api.md#freezes.
+        /// Freezes the workspace: no run is admitted, approved or started. See docs/guides/policies.md#freezes.
         FreezeWorkspace = "POST /v1/workspaces/{workspace}/freeze" => |_| iam("freezes", "administer")
             .takes(of::<freezes::FreezeRequest>)
             .answers(200, of::<locks::LockView>)
@@ -148,7 +148,7 @@ plangate_core::coded_enum! {
             .answers(200, of::<locks::LockView>)
             .refuses(&[NoSuchRoute, RequestIdReused, NotFrozen]),
         /// Asks the reviewer once about a made-up plan. The model gets 20 seconds. Requests are limited to one a
-        /// second. See docs/reviewer.md#test-a-reviewer.
+        /// second. See docs/guides/reviewer.md#test-a-reviewer.
         TestReviewer = "POST /v1/workspaces/{workspace}/test-reviewer" => |_| iam("configuration", "administer")
             .answers(200, of::<reviewer_test::ReviewerTest>)
             .refuses(&[NotFound, NoSuchRoute]),
@@ -172,11 +172,11 @@ plangate_core::coded_enum! {
         /// Lists the documents that the caller may read, by id.
         ListDocuments = "GET /v1/{kind}" => list_documents,
         /// Returns a document. A workspace comes with the `platform` of the runner and with its status: see
-        /// docs/api.md#status-of-a-workspace.
+        /// docs/guides/api.md#workspaces.
         GetDocument = "GET /v1/{kind}/{id}" => |kind| on_documents(kind, "get<Kind>", "read")
             .answers(200, document_answer)
             .refuses(&[NotFound, NoSuchRoute]),
-        /// Writes a document. The request has the etag that was read. See docs/api.md#documents.
+        /// Writes a document. The request has the etag that was read. See docs/guides/api.md#documents.
         PutDocument = "PUT /v1/{kind}/{id}" => |kind| write_document(kind, "put<Kind>")
             .takes(|_, kind| reference(&with_kind("api.<Kind>Put", kind)))
             .refuses(&[InvalidDocument])
@@ -186,26 +186,26 @@ plangate_core::coded_enum! {
                 DocumentKind::Principal => &[NotUnique],
                 DocumentKind::Group => &[],
             }),
-        /// Deletes a document. The answer has its last version. See docs/api.md#delete-a-document.
+        /// Deletes a document. The answer has its last version. See docs/guides/api.md#documents.
         DeleteDocument = "DELETE /v1/{kind}/{id}" => |kind| write_document(kind, "delete<Kind>")
             .requires("query", "etag", of::<String>, "The etag that was read.")
             .requires("query", "request_id", of::<RequestId>, "The same request gets the first answer for a day.")
             .query("validate_only", |_, _| json_schema!({ "type": "boolean", "default": false }), "Whether nothing is deleted.")
             .refuses(&[NotFound, InUse]),
-        /// Gives a document another source. Its content stays. See docs/configuration.md#sources.
+        /// Gives a document another source. Its content stays. See docs/guides/administration.md#sources.
         TransferDocument = "POST /v1/{kind}/{id}/transfer" => |_|
             iam("configuration", "administer, on `*` except for workspaces")
             .takes(of::<documents::TransferRequest>)
             .answers(200, any_document_answer)
             .refuses(&[NotFound, NoSuchRoute, RequestIdReused, EtagMismatch, LimitReached]),
         /// Shows the change of a run as a page. The field `page` of a run has the whole link. See
-        /// docs/reading-a-change.md#as-a-link.
+        /// docs/guides/approving.md#as-a-link.
         ReadPage = "GET /page/{run}" => |_| without_iam("runs", "link", "the signature of the link instead of IAM")
             .responds(200, HTML, "The page.")
             .responds(404, HTML, "The link is not valid.")
             .responds(410, HTML, "The plan has expired, or the run has ended.")
             .responds(413, HTML, "The change is too large for a link. The page names the command that writes it to a file."),
-        /// Receives clicks and forms from Slack. See docs/slack.md.
+        /// Receives clicks and forms from Slack. See docs/guides/slack.md.
         Interact = "POST /slack/interactions" => |_| without_iam("slack", "slack", "Slack's signature instead of IAM")
             .requires("header", "X-Slack-Request-Timestamp", digits, "When Slack signed, in seconds since 1970.")
             .takes_as("application/x-www-form-urlencoded", slack_form)
@@ -215,11 +215,11 @@ plangate_core::coded_enum! {
             .responds(409, None, "The message was received before.")
             .responds(503, None, "The control plane is unavailable. Slack shows an error to the person."),
         /// Receives GitHub's messages about pull requests. A message only says that something has changed. A pressed
-        /// button is stored with the number of the account. See docs/pull-requests.md.
+        /// button is stored with the number of the account. See docs/guides/pull-requests.md.
         ReceiveGitHubEvent = "POST /github/events" => |_|
             webhook("github", "GitHub's signature instead of IAM", "X-GitHub-Event"),
         /// Receives GitLab's messages about merge requests. A message only says that something has changed. See
-        /// docs/pull-requests.md.
+        /// docs/guides/pull-requests.md.
         ReceiveGitLabEvent = "POST /gitlab/events" => |_|
             webhook("gitlab", "GitLab's token instead of IAM", "X-Gitlab-Event"),
     }

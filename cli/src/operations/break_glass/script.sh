@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Plans and applies one workspace by hand, under its break-glass role. It uses no function, state machine or API of plangate.
-# `plangate break-glass print` printed this script. docs/break-glass.md describes when to use it and which people may.
+# `plangate break-glass print` printed this script. docs/operate/break-glass.md describes when to use it and which people may.
 #
 # Read it, then run it in a terminal with `bash THIS-FILE`. It asks before it plans and before it applies. It needs bash, the AWS
 # CLI, the command `plangate`, the exact engine version of the workspace, and your own AWS credentials (for example AWS_PROFILE).
@@ -87,7 +87,7 @@ if [ -n "$estate" ]; then
   given=$(aws sts assume-role --role-arn "$estate" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
     --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $estate.
 If release 0.1 created the stacks of this workspace, update both: the workspace's stack (make onboard), and infra/estate.yaml in
-the target account. Until then, use your own access to that account. See docs/accounts.md"
+the target account. Until then, use your own access to that account. See docs/operate/accounts.md"
   profile() { printf '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\naws_session_token = %s\n' "$@"; }
   {
     IFS=$'\t' read -r -a keys <<< "$given"

@@ -32,7 +32,7 @@ pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
         }
         let unset = unset_variables(source, &analyses, limits).join("`, `");
         if !unset.is_empty() {
-            let message = format!("no file gives a value to `{unset}`: use `var_files` or `secrets` (docs/configurations.md#variables-and-secrets)");
+            let message = format!("no file gives a value to `{unset}`: use `var_files` or `secrets` (docs/guides/repositories.md#variables-and-secrets)");
             found.push(obstacle("values", false, &message));
         }
         excluded.map_or(Ok(()), |path| Err(BundleError::ConfigurationExcluded { path }))

@@ -25,25 +25,25 @@ type Kind = (&'static str, bool, &'static str);
 const PROFILE: Kind = (
     "aws-profile",
     true,
-    "the runner has no AWS profiles: remove `profile`, and the role of the workspace is used (docs/accounts.md)",
+    "the runner has no AWS profiles: remove `profile`, and the role of the workspace is used (docs/operate/accounts.md)",
 );
 const VARIABLE_PROFILE: Kind = (
     "aws-profile",
     false,
-    "the runner has no AWS profiles: remove `profile`, or let its value be null (docs/accounts.md)",
+    "the runner has no AWS profiles: remove `profile`, or let its value be null (docs/operate/accounts.md)",
 );
 const ROLE: Kind = (
     "assume-role",
     false,
-    "both roles of the workspace must be allowed to assume this role; choose one that only reads for plans (docs/accounts.md)",
+    "both roles of the workspace must be allowed to assume this role; choose one that only reads for plans (docs/operate/accounts.md)",
 );
 const REMOTE_STATE: Kind = (
     "remote-state",
     false,
-    "the workspace needs the permission to read the other state, and its new place once it has moved (docs/configurations.md#outputs-of-another-workspace)",
+    "the workspace needs the permission to read the other state, and its new place once it has moved (docs/guides/repositories.md#outputs-of-another-workspace)",
 );
 const PROGRAM: Kind =
-    ("program", false, "this starts a program: add it to the runner's image (docs/configurations.md#programs)");
+    ("program", false, "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
 const EKS_TOKEN: Kind = (
     "eks-token",
     false,
@@ -57,7 +57,7 @@ const CREDENTIALS: Kind = (
 const LAMBDA_SOURCE: Kind = (
     "program",
     false,
-    "with `source_path`, this module starts `python3`: build the package before you propose (docs/configurations.md#not-supported)",
+    "with `source_path`, this module starts `python3`: build the package before you propose (docs/guides/repositories.md#not-supported)",
 );
 const PLAN_ENCRYPTION: Kind =
     ("plan-encrypted", true, "plangate has to read the plan, and encrypts it itself: remove `plan` from `encryption`");
@@ -66,12 +66,12 @@ const OLD_ENGINE: Kind =
 const WORKSPACE: Kind = (
     "engine-workspace",
     false,
-    "`terraform.workspace` is `default`, also under a `cloud` block, unless the workspace sets `engine_workspace` (docs/configurations.md#engine-workspaces)",
+    "`terraform.workspace` is `default`, also under a `cloud` block, unless the workspace sets `engine_workspace` (docs/guides/repositories.md#engine-workspaces)",
 );
 const OWN_PATH: Kind = (
     "own-path",
     false,
-    "this reads an absolute path, of which only the part from the repository's name on is as in your checkout (docs/configurations.md#paths)",
+    "this reads an absolute path, of which only the part from the repository's name on is as in your checkout (docs/guides/repositories.md#paths)",
 );
 
 /// Providers that need no credentials but those of AWS.

@@ -21,7 +21,7 @@ pub const SOURCE: &str = "plangate";
 
 schema_tag!(pub AnnouncementSchema = "plangate.run-status.v1");
 
-/// A change of a run's status: the `detail` of an event on the bus. See docs/notifications.md.
+/// A change of a run's status: the `detail` of an event on the bus. See docs/guides/events.md.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run-status.v1", title = "An announcement")]
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn the_documentation_has_every_detail_type_and_field() {
-        let document = include_str!("../../../../docs/notifications.md");
+        let document = include_str!("../../../../docs/guides/events.md");
         for status in Status::ALL {
             assert!(document.contains(&format!("`{}`", detail_type(*status))), "{status}");
         }

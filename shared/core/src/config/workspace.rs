@@ -205,7 +205,7 @@ pub struct WorkspaceSpec {
     #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/apply/<text><workspace><text>$")))]
     pub apply_role: String,
     /// The roles in the target account, if that is another account. Then `plan_role` and `apply_role` only assume
-    /// these. See docs/accounts.md.
+    /// these. See docs/operate/accounts.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
     /// The bucket of the plan artifacts, which are encrypted with the sealed key (`R15`).
@@ -219,17 +219,17 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 64))]
     pub secrets: Vec<SecretReference>,
     /// The engine's own workspace (`terraform.workspace`). The key of the state is then `PREFIX/NAME/KEY`. See
-    /// docs/configurations.md#engine-workspaces.
+    /// docs/guides/repositories.md#engine-workspaces.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9_-]{1,90}$"), extend("not" = { "const": "default" }))]
     pub engine_workspace: Option<String>,
     /// The name of the repository's top in `path.cwd`. It also gives the paths of a checkout to a workspace that 0.1 or 0.2 has
-    /// applied. See docs/configurations.md#paths.
+    /// applied. See docs/guides/repositories.md#paths.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(r"^[ -.0-~]{1,255}$"), extend("not" = { "enum": [".", ".."] }))]
     pub top_folder: Option<String>,
     /// Values for variables of the configuration, which are no secrets. They win over those of a proposal and of
-    /// `var_files`. See docs/configurations.md#variables-and-secrets.
+    /// `var_files`. See docs/guides/repositories.md#variables-and-secrets.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     #[schemars(extend("propertyNames" = { "pattern": schema::VARIABLE }, "maxProperties" = 200))]
     pub variables: BTreeMap<String, Value>,
@@ -240,13 +240,13 @@ pub struct WorkspaceSpec {
     #[schemars(inner(length(max = 512), pattern(schema::expand(r"^[^/~\\<control>-][^\\<control>]*$"))))]
     pub var_files: Vec<String>,
     /// The settings for private registries and mirrors of providers. See
-    /// docs/configurations.md#private-registries-and-mirrors.
+    /// docs/guides/repositories.md#private-registries-and-mirrors.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub providers: Option<ProviderSources>,
     /// The id of the guardrail policy.
     pub policy: DocumentId,
     /// How long a plan may take, in minutes. Without it, the limit of the runner's image applies: 50 minutes. In
-    /// another account, a phase can take 57 minutes at most: see docs/accounts.md#credentials-of-the-engine.
+    /// another account, a phase can take 57 minutes at most: see docs/operate/accounts.md#credentials-of-the-engine.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub plan_minutes: Option<u16>,
@@ -255,7 +255,7 @@ pub struct WorkspaceSpec {
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub apply_minutes: Option<u16>,
     /// The size of the tasks of both phases, one of Fargate's: `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
-    /// Without it, the parameters `RunnerCpu` and `RunnerMemory` apply. See docs/times-and-costs.md#the-size-of-a-task.
+    /// Without it, the parameters `RunnerCpu` and `RunnerMemory` apply. See docs/operate/costs.md#the-size-of-a-task.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub task_size: Option<TaskSize>,
     /// The lifetime of a plan in seconds. An older plan can be neither approved nor applied (`R13`).
@@ -263,7 +263,7 @@ pub struct WorkspaceSpec {
     #[schemars(range(min = 60, max = LONGEST_PLAN_EXPIRY))]
     pub plan_expiry_seconds: u32,
     /// Whether eligible runs may be approved automatically (`R34`). It excludes `manages_gate`. See
-    /// docs/policies.md#automatic-approval.
+    /// docs/guides/policies.md#automatic-approval.
     #[serde(default)]
     pub automatic_approval: bool,
     /// The most that may be approved without a person in a day, which begins at midnight in UTC. Left out: no limit.
@@ -271,7 +271,7 @@ pub struct WorkspaceSpec {
     pub automatic_approval_budget: Option<ApprovalBudget>,
     /// Whether the reviewer examines eligible runs while people decide on them, without any effect. Needs a reviewer
     /// other than `always-escalate`. Cannot be on where `automatic_approval` or `manages_gate` is. See
-    /// docs/reviewer.md#shadow-mode.
+    /// docs/guides/reviewer.md#shadow-mode.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub shadow_review: bool,
@@ -283,18 +283,18 @@ pub struct WorkspaceSpec {
     #[serde(default = "default_true")]
     pub distinct_approver: bool,
     /// Whether a bot may only propose for a person who is a principal (`R47`). See
-    /// docs/ci.md#the-person-behind-the-change.
+    /// docs/guides/ci.md#the-person-behind-the-change.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub known_proposer: bool,
-    /// The reviewer (`R43`). See docs/reviewer.md.
+    /// The reviewer (`R43`). See docs/guides/reviewer.md.
     #[serde(default)]
     pub reviewer: ReviewerBinding,
     /// Instructions to the reviewer. Line breaks and tabs are the only control characters allowed.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     #[schemars(length(max = LONGEST_REVIEW_POLICY), pattern(r"^[^\u0000-\u0008\u000b-\u001f\u007f-\u009f]*$"))]
     pub review_policy: String,
-    /// The Slack channel in which runs are shown and approved, if there is one. See docs/slack.md.
+    /// The Slack channel in which runs are shown and approved, if there is one. See docs/guides/slack.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub slack: Option<SlackChannel>,
     /// The hours between two drift checks. Without it there are none (`R55`).
@@ -302,15 +302,15 @@ pub struct WorkspaceSpec {
     #[schemars(range(min = 1, max = 720))]
     pub drift_hours: Option<u16>,
     /// Whether a plan-only run checks after each apply that nothing is left to change. With signed approvals, this is
-    /// always on. See docs/audit.md#confirmed-applies.
+    /// always on. See docs/guides/drift.md#confirmed-applies.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     #[schemars(!skip_serializing_if)]
     pub confirm_applies: bool,
-    /// What is allowed in pull requests. Without it, the workspace ignores them. See docs/pull-requests.md.
+    /// What is allowed in pull requests. Without it, the workspace ignores them. See docs/guides/pull-requests.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub pull_requests: Option<PullRequestRules>,
     /// Whether the variants that `plangate reassemble` finds are only recorded, or pipelines also suggest them. See
-    /// docs/variants.md#in-pull-requests.
+    /// docs/guides/variants.md#in-pull-requests.
     #[serde(default, skip_serializing_if = "Variants::are_shadows")]
     #[schemars(!skip_serializing_if)]
     pub variants: Variants,

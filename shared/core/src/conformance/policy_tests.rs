@@ -25,7 +25,7 @@ pub struct FailedCase {
 pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<(), FailedCase> {
     let failed = |problem: String| FailedCase { name: case.name.clone(), problem };
     if let Some(unknown) = case.findings.iter().find(|expected| !has_reason(expected)) {
-        return Err(failed(format!("expects `{unknown}`, which is not a reason; see docs/policies.md")));
+        return Err(failed(format!("expects `{unknown}`, which is not a reason; see docs/guides/policies.md")));
     }
     let bytes = case.plan_document().map_err(|problem| failed(format!("cannot be run: {problem}")))?;
     let document = PlanDocument::parse_untrusted(&bytes);

@@ -27,7 +27,7 @@ pub struct ApprovalRule {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<schema::FindingCode>")]
     pub reasons: Vec<String>,
-    /// Limits `access-widened` to these grades, and adds this reason to `reasons`. See docs/findings.md#grades.
+    /// Limits `access-widened` to these grades, and adds this reason to `reasons`. See docs/guides/findings.md#grades.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub grades: Vec<Grade>,
     /// Patterns of resource types.

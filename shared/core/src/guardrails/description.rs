@@ -7,7 +7,7 @@ use schemars::JsonSchema;
 use crate::display::inert;
 
 coded_enum! {
-    /// How far a change widens access, the gravest first. See docs/findings.md#grades.
+    /// How far a change widens access, the gravest first. See docs/guides/findings.md#grades.
     #[derive(JsonSchema)]
     #[schemars(inline)]
     pub enum Grade {

@@ -154,10 +154,10 @@ impl CustomRules {
 pub struct Policy {
     /// The schema of the document.
     pub schema: PolicySchema,
-    /// Protected resources. `[]` protects nothing. See docs/policies.md#protected-resources.
+    /// Protected resources. `[]` protects nothing. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_protect")]
     pub protect: Vec<Protect>,
-    /// The most changes in a plan. `{}` sets no limit. See docs/policies.md#number-of-changes.
+    /// The most changes in a plan. `{}` sets no limit. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_max_changes")]
     pub max_changes: MaxChanges,
     /// The largest projection, in canonical bytes (`R27`).
@@ -181,26 +181,26 @@ pub struct Policy {
     #[serde(default = "default_true")]
     pub deny_moves_and_imports: bool,
     /// Whether a provisioner, a data source or an action of a provider that runs a program makes the run ineligible.
-    /// See docs/policies.md#programs.
+    /// See docs/guides/repositories.md#programs.
     #[serde(default = "default_true")]
     pub deny_program_execution: bool,
-    /// Whether a change that may widen access is a finding. See docs/policies.md#access.
+    /// Whether a change that may widen access is a finding. See docs/guides/findings.md#access.
     #[serde(default)]
     pub access_widening: AccessWidening,
     /// Whether it is a finding if a change removes a safeguard, stops a service or reduces monitoring. See
-    /// docs/findings.md#harm.
+    /// docs/guides/findings.md#harm.
     #[serde(default = "default_true", skip_serializing_if = "Clone::clone")]
     #[schemars(!skip_serializing_if)]
     pub deny_harm: bool,
     /// Test cases, which must hold when the policy is written. They do not affect any run. See
-    /// docs/policies.md#test-cases.
+    /// docs/guides/policies.md#test-cases.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tests: Vec<TestCase>,
-    /// Attributes that are always hidden. See docs/policies.md#hidden-attributes.
+    /// Attributes that are always hidden. See docs/guides/policies.md#write-a-policy.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub withhold: Vec<RedactionRule>,
     /// Values that are no secrets although a plan marks them. Their copies stay readable; the marked places do not.
-    /// Each has at most 256 bytes. See docs/masking.md#exceptions.
+    /// Each has at most 256 bytes. See docs/guides/masking.md#exceptions.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100), inner(length(min = 1, max = 256)))]
     pub public_values: Vec<String>,
@@ -208,20 +208,20 @@ pub struct Policy {
     /// change of a resource that contains a match makes the run ineligible. The finding is `touches-gate`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gate_resources: Vec<Pattern>,
-    /// Custom rules in Rego, at most 32768 bytes in all. See docs/policies.md#custom-rules.
+    /// Custom rules in Rego, at most 32768 bytes in all. See docs/guides/custom-rules.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_rules: Option<CustomRules>,
     /// The hours in which applies may begin. Default: at any time. The guardrails do not use them. See
-    /// docs/policies.md#hours-of-applies.
+    /// docs/guides/policies.md#hours-of-applies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub apply_hours: Option<ApplyHours>,
     /// Who must approve a plan with certain findings. Each person counts for every entry that they fit. Left out: one
-    /// person. See docs/policies.md#approvers.
+    /// person. See docs/guides/policies.md#approvers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub approvals: Vec<ApprovalRule>,
     /// Variables that avoid findings, for `plangate reassemble`. They do not affect any run. See
-    /// docs/policies.md#reassembly.
+    /// docs/guides/variants.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reassembly: Option<ReassemblyRules>,
 }
@@ -279,7 +279,7 @@ pub enum PolicyError {
     Schema(#[from] UntrustedError),
     /// A rule names a reason that no finding has.
     #[error(
-        "the policy's `{field}` names `{code}`, and no finding has this reason; docs/policies.md lists the reasons"
+        "the policy's `{field}` names `{code}`, and no finding has this reason; docs/guides/policies.md lists the reasons"
     )]
     UnknownReason {
         /// The field.

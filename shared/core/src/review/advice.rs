@@ -22,7 +22,7 @@ const BEDROCK: [(&str, &str); 9] = [
     ("resourcenotfound", WRONG_MODEL),
 ];
 const SUBSCRIBE: &str =
-    "call the model once in the Bedrock console, as a user who may subscribe to it (docs/reviewer.md)";
+    "call the model once in the Bedrock console, as a user who may subscribe to it (docs/guides/reviewer.md)";
 const WRONG_MODEL: &str = "set `model` to a model that exists in the region of the control plane";
 
 const OTHERS: [(&str, &str); 13] = [
@@ -57,7 +57,7 @@ pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<
             "store the key in the parameter that `key_parameter` names, encrypted with the key in the output `SealedKeyArn` of the workspace's stack"
         }
         Cause::AddressForbidden => {
-            "set `base_url` to a public address, or connect the workspace's review function to your network (docs/reviewer.md)"
+            "set `base_url` to a public address, or connect the workspace's review function to your network (docs/guides/reviewer.md)"
         }
         Cause::Unavailable if matches!(binding, ReviewerBinding::Bedrock { .. }) => {
             "test again; if the model remains unavailable, choose one that runs in the region of the control plane"

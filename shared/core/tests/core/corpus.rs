@@ -36,7 +36,7 @@ fn secrets(bytes: &[u8]) -> Vec<String> {
         masked(&change["before"], &change["before_sensitive"], &mut found);
         masked(&change["after"], &change["after_sensitive"], &mut found);
     }
-    // ARNs stay readable in other attributes: docs/masking.md.
+    // ARNs stay readable in other attributes: docs/guides/masking.md.
     found.retain(|text| text.chars().count() >= 8 && !text.starts_with("arn:aws:"));
     found
 }

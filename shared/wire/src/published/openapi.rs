@@ -32,7 +32,7 @@ pub(super) fn document(paths: &Paths, schemas: Option<&Value>) -> Value {
     let description = format!(
         "An HTTP API with IAM authorization: the assumed role of a request identifies the caller. A body is JSON of at most {} KiB, \
          unless its route names another limit. Unknown and duplicate fields are refused. Answers can get new fields. A caller \
-         without permission gets `not-permitted`, whether or not the resource exists. See docs/api.md.",
+         without permission gets `not-permitted`, whether or not the resource exists. See docs/guides/api.md.",
         BODY_LIMIT / 1024
     );
     let key = |location: &str, name: &str, text: &str| json!({ "type": "apiKey", "in": location, "name": name, "description": text });
