@@ -29,7 +29,8 @@ def parameter(account: Account, release: Release, identity: str, settings: dict[
         return {}
     is_known, told = bool(_stored(account, identity)), settings.get("parameters", {}).get("SignReceipts")
     if is_known and told == "DISABLED":
-        raise DeployError(f"the workspace signs its receipts. Before you end this, export the audit, and delete the parameter {name(identity)} (docs/operate/audit.md)")
+        raise DeployError(f"the workspace signs its receipts. Before you end this, export the audit, and delete the parameter {name(identity)} "
+                          "(docs/operate/audit.md)")
     return {"SignReceipts": "ENABLED" if is_known or "approvers" in settings else "DISABLED"}
 
 

@@ -62,5 +62,6 @@ def next_steps(after: dict[str, str], release: Release) -> list[str]:
         steps.append(f"run make deploy once more when you want to stay with this release: it turns on the features of record format {last}, "
                      f"and {way_back(now, last)} (docs/operate/upgrade.md#record-formats)")
     if after.get("OldestClient") == "0.1":
-        steps.append('when no command line of release 0.1 is left, write "OldestClient": "0.2" into `parameters` (docs/operate/upgrade.md#command-lines-and-pipelines)')
+        steps.append('when no command line of release 0.1 is left, write "OldestClient": "0.2" into `parameters` '
+                     '(docs/operate/upgrade.md#command-lines-and-pipelines)')
     return steps

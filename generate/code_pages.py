@@ -79,5 +79,6 @@ def metrics(published: Json) -> str:
         return f"`{by['dimension']}`" + (f": {codes(by['values'])}" if by["values"] else "") if by else ""
 
     rows = [(f"`{each['name']}`", each["unit"], dimension(each["by"]), each["meaning"]) for each in published["metrics"]]
-    introduction = f"The namespace is `{published['namespace']}`, and each metric has the dimension `{published['gate']}`. See docs/operate/monitoring.md#metrics."
+    introduction = (f"The namespace is `{published['namespace']}`, and each metric has the dimension `{published['gate']}`. "
+                    "See docs/operate/monitoring.md#metrics.")
     return page("Metrics", "shared/core/src/audit/measure.rs", prose(introduction), table(["metric", "unit", "second dimension", "meaning"], rows))

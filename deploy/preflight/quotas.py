@@ -71,4 +71,5 @@ def networks(target: Target) -> Iterator[Finding]:
     allowed = applied(target, VPCS)
     if existing + 1 > allowed:
         yield Finding(f"The stack creates a VPC, and the region has {existing} of {allowed:g}.",
-                      f"Set VpcId and Subnets to an existing VPC (docs/operate/aws-account.md), or ask for more: {more(VPCS, int(allowed) + 5, target.account.region)}")
+                      f"Set VpcId and Subnets to an existing VPC "
+                      f"(docs/operate/aws-account.md), or ask for more: {more(VPCS, int(allowed) + 5, target.account.region)}")

@@ -55,7 +55,8 @@ def engines(settings: Settings) -> Iterator[Finding]:
                     yield note(f"{path} needs libraries, and the runner's image has none.", "Take the program that the makers of the engine publish")
                 elif program.loader and program.loader not in [each["path"] for each in settings.image.get("programs", [])]:
                     yield note(f"{path} needs the loader {program.loader}. `make image` would refuse it.",
-                               "Add the loader to `image.programs` (docs/operate/deploy.md#make-image), or take the program that the makers of the engine publish")
+                               "Add the loader to `image.programs` "
+                               "(docs/operate/deploy.md#make-image), or take the program that the makers of the engine publish")
             except DeployError as error:
                 yield note(f"{error}. `make image` would refuse it.", "Take the engine for Linux")
     known = [(engine["name"], engine["version"]) for engine in given]

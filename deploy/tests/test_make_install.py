@@ -29,7 +29,8 @@ def clone(tmp_path):
 
 def test_five_commands_lead_from_the_clone_to_a_change_approved_in_slack(clone):
     # `git clone` is the first.
-    install, secret, environment, propose = re.findall(r"^    (\S.*?)(?: +#.*)?$", (ROOT / "docs/operate/install.md").read_text().split("\n## ")[0], re.MULTILINE)
+    guide = (ROOT / "docs/operate/install.md").read_text()
+    install, secret, environment, propose = re.findall(r"^    (\S.*?)(?: +#.*)?$", guide.split("\n## ")[0], re.MULTILINE)
     stack = clone.stack
     with Slack() as slack:
         clone.variables.update(SLACK_API_URL=slack.api, RELEASE=clone.publish("first"))

@@ -173,7 +173,8 @@ class TryOut:
         self.works("keys", "a secret was read, the state was encrypted, and the apply order was signed and verified")
         for phase in ("plan", "apply"):
             if not self.log(applied["id"], phase):
-                raise Stopped(Fault("logs", f"the {phase} log of the run {applied['id']} is empty", "See the log group /GATE/runner, and docs/operate/monitoring.md"))
+                raise Stopped(Fault("logs", f"the {phase} log of the run {applied['id']} is empty",
+                                    "See the log group /GATE/runner, and docs/operate/monitoring.md"))
         self.works("logs", f"plangate log {applied['id']} plan, plangate log {applied['id']} apply")
         self.applied(self.run(folder, "--destroy"))
         self.works("destroy", "the sample is gone")

@@ -128,7 +128,9 @@ impl RuleEngine for ExplainingEngine {
         let explained = Sandbox::of_this_program().explain(rules, Some(input));
         let (messages, result) = match explained {
             Ok(explanation) => (explain(&explanation), explanation.result()),
-            Err(_) => (vec!["the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned()], None),
+            Err(_) => {
+                (vec!["the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned()], None)
+            }
         };
         self.0.lock().unwrap_or_else(PoisonError::into_inner).extend(messages);
         result

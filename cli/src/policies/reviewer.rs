@@ -80,7 +80,8 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     let explained = explained.unwrap_or_else(|_| Explanation::default());
     let Some(accepted) = &explained.accepted else {
         let message = explained.mistake.map(|mistake| mistake.to_string());
-        let message = message.unwrap_or_else(|| "the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned());
+        let message = message
+            .unwrap_or_else(|| "the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned());
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), inert(&message)));
         let (decision, cause) = (Judgement::Escalate, Cause::RulesFailed);
         if console.json {

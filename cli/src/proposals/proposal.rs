@@ -94,8 +94,8 @@ pub(crate) fn send(api: &Api<'_>, console: &Console, mut request: ProposeRequest
         answer => answer?,
     };
     if has_purpose && answer.run.run.purpose.is_none() {
-        let note =
-            "the message and the commit are not recorded, because plangate needs an update for that (docs/operate/upgrade.md)";
+        let note = "the message and the commit are not recorded, because plangate needs an update for that \
+                    (docs/operate/upgrade.md)";
         console.note(&console.err_paint.tone(Tone::Dim, note));
     }
     Ok(answer)

@@ -29,7 +29,8 @@ coded_enum! {
         ManagesGate = "manages-gate" => None,
         /// The plan changes a resource of plangate or of a workspace, or one with such a name.
         TouchesGate = "touches-gate" => None,
-        /// The plan role gets rights, which plans have before anybody reviews them. See docs/guides/findings.md#rights-for-the-plan-role.
+        /// The plan role gets rights, which plans have before anybody reviews them. See
+        /// docs/guides/findings.md#rights-for-the-plan-role.
         PlanRoleGranted = "plan-role-granted" => None,
         /// A provider has another account, role or region than in the last applied run.
         ProviderChanged = "provider-changed" => None,
