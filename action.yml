@@ -58,7 +58,7 @@ inputs:
     default: github-actions[bot]
 
   reassemble:
-    description: Whether to search for variants of refused plans that pass. Workspaces decide whether they are suggested in a comment.
+    description: Whether to search for variants that avoid the findings of a plan. Workspaces decide whether they are suggested in a comment.
     required: false
     default: "false"
 

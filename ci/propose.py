@@ -14,7 +14,7 @@ Everything comes by environment, so that no secret is an argument of a program a
     PLANGATE_COMMENT_TOKEN          who may comment
     PLANGATE_COMMENT_AUTHOR         GitHub: by whom an earlier comment must be to be changed; github-actions[bot] otherwise
     PLANGATE_ID_TOKEN               GitLab: the identity token; GitHub's is fetched
-    PLANGATE_REASSEMBLE             true: search for variants of refused plans that pass, and suggest them in a comment of their own
+    PLANGATE_REASSEMBLE             true: search for variants that avoid the findings of a plan, and suggest them in a comment of their own
 
 The program also gets proxies, and what private modules need: TF_TOKEN_..., TF_CLI_CONFIG_FILE, GIT_... and SSH_AUTH_SOCK.
 

@@ -1,0 +1,98 @@
+"""The manual is short, every page can be reached, and links from pages, code and released programs lead to files and headings that exist."""
+
+import pathlib
+import re
+import subprocess
+
+ROOT = pathlib.Path(__file__).resolve().parents[1]
+
+# Those of Rust itself.
+CARGO = {"build", "check", "install", "test"}
+# What help texts, messages and alarms of 0.1 and 0.2 name below docs/.
+RELEASED = """
+    accounts.md api.md audit.md break-glass.md ci.md configuration.md configurations.md deploy.md deploy.md#administrator-role
+    deploy.md#after-a-failed-deployment deploy.md#make-destroy deploy.md#permissions deploy.md#settings existing-infrastructure.md first-workspace.md
+    key-rotation.md key-rotation.md#private-key-of-the-github-app notifications.md operations.md parameters.md parameters.md#own-subnets policies.md
+    pull-requests.md pull-requests.md#setting-it-up reading-a-change.md reviewer.md rules.md signed-approvals.md slack.md upgrade.md
+    upgrade.md#roles-of-older-workspaces variants.md""".split()
+FORWARDING = {ROOT / "docs" / name.partition("#")[0] for name in RELEASED}
+INDEX = ROOT / "docs/README.md"
+
+
+def pages() -> list[pathlib.Path]:
+    """The pages of the repository."""
+    listed = subprocess.run(["git", "ls-files", "*.md"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    return [ROOT / name for name in listed.split()]
+
+
+def anchors(page: pathlib.Path) -> set[str]:
+    """The anchors of a page: of its headings, as forges make them, and those that it names."""
+    text = page.read_text()
+    headings = re.findall(r"^#+ (.+)$", re.sub(r"^```.*?^```", "", text, flags=re.S | re.M), re.M)
+    made = {re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-") for heading in headings}
+    return made | set(re.findall(r'<a name="([^"]+)">', text))
+
+
+def links(text: str) -> list[str]:
+    """The links of a text within the repository."""
+    found = re.findall(r"\]\(([^)\s]+)\)", re.sub(r"^```.*?^```", "", text, flags=re.S | re.M))
+    return [link for link in found if "://" not in link and not link.startswith("mailto:")]
+
+
+def target(page: pathlib.Path, link: str) -> pathlib.Path:
+    path = link.partition("#")[0]
+    return (page.parent / path).resolve() if path else page
+
+
+def exists(page: pathlib.Path, link: str) -> bool:
+    file, anchor = target(page, link), link.partition("#")[2]
+    return file.exists() and (not anchor or file.suffix != ".md" or anchor in anchors(file))
+
+
+def is_current(page: pathlib.Path, link: str) -> bool:
+    return exists(page, link) and target(page, link) not in FORWARDING
+
+
+def words(chosen: list[pathlib.Path]) -> int:
+    """As `wc -w` counts them: with code, and the bars of tables."""
+    return sum(len(page.read_text().split()) for page in chosen)
+
+
+def test_every_link_leads_somewhere():
+    assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in links(page.read_text()) if not is_current(page, link)] == []
+
+
+def test_code_and_templates_name_current_pages():
+    command = ["git", "grep", "-oIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
+    named = [line.split(":") for line in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.splitlines()]
+    assert [f"{file}: {link}" for file, link in named if not is_current(ROOT / "README.md", link)] == []
+
+
+def test_the_paths_that_released_programs_name_are_forwarded():
+    assert [name for name in RELEASED if not exists(INDEX, name)] == []
+    assert set(INDEX.parent.glob("*.md")) == FORWARDING | {INDEX}, "a new page belongs in guides, operate or develop"
+    assert all(links(page.read_text()) for page in FORWARDING)
+
+
+def test_the_index_has_every_page():
+    listed = {target(INDEX, link) for link in links(INDEX.read_text())}
+    assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed] == []
+
+
+def test_a_newcomer_reads_at_most_5000_words():
+    path = links(INDEX.read_text().split("\n## Start here\n")[1].split("\n## ")[0])
+    assert path and words([target(INDEX, link) for link in path]) <= 5000
+
+
+def test_the_pages_written_by_hand_have_at_most_45000_words():
+    others = ("docs/decisions/", "docs/reference/", "docs/develop/conformance.md")
+    assert words([page for page in pages() if not page.relative_to(ROOT).as_posix().startswith(others)]) <= 45000
+
+
+def test_a_page_names_no_other_command_of_cargo_without_its_installation():
+    missing = []
+    for page in pages():
+        text = page.read_text()
+        others = set(re.findall(r"\bcargo ([a-z][a-z-]+)", text)) - CARGO
+        missing += [f"{page.relative_to(ROOT)}: cargo {name}" for name in sorted(others) if f"cargo install cargo-{name}" not in text]
+    assert missing == []
