@@ -1,4 +1,4 @@
-"""The story of a run, from proposal to applied, told on a laptop stack: `make demo`.
+"""The story of three changes and their audit, told on a laptop stack: `make demo`. With `ALL=1`, further chapters follow.
 
 Everything in it is real but AWS: the functions, the state machine, the templates, the runner, the engine, the command line tool, and
 IAM, under which a proposer, an approver and an administrator act, each with a role of their own. Each step is checked; the story
@@ -10,6 +10,7 @@ import contextlib
 import json
 import os
 import secrets
+import shlex
 import shutil
 import signal
 import subprocess
@@ -17,7 +18,7 @@ import sys
 import threading
 import time
 
-from . import deploy, forge_jobs, shop
+from . import deploy, forge_jobs, git_repository, shop
 from .github import GitHub
 from .search import Search
 from .slack import TEAM, Slack
@@ -81,12 +82,12 @@ class Narrator:
 class Person:
     """Somebody with an IAM role of their own, at a terminal of their own."""
 
-    def __init__(self, story, name, session, job=None):
-        self.story, self.name, self._session, self._job = story, name, session, job
+    def __init__(self, story, name, session, job=None, variables=()):
+        self.story, self.name, self._session, self._job, self._variables = story, name, session, job, dict(variables)
 
     def does(self, *arguments, expect=0):
         """Runs a command and shows it with its output as it comes; gives the output. It must end with the exit code `expect`."""
-        self.story.narrator.command(self.name, f"plangate {' '.join(arguments)}")
+        self.story.narrator.command(self.name, f"plangate {shlex.join(arguments)}")
         process = self._start(arguments, stderr=subprocess.STDOUT)
         lines = []
         with process, self._killed_after(process):
@@ -105,7 +106,7 @@ class Person:
 
     def _start(self, arguments, stderr):
         go_on()
-        environment = {"PATH": os.defpath, "HOME": str(self.story.folder), **self.story.gate.environment(self._session)}
+        environment = {"PATH": os.defpath, "HOME": str(self.story.folder), **self.story.gate.environment(self._session), **self._variables}
         folder = self.story.folder
         if self._job:
             folder, environment = self._job.checkout, {**environment, **self._job.variables}
@@ -152,20 +153,20 @@ class Story:
             raise NotAsTold(text)
         self.narrator.good(text)
 
-    def tell(self):
-        """All of it."""
+    def tell(self, everything):
+        """The story, and with `everything` the further chapters."""
         self.set_up()
-        run, shown = self.propose()
-        self.show(run, shown)
-        self.approve_own(run)
-        self.approve(run)
-        self.propose_again()
         self.change_the_banner()
-        self.find_a_variant()
+        run, version, state = self.replace_the_database()
         self.move_the_state()
-        self.change_the_secret()
-        self.open_a_pull_request()
-        self.search_everywhere()
+        self.verify_the_audit()
+        if everything:
+            self.read_the_record(run, version, state)
+            self.change_the_secret()
+            self.propose_again()
+            self.find_a_variant()
+            self.open_a_pull_request()
+            self.search_everywhere()
 
     # -- set-up ---------------------------------------------------------------------------------------------------
 
@@ -180,74 +181,107 @@ class Story:
         # From here on everything is new, and so are the passwords.
         self._search = Search(self.stack)
         self.first_secret, self.second_secret = (f"sesame-{secrets.token_hex(12)}" for _ in range(2))
-        tell(f"deploying infra/workspace.yaml for the workspace {self.workspace}")
+        tell("creating the workspace `shop` for alice and bob, and applying examples/shop")
         self.outputs = self.gate.workspace(self.workspace)
         self.bucket = self.outputs["StateBucket"]
-        tell("storing the database password in Parameter Store, encrypted with the workspace's key")
         self.gate.secret(self.outputs, "database_password", self.first_secret)
-        tell("storing a policy, two people, the workspace, and their permissions in it")
-        shutil.copytree(ROOT / "examples/shop", self.folder / "shop")
         for kind, identity, spec in shop.documents(self.gate, self.workspace, self.outputs, self.github):
+            if kind == "workspace":
+                self.pull_requests = spec.pop("pull_requests")
+                spec |= {"automatic_approval": True, "reviewer": {"binding": "rules"}}
             document = {"kind": kind, "id": identity, "namespace": "demo", "owner": "administrator", "spec": spec}
-            name = f"{kind}-{identity}.json" if kind != "workspace" else "workspace.json"
-            (self.folder / name).write_text(json.dumps(document, indent=2) + "\n")
-            self.administrator.does(kind, "put", name)
+            (self.folder / f"{kind}-{identity}.json").write_text(json.dumps(document, indent=2) + "\n")
+            self.administrator.asks(kind, "put", f"{kind}-{identity}.json")
+        # A repository of its own: plangate takes the reason of a change from the commit.
+        shutil.copytree(ROOT / "examples/shop", self.folder / "shop")
+        self.git("init", "--quiet", "--initial-branch", "main")
+        self.git("add", "--all")
+        self.git("commit", "--quiet", "--message", "Open the shop")
+        self.first_run = self.propose_quietly()
+        self.bob.asks("approve", self.first_run["id"], "--projection", digest(self.first_run), "--watch")
+
+    def git(self, *arguments):
+        identity = ("-c", "user.name=alice", "-c", "user.email=alice@example.com")
+        subprocess.run(["git", *identity, *arguments], cwd=self.folder / "shop", env=git_repository.ENVIRONMENT, check=True)
+
+    def commit(self, message, *replacements):
+        """Alice commits her folder, after these replacements in main.tf."""
+        path = self.folder / "shop" / "main.tf"
+        for old, new in replacements:
+            path.write_text(path.read_text().replace(old, new))
+        self.git("add", "--all")
+        self.git("commit", "--quiet", "--message", message)
+        self.narrator.command("alice", f"git commit -m {shlex.quote(message)}")
+
+    def propose_quietly(self):
+        """Gives the record of a run that waits for approval."""
+        self.alice.asks("propose", "shop", "--workspace", "shop", "--watch", expect=WAITS)
+        return self.last_run()
 
     # -- the chapters ---------------------------------------------------------------------------------------------
 
-    def propose(self):
-        self.narrator.chapter(
-            "A proposer proposes", "Alice has a folder with a configuration. The command bundles it, uploads it under its digest, and follows the run.")
-        shown = self.alice.does("propose", "shop", "--workspace", "shop", "--watch", expect=WAITS)
+    def change_the_banner(self):
+        self.narrator.chapter("A routine change passes", "Alice changes a text. The guardrails find nothing, and the workspace allows automatic approval.")
+        reason = "Announce the autumn sale"
+        self.commit(reason, ("Summer sale", "Autumn sale"))
+        self.alice.does("propose", "shop", "--workspace", "shop", "--watch")
         run = self.last_run()
-        self.check(run["status"] == "awaiting_approval", "the run has a plan and waits for a decision")
-        return run, shown
+        self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0] and run["decision"]["by"] == {"kind": "automatic"}
+                   and (run["review"]["binding"], run["review"]["decision"]) == ("rules", "approve"), "applied without a person, as the reviewer's rules allow")
+        self.check(run["purpose"]["message"] == reason, "the record has the commit's message as the reason")
 
-    def show(self, run, shown):
-        self.narrator.chapter(
-            "The approver sees the same plan", "The projection is the plan without secrets. Alice and bob get the same bytes, which the digest proves.")
-        text = self.bob.does("show", run["id"])
-        self.check(self.first_secret not in shown + text, "neither of them sees the password, and `(sensitive value)` is in its place")
-        self.check("(sensitive" in text and "+ " in text, "what will be created is marked `+`, as in the output of the engine")
-        self.check(digest(run) in shown and digest(run) in text, "both saw the same projection")
-
-    def approve_own(self, run):
-        self.narrator.chapter("The proposer tries to approve", "Alice may approve in this workspace, but not what she proposed herself.")
-        text = self.alice.does("approve", run["id"], "--projection", digest(run), expect=REFUSED)
-        self.check("distinct-approver-required" in text, "refused, with the reason `distinct-approver-required`")
-        self.check(self.run(run["id"])["status"] == "awaiting_approval", "the run waits as before")
-
-    def approve(self, run):
-        self.narrator.chapter(
-            "An approver approves in Slack, and exactly that plan is applied",
-            "The run also appears in the workspace's Slack channel. Alice presses Approve first, but the same permissions apply there.")
+    def replace_the_database(self):
+        self.narrator.chapter("A dangerous change is approved in Slack", "Alice proposes a new version of the database, which replaces it.")
+        reason, block = "Move the orders database to PostgreSQL 17", 'resource "terraform_data" "database" {\n'
+        self.commit(reason, (block, f'{block}  triggers_replace = "postgres-17"\n'))
+        run, version = self.propose_quietly(), self.state()[1]
         message = self.slack.about(run["id"])
-        for line in message.text.splitlines():
+        self.narrator.tell("", "(alice proposes it, and this appears in Slack)")
+        # After the digest come the texts of the buttons and of their dialog.
+        for line in "".join(message.text.partition(digest(run))[:2]).splitlines():
             self.narrator.output(line)
-        self.check(digest(run) in message.text and self.first_secret not in message.text, "the message shows the same projection")
+        self.narrator.output("  ".join(f"[{button['text']['text']}]" for button in message.buttons.values()))
+        self.check(digest(run) in message.text and reason in message.text and self.first_secret not in message.text, "the message has the change and its reason, but no password")
         alice, bob = (self.slack.user(name) for name in shop.PEOPLE)
         self.press(message, alice, "alice")
         word = self.slack.wait(lambda: [text for user, text in self.slack.told if user == alice], "a word to alice")[0]
         self.narrator.output(f"(to alice alone) {word}")
-        self.check("another approver" in word and self.run(run["id"])["status"] == "awaiting_approval", "refused, and only alice sees the reason")
+        self.check("another approver" in word and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
         self.press(message, bob, "bob")
         self.slack.wait(lambda: message.headline.endswith(": applied"), "the message to say that it is applied", SECONDS)
-        self.check(not message.buttons, "the message says that it is applied, and has no buttons any more")
-        self.narrator.tell("", "The record has the people, the digest, the versions, and the identity of the state before and after.")
+        self.check(not message.buttons and b"postgres-17" in self.state()[0] and self.run(run["id"])["plan"]["artifact"] == run["plan"]["artifact"],
+                   "exactly the plan that bob saw is applied")
+        return run, version, self.state()
+
+    def verify_the_audit(self):
+        self.narrator.chapter("An auditor verifies", "The auditor's commands read the recorded events directly, without plangate's API.")
+        session = self.gate.person("auditor")
+        self.stack.client("iam").attach_role_policy(RoleName="auditor", PolicyArn=self.gate.outputs["AuditorPolicyArn"])
+        auditor = Person(self, "auditor", session, variables={"AWS_ENDPOINT_URL": self.stack.endpoint, "PLANGATE_ARCHIVE": self.gate.outputs["ArchiveBucket"]})
+        wait_for(lambda: auditor.asks("audit", "verify")["pending"] == 0, SECONDS, "the archive")
+        self.stack.client("lambda").invoke(FunctionName=self.gate.outputs["WitnessFunctionArn"])  # as its schedule does each hour
+        auditor.does("audit", "verify")
+        auditor.does("audit", "report")
+        decisions = [(row["decided_by"], row["result"]) for row in auditor.asks("audit", "report")["decisions"]]
+        self.check(decisions == [("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")],
+                   "the report has all four approvals, that of the set-up first")
+
+    def read_the_record(self, run, version_before, state_after):
+        self.narrator.chapter("The record of a run", "The record of the database change has the people, the digest, the versions, and the identity of the state before and after.")
         self.bob.does("show", run["id"], "--no-projection")
-        record = self.run(run["id"])
-        state = json.loads(self.state()[0])
+        record, state = self.run(run["id"]), json.loads(state_after[0])
         self.check(record["status"] == "applied", "applied")
         self.check(record["proposer"]["person"] == "alice" and ":assumed-role/alice/" in record["proposer"]["arn"], "proposed by alice, under her role")
         decision = record["decision"]
-        self.check(decision["by"] == {"kind": "slack", "person": "bob", "team": TEAM, "user": bob}, "approved by bob, as his user in Slack")
+        self.check(decision["by"] == {"kind": "slack", "person": "bob", "team": TEAM, "user": self.slack.user("bob")}, "approved by bob, as his user in Slack")
         self.check(decision["projection"] == digest(record) == digest(run), "on the digest that was shown")
         self.check(record["plan"]["artifact"] == run["plan"]["artifact"] and record["plan"]["artifact"]["version_id"], "the plan applied is the plan approved, by digest and version")
         self.check(record["plan"]["engine"] == {"name": self.gate.engine.name, "version": self.gate.engine.version}, "made and applied by the pinned engine")
         self.check(record["plan"]["caller"] != record["apply"]["caller"], "planned and applied under two different roles")
         after = record["apply"]["state_after"]
-        self.check(record["apply"]["state_before"] == {"state": "none"}, "there was no state before")
-        self.check((after["version_id"], after["serial"], after["lineage"]) == (self.state()[1], state["serial"], state["lineage"]), "afterwards the state is the one in the bucket")
+        self.check(self.run(self.first_run["id"])["apply"]["state_before"] == {"state": "none"}, "there was no state before the first run")
+        self.check(record["apply"]["state_before"]["version_id"] == version_before, "this one began with the state of the run before it")
+        self.check((after["version_id"], after["serial"], after["lineage"]) == (state_after[1], state["serial"], state["lineage"]), "afterwards the state was the one in the bucket")
         self.narrator.tell("", "The events of the run are a chain of digests, which the command verifies.")
         self.bob.does("audit", run["id"])
 
@@ -262,7 +296,8 @@ class Story:
             return answer if answer.status != 503 else None
         # With 503, the gate gives up a request that takes longer than the three seconds of Slack, as a first one can on a busy laptop. People press again.
         answer = wait_for(answered, SECONDS, "an answer to Slack")
-        self.check(answer.status == 200, f"the gate has answered Slack after {answer.seconds:.1f} s")
+        if answer.status != 200:
+            raise NotAsTold(f"plangate has answered Slack with {answer.status}")
 
     def propose_again(self):
         self.narrator.chapter("Proposed again: no changes", "Alice proposes the same folder again. Nothing would change, so the run needs no approval.")
@@ -270,35 +305,19 @@ class Story:
         self.alice.does("propose", "shop", "--workspace", "shop", "--watch")
         self.check(self.last_run()["status"] == "no_changes" and self.state()[1] == before, "the run ended as `no_changes`")
 
-    def change_the_banner(self):
-        self.narrator.chapter(
-            "A small change passes by itself",
-            "The administrator lets the workspace approve what its reviewer accepts. The reviewer is a set of rules, not a model. Alice changes a text.")
-        path = self.folder / "workspace.json"
-        document = json.loads(path.read_text())
-        document["spec"] |= {"automatic_approval": True, "reviewer": {"binding": "rules"}}
-        path.write_text(json.dumps(document, indent=2) + "\n")
-        self.administrator.does("workspace", "put", "workspace.json")
-        self.administrator.does("reviewer", "test", "shop")
-        configuration = self.folder / "shop" / "main.tf"
-        configuration.write_text(configuration.read_text().replace("Summer sale", "Autumn sale"))
-        self.alice.does("propose", "shop", "--workspace", "shop", "--watch")
-        run = self.last_run()
-        self.check(run["status"] == "applied" and b"Autumn sale" in self.state()[0], "applied, and nobody was asked")
-        self.check(run["decision"]["by"] == {"kind": "automatic"}, "the record names no person")
-        self.check((run["review"]["binding"], run["review"]["decision"]) == ("rules", "approve"), "and it has the verdict of the rules")
-
     def find_a_variant(self):
         self.narrator.chapter(
-            "A refused plan becomes a suggestion that passes",
+            "A plan with a finding becomes a suggestion that passes",
             "By a rule of the policy, large caches need a person. The policy also names the variable that avoids this. Alice plans a large cache.")
         example = ROOT / "examples/variants"
         document = json.loads((self.folder / "policy-default.json").read_text())
         document["spec"] |= json.loads((example / "policy.json").read_text())
         (self.folder / "policy-default.json").write_text(json.dumps(document, indent=2) + "\n")
         self.administrator.does("policy", "put", "policy-default.json")
+        self.administrator.does("reviewer", "test", "shop")
         shutil.copy(example / "cache.tf", self.folder / "shop")
         (self.folder / "shop" / "terraform.tfvars").write_text('cache_size = "large"\n')
+        self.commit("Cache the product pages")
         self.alice.does("propose", "shop", "--workspace", "shop", "--plan-only", "--watch")
         refused = self.last_run()
         self.check(not refused["guardrails"]["eligible"], "a person would have to decide on this plan")
@@ -310,15 +329,13 @@ class Story:
 
     def move_the_state(self):
         self.narrator.chapter(
-            "The state changes outside plangate", "Alice proposes a new version of the shop. Before bob approves, somebody else writes the state.")
+            "A stale plan is refused", "Alice proposes a new release of the shop. While it waits, an operator writes the state without plangate.")
         self.edit_the_folder()
-        self.alice.does("propose", "shop", "--workspace", "shop", "--watch", expect=WAITS)
-        run = self.last_run()
+        run = self.propose_quietly()
         content, version = self.state()
         moved = json.loads(content)
         moved["serial"] += 1
         moved_to = self.stack.client("s3").put_object(Bucket=self.bucket, Key=self.outputs["StateKey"], Body=json.dumps(moved, indent=2).encode())["VersionId"]
-        self.narrator.tell("", f"(an operator of the account writes serial {moved['serial']} into the state bucket, without plangate)")
         self.bob.does("approve", run["id"], "--projection", digest(run), "--watch", expect=FAILED)
         record = self.run(run["id"])
         self.check(record["plan"]["state"]["version_id"] == version != moved_to, "the plan was made from the earlier state")
@@ -331,6 +348,7 @@ class Story:
         text = path.read_text()
         text = text.replace('"shop:1.4.2"', '"shop:1.5.0"').replace("replicas = 2", "replicas = 3")
         path.write_text(text[:text.index('resource "terraform_data" "banner"')].rstrip() + "\n")
+        self.commit("Release shop 1.5.0, and end the sale")
 
     def change_the_secret(self):
         self.narrator.chapter(
@@ -338,14 +356,19 @@ class Story:
             "The engine repeats a sensitive input in the computed `output`, but does not mark it there. So the plan document contains",
             "the old password as plain text. The projection hides it there too.")
         self.gate.secret(self.outputs, "database_password", self.second_secret)
-        shown = self.alice.does("propose", "shop", "--workspace", "shop", "--watch", expect=WAITS)
+        shown = self.alice.does("propose", "shop", "--workspace", "shop", "--message", "Release shop 1.5.0 with a new password", "--watch", expect=WAITS)
         run = self.last_run()
+        text = self.bob.does("show", run["id"])
+        self.check(digest(run) in shown and digest(run) in text and "(sensitive" in text, "alice and bob see the same projection, which the digest proves")
+        shown += text
         document = self.stack.client("s3").get_object(Bucket=run["plan"]["document"]["bucket"], Key=run["plan"]["document"]["key"])["Body"].read()
         database = next(each["change"] for each in json.loads(document)["resource_changes"] if each["address"] == "terraform_data.database")
         marks = database["before_sensitive"] if isinstance(database["before_sensitive"], dict) else {}
         self.check(database["before"]["output"]["password"] == self.first_secret and not marks.get("output"), "the engine's own plan document has the old password, not marked as sensitive")
         self.check(self.first_secret not in shown and self.second_secret not in shown, "the projection has neither the old nor the new one")
         self.check(all(mark in shown for mark in ("~ ", "-/+ ", "- ")), "what is changed, replaced and destroyed is marked `~`, `-/+`, `-`")
+        text = self.alice.does("approve", run["id"], "--projection", digest(run), expect=REFUSED)
+        self.check("distinct-approver-required" in text and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve on the command line either")
         self.bob.does("approve", run["id"], "--projection", digest(run), "--watch")
         self.check(self.run(run["id"])["status"] == "applied" and self.second_secret.encode() in self.state()[0], "applied: the state has the new password")
 
@@ -353,6 +376,11 @@ class Story:
         self.narrator.chapter(
             "A pull request is planned, reviewed and applied",
             "The shop is in a repository on GitHub. Its pipeline plans each push under a role of its own, and plangate answers in the pull request.")
+        path = self.folder / f"workspace-{self.workspace}.json"
+        document = json.loads(path.read_text())
+        document["spec"]["pull_requests"] = self.pull_requests
+        path.write_text(json.dumps(document, indent=2) + "\n")
+        self.administrator.does("workspace", "put", path.name)
         text = (self.folder / "shop" / "main.tf").read_text()
         repository = self.github.create(shop.REPOSITORY, {"shop/main.tf": text, "plangate.yaml": "folders:\n  shop: shop\n"})
         pull = self.github.open(repository, "alice", "more-replicas", {"shop/main.tf": text.replace("replicas = 3", "replicas = 4")}, "Serve more customers")
@@ -464,6 +492,7 @@ def main():
     """Tells the story; gives the exit code."""
     parser = argparse.ArgumentParser(prog="python -m local.demo", description=__doc__.splitlines()[0])
     parser.add_argument("--profile", default="dev", help="the cargo profile of the binaries")
+    parser.add_argument("--all", action="store_true", help="also the record, secrets, variants and a pull request")
     arguments = parser.parse_args()
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, interrupted)
@@ -471,18 +500,17 @@ def main():
     try:
         engine = deploy.find_engine()
         narrator.title(
-            "plangate: a run, from proposal to applied",
+            "plangate: three changes and their audit",
             f"Engine: {engine.name} {engine.version}. AWS: emulated on 127.0.0.1, IAM switched on. The demo changes nothing outside this repository.")
         with Stack.start(f"demo-{os.getpid()}") as stack:
             # A folder of the stack's, so that it goes when the stack goes.
             folder = stack.directory / "desk"
             folder.mkdir(mode=0o700)
             with Slack() as slack, GitHub(stack.directory / "github") as github:
-                Story(narrator, stack, folder, arguments.profile, slack, github).tell()
+                Story(narrator, stack, folder, arguments.profile, slack, github).tell(arguments.all)
             narrator.part("The end")
-            narrator.tell("stopping the stack")
         narrator.tell(f"All checks have passed. No process and no file is left. ({time.monotonic() - began:.0f} s)")
-        narrator.tell("`make up` starts plangate for your own changes.")
+        narrator.tell("`make up` starts plangate for your own changes." + ("" if arguments.all else " `make demo ALL=1` plays six more chapters."))
         return 0
     except NotAsTold as error:
         narrator.bad("Failed:", error)

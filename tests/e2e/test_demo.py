@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -19,11 +20,11 @@ def secrets_stay_where_they_belong():
 class Telling:
     """A demo that is being told."""
 
-    def __init__(self, folder, **environment):
+    def __init__(self, folder, *options, **environment):
         self._text = folder / "told"
         with open(self._text, "wb") as out:
             self.process = subprocess.Popen(
-                [sys.executable, "-m", "local.demo"], cwd=ROOT, env={**os.environ, **environment}, start_new_session=True,
+                [sys.executable, "-m", "local.demo", *options], cwd=ROOT, env={**os.environ, **environment}, start_new_session=True,
                 stdin=subprocess.DEVNULL, stdout=out, stderr=subprocess.STDOUT)
         self.stack = STATE / f"demo-{self.process.pid}"
 
@@ -50,11 +51,22 @@ class Telling:
 
 
 @pytest.mark.rare
-def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
+def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
     demo = Telling(tmp_path)
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    for words in ("1. A proposer proposes", "distinct-approver-required", "state-identity-mismatch", "7. A refused plan becomes a suggestion that passes", "10. A pull request", "11. Where the passwords are", "All checks have passed."):
+    assert re.findall(r"^\d+\. (.+)$", demo.text, re.M) == [
+        "A routine change passes", "A dangerous change is approved in Slack", "A stale plan is refused", "An auditor verifies"]
+    assert len(demo.text.splitlines()) <= 120
+    assert "Announce the autumn sale" in demo.text and "Move the orders database" in demo.text
+
+
+@pytest.mark.rare
+def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
+    demo = Telling(tmp_path, "--all")
+    assert demo.process.wait(300) == 0, demo.text
+    assert demo.left() == []
+    for words in ("1. A routine change passes", "distinct-approver-required", "state-identity-mismatch", "8. A plan with a finding becomes a suggestion that passes", "9. A pull request", "10. Where the passwords are", "All checks have passed."):
         assert words in demo.text
     assert "\x1b" not in demo.text, "colour is for terminals"
 
