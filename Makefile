@@ -34,12 +34,13 @@ ready: prerequisites
 	@local/setup.sh & setup=$$!; built=0; $(BUILD) || built=$$?; wait $$setup; exit $$built
 
 .PHONY: demo
-demo: ready ## play one change on this machine, from the proposal to the apply
-	@$(PYTHON) -m local.demo
+demo: ready ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters
+	@$(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up
-up: ready ## start plangate on this machine, and print the commands to use it
+up: ready ## start plangate on this machine, and print the commands to use it; with REVIEW=1, changes of its rules need a second person
 	@$(PYTHON) -m local.play up
+	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace
 workspace: setup ## add the workspace NAME to what `make up` started, for a configuration of your own

@@ -2,6 +2,7 @@
 
     python -m local.play up               starts it with the sample workspace `shop`, and prints the next commands
     python -m local.play workspace NAME   adds a workspace for another configuration
+    python -m local.play review           makes alice and bob administrators, and turns the review of the configuration on
     python -m local.play as PERSON        prints the environment of alice, bob, the administrator or the auditor; use it with eval
     python -m local.play down             stops it
 """
@@ -132,7 +133,7 @@ def add_workspace(name: str) -> None:
     workspace = plangate(gate, "workspace", "new-id")["id"]
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
     read_secrets = gate.stack.client("iam").create_policy(PolicyName=f"{workspace}-read-secrets", PolicyDocument=json.dumps(READ_SECRETS))["Policy"]["Arn"]
-    outputs = gate.workspace(workspace, [READ_ONLY, read_secrets], [ADMINISTRATOR])
+    outputs = gate.workspace(workspace, [READ_ONLY, read_secrets], [ADMINISTRATOR], AdoptPrincipalArns=gate.administrator)
     for kind, identity, spec in shop.documents(gate, workspace, outputs):
         if kind == "workspace":
             put(gate, kind, identity, {**spec, "name": name, "secrets": []})
@@ -143,7 +144,27 @@ The workspace `{name}` is ready. Propose the folder with your configuration, as 
 
     plangate propose FOLDER --workspace {shlex.quote(name)} --watch
 
-Its resources are created in the emulator, not in AWS. docs/guides/getting-started.md lists what the emulator lacks.
+To continue with an existing state, first run as the administrator:
+
+    plangate state adopt {shlex.quote(name)} FILE
+
+Resources are created in the emulator, not in AWS. docs/guides/getting-started.md lists what the emulator lacks.
+""")
+
+
+def require_review() -> None:
+    """Makes alice and bob administrators, and switches the review of the configuration on."""
+    gate = running()
+    deployed = gate.stack.client("cloudformation").describe_stacks(StackName=gate.name)["Stacks"][0]["Parameters"]
+    gate.parameters = {each["ParameterKey"]: each["ParameterValue"] for each in deployed}
+    if gate.parameters.get("ConfigurationReview") != "ENABLED":
+        for person in shop.PEOPLE:
+            put(gate, "grant", f"{person}-administers", {"person": person, "workspaces": ["*"], "actions": ["administer"]})
+        gate.update(ConfigurationReview="ENABLED")
+    print("""alice and bob are administrators. After the first apply, a change that loosens control waits for the other one:
+
+    sed 's/"total": 10/"total": 50/' examples/policy.json | plangate policy put -    # alice
+    plangate config changes                                                          # bob
 """)
 
 
@@ -166,7 +187,7 @@ def speak_as(person):
 def main():
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m local.play", description=__doc__.splitlines()[0])
-    parser.add_argument("command", choices=("up", "workspace", "as", "down"))
+    parser.add_argument("command", choices=("up", "workspace", "review", "as", "down"))
     parser.add_argument("name", nargs="?", help="a person, or the name of the new workspace")
     arguments = parser.parse_args()
     try:
@@ -176,6 +197,8 @@ def main():
             if not arguments.name:
                 raise StackError("name the workspace: make workspace NAME=network")
             add_workspace(arguments.name)
+        elif arguments.command == "review":
+            require_review()
         elif arguments.command == "as":
             if arguments.name not in (*shop.PEOPLE, "administrator", "auditor"):
                 parser.error(f"nobody is called `{arguments.name}` here")

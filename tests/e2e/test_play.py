@@ -2,6 +2,8 @@
 
 import collections.abc
 import os
+import pathlib
+import re
 import subprocess
 import sys
 
@@ -59,3 +61,27 @@ def test_a_newcomer_starts_plangate_and_adds_a_workspace(stack: None, capsys: py
     assert approved.returncode == 0, approved.stderr
     verified = shell("auditor", "plangate audit verify && plangate audit report")
     assert verified.returncode == 0 and '"approved","bob"' in verified.stdout, verified
+
+
+@pytest.mark.rare
+def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None, tmp_path: pathlib.Path) -> None:
+    play.up()
+    play.require_review()
+    play.add_workspace("legacy")
+    state = tmp_path / "terraform.tfstate"
+    state.write_text('{"version": 4, "terraform_version": "1.0.0", "serial": 7, "lineage": "legacy", "outputs": {}, "resources": []}')
+    adopted = shell("administrator", f"plangate state adopt legacy {state}")
+    assert adopted.returncode == 0, adopted
+    # Both still work when a workspace is protected.
+    play.require_review()
+    play.add_workspace("network")
+
+    weaker, = re.findall(r"^    (sed .+)$", (ROOT / "docs/guides/getting-started.md").read_text(), re.M)
+    waiting = shell("alice", weaker)
+    assert waiting.returncode == 8, waiting
+    change = re.search(r"chg-\w+", waiting.stdout + waiting.stderr)[0]
+    assert shell("alice", f"plangate config accept {change} --yes").returncode == 3
+    assert "total: 10" in shell("bob", "plangate policy get default").stdout
+    accepted = shell("bob", f"plangate config accept {change} --yes")
+    assert accepted.returncode == 0, accepted
+    assert "total: 50" in shell("bob", "plangate policy get default").stdout
