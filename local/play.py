@@ -25,6 +25,9 @@ READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:ia
 # What plans need beyond ReadOnlyAccess: the provider reads the secrets that it manages.
 READ_SECRETS = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": ["secretsmanager:GetSecretValue", "kms:Decrypt"], "Resource": "*"}]}
 
+# The emulator asks for this besides the trust of the role.
+ADOPT = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "arn:aws:iam::*:role/plangate/adopt/*"}]}
+
 
 def say(line):
     """Progress, apart from what the shell reads."""
@@ -134,6 +137,7 @@ def add_workspace(name: str) -> None:
     say(f"deploying infra/workspace.yaml for the workspace {workspace}")
     read_secrets = gate.stack.client("iam").create_policy(PolicyName=f"{workspace}-read-secrets", PolicyDocument=json.dumps(READ_SECRETS))["Policy"]["Arn"]
     outputs = gate.workspace(workspace, [READ_ONLY, read_secrets], [ADMINISTRATOR], AdoptPrincipalArns=gate.administrator)
+    gate.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="adopt", PolicyDocument=json.dumps(ADOPT))
     for kind, identity, spec in shop.documents(gate, workspace, outputs):
         if kind == "workspace":
             put(gate, kind, identity, {**spec, "name": name, "secrets": []})

@@ -10,6 +10,7 @@ import sys
 import pytest
 
 from local import play
+from local.deploy import find_engine
 from local.stack import ROOT, STATE
 
 NAME = f"play-{os.getpid()}"
@@ -69,9 +70,12 @@ def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None,
     play.require_review()
     play.add_workspace("legacy")
     state = tmp_path / "terraform.tfstate"
-    state.write_text('{"version": 4, "terraform_version": "1.0.0", "serial": 7, "lineage": "legacy", "outputs": {}, "resources": []}')
+    (tmp_path / "main.tf").write_text('resource "terraform_data" "old" {}\n')
+    subprocess.run([find_engine().path, "apply", "-auto-approve"], cwd=tmp_path, env={"CHECKPOINT_DISABLE": "1"}, capture_output=True, check=True)
     adopted = shell("administrator", f"plangate state adopt legacy {state}")
-    assert adopted.returncode == 0, adopted
+    assert adopted.returncode == 0, adopted.stderr
+    planned = shell("alice", f"cd {tmp_path} && plangate propose . --workspace legacy --plan-only --watch --interval 0.2")
+    assert planned.returncode == 0 and "no_changes" in planned.stdout + planned.stderr, planned
     # Both still work when a workspace is protected.
     play.require_review()
     play.add_workspace("network")
