@@ -9,12 +9,12 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 # Those of Rust itself.
 CARGO = {"build", "check", "install", "test"}
 # What help texts, messages and alarms of 0.1 and 0.2 name below docs/.
-RELEASED = """
-    accounts.md api.md audit.md break-glass.md ci.md configuration.md configurations.md deploy.md deploy.md#administrator-role
-    deploy.md#after-a-failed-deployment deploy.md#make-destroy deploy.md#permissions deploy.md#settings existing-infrastructure.md first-workspace.md
-    key-rotation.md key-rotation.md#private-key-of-the-github-app notifications.md operations.md parameters.md parameters.md#own-subnets policies.md
-    pull-requests.md pull-requests.md#setting-it-up reading-a-change.md reviewer.md rules.md signed-approvals.md slack.md upgrade.md
-    upgrade.md#roles-of-older-workspaces variants.md""".split()
+RELEASED = [
+    "accounts.md", "api.md", "audit.md", "break-glass.md", "ci.md", "configuration.md", "configurations.md", "deploy.md", "deploy.md#administrator-role",
+    "deploy.md#after-a-failed-deployment", "deploy.md#make-destroy", "deploy.md#permissions", "deploy.md#settings", "existing-infrastructure.md",
+    "first-workspace.md", "key-rotation.md", "key-rotation.md#private-key-of-the-github-app", "notifications.md", "operations.md", "parameters.md",
+    "parameters.md#own-subnets", "policies.md", "pull-requests.md", "pull-requests.md#setting-it-up", "reading-a-change.md", "reviewer.md", "rules.md",
+    "signed-approvals.md", "slack.md", "upgrade.md", "upgrade.md#roles-of-older-workspaces", "variants.md"]
 FORWARDING = {ROOT / "docs" / name.partition("#")[0] for name in RELEASED}
 INDEX = ROOT / "docs/README.md"
 
