@@ -34,12 +34,13 @@ ready: prerequisites
 	@local/setup.sh & setup=$$!; built=0; $(BUILD) || built=$$?; wait $$setup; exit $$built
 
 .PHONY: demo
-demo: ready ## play one change on this machine, from the proposal to the apply
-	@$(PYTHON) -m local.demo
+demo: ready ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters
+	@$(PYTHON) -m local.demo $(if $(call on,ALL),--all)
 
 .PHONY: up
-up: ready ## start plangate on this machine, and print the commands to use it
+up: ready ## start plangate on this machine, and print the commands to use it; with REVIEW=1, changes of its rules need a second person
 	@$(PYTHON) -m local.play up
+	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace
 workspace: setup ## add the workspace NAME to what `make up` started, for a configuration of your own
@@ -169,7 +170,7 @@ bench-growth: setup build ## count the requests and bytes of each operation in c
 	@$(PYTHON) -m tests.bench.exports
 	@$(PYTHON) -m tests.bench.file_calls
 
-# ---- Into an account: docs/deploy.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
+# ---- Into an account: docs/operate/deploy.md. SETTINGS is a file like deploy/example.json; `make deploy YES=1` does not ask. ----
 SETTINGS ?= deploy.json
 # Empty unless the option of this name is switched on.
 on = $(filter-out 0 n% N% f% F% off Off OFF,$($1))

@@ -82,7 +82,7 @@ pub(crate) enum Command {
     /// Plan the change of a pull request, and explain `plangate.yaml`
     #[command(subcommand)]
     Repo(RepoCommand),
-    /// Find values of variables with which a refused plan passes
+    /// Find values of variables that avoid the findings of a plan
     Reassemble(Reassemble),
     /// List runs, newest first
     #[command(alias = "list", alias = "ls")]

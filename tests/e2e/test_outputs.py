@@ -111,14 +111,15 @@ output "all" {
     assert [read["workspace"] for read in run.record["plan"]["reads"]] == [reader.spec["reads"][0]["workspace"]]
 
 
-def test_a_block_with_one_instance_that_keeps_its_backend_keeps_its_finding(reader):
-    reader.configure(json.dumps({"version": 4, "serial": 1, "lineage": "a", "terraform_version": "1.0.0", "outputs": {
-        "vpc": {"value": "vpc-own", "type": "string"}}}), "own.json")
-    reader.configure(using("[for one in data.terraform_remote_state.network : one.outputs.vpc]", """data "terraform_remote_state" "network" {
-  count   = 2
-  backend = ["s3", "local"][count.index]
-  config  = [{ bucket = "acme-states", key = "network.tfstate" }, { path = "own.json" }][count.index]
-}
+def test_a_block_with_one_instance_that_keeps_its_backend_keeps_its_finding(workspace, reader):
+    whole = workspace(template={"StateReaderArns": reader.outputs["PlanRoleArn"]})
+    whole.configure('output "vpc" {\n  value = "vpc-own"\n}\n')
+    whole.applied().settled()
+    reader.configure(using("[for one in data.terraform_remote_state.network : one.outputs.vpc]", f"""data "terraform_remote_state" "network" {{
+  for_each = {{ acme-states = "network.tfstate", {whole.bucket} = "{whole.state_key}" }}
+  backend  = "s3"
+  config   = {{ bucket = each.key, key = each.value, region = "eu-central-1" }}
+}}
 """))
     run = reader.propose("--plan-only")
     assert run.end() == "planned", run.story()

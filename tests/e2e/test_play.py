@@ -2,12 +2,15 @@
 
 import collections.abc
 import os
+import pathlib
+import re
 import subprocess
 import sys
 
 import pytest
 
 from local import play
+from local.deploy import find_engine
 from local.stack import ROOT, STATE
 
 NAME = f"play-{os.getpid()}"
@@ -59,3 +62,30 @@ def test_a_newcomer_starts_plangate_and_adds_a_workspace(stack: None, capsys: py
     assert approved.returncode == 0, approved.stderr
     verified = shell("auditor", "plangate audit verify && plangate audit report")
     assert verified.returncode == 0 and '"approved","bob"' in verified.stdout, verified
+
+
+@pytest.mark.rare
+def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None, tmp_path: pathlib.Path) -> None:
+    play.up()
+    play.require_review()
+    play.add_workspace("legacy")
+    state = tmp_path / "terraform.tfstate"
+    (tmp_path / "main.tf").write_text('resource "terraform_data" "old" {}\n')
+    subprocess.run([find_engine().path, "apply", "-auto-approve"], cwd=tmp_path, env={"CHECKPOINT_DISABLE": "1"}, capture_output=True, check=True)
+    adopted = shell("administrator", f"plangate state adopt legacy {state}")
+    assert adopted.returncode == 0, adopted.stderr
+    planned = shell("alice", f"cd {tmp_path} && plangate propose . --workspace legacy --plan-only --watch --interval 0.2")
+    assert planned.returncode == 0 and "no_changes" in planned.stdout + planned.stderr, planned
+    # Both still work when a workspace is protected.
+    play.require_review()
+    play.add_workspace("network")
+
+    weaker, = re.findall(r"^    (sed .+)$", (ROOT / "docs/guides/getting-started.md").read_text(), re.M)
+    waiting = shell("alice", weaker)
+    assert waiting.returncode == 8, waiting
+    change = re.search(r"chg-\w+", waiting.stdout + waiting.stderr)[0]
+    assert shell("alice", f"plangate config accept {change} --yes").returncode == 3
+    assert "total: 10" in shell("bob", "plangate policy get default").stdout
+    accepted = shell("bob", f"plangate config accept {change} --yes")
+    assert accepted.returncode == 0, accepted
+    assert "total: 50" in shell("bob", "plangate policy get default").stdout

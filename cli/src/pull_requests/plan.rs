@@ -44,7 +44,7 @@ impl Checkout {
         let settings = SettingsFile::read(&top)?;
         if change.settings.is_none() && settings.is_none() {
             let [name, _] = SETTINGS_FILE_NAMES;
-            let next = "it assigns folders to workspaces; see docs/configurations.md";
+            let next = "it assigns folders to workspaces; see docs/guides/repositories.md";
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();

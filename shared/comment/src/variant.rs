@@ -1,4 +1,4 @@
-//! A variant of a refused plan that passes, as a suggestion.
+//! A variant of a plan without its findings, as a suggestion.
 
 use plangate_core::ids::RunId;
 

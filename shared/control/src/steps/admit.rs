@@ -54,9 +54,9 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
             }
             Status::Proposed => match earlier_runs::of(&store, &row.run).await? {
                 Earlier::Succeeded => admit_proposed(&store, row, token, now).await,
-                Earlier::Open(earlier) => {
-                    let note = earlier_runs::note(&store, &earlier, run).await?;
-                    Ok(park_and_repeat(waiting(row, token, now)?.into_iter().chain(note)))
+                Earlier::Open(open) => {
+                    let notes = earlier_runs::notes(&store, &open, run).await?;
+                    Ok(park_and_repeat(waiting(row, token, now)?.into_iter().chain(notes)))
                 }
                 Earlier::Failed(failure) => {
                     let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), now).await?;

@@ -1,6 +1,6 @@
 //! Runs that wait for runs of other workspaces. They stay `proposed`, so they hold no lock and no place in a queue.
 //!
-//! A run notes itself beside the first run that it waits for, and then reads that one again. The end of a run is written before
+//! A run notes itself beside the runs that it waits for, and then reads them again. The end of a run is written before
 //! its notes are read. So one of the two sees the other, and the sweeper makes up for a lost call.
 
 use std::collections::BTreeSet;
@@ -23,13 +23,16 @@ use crate::table::keys::{later_runs_key, run_key};
 use crate::table::rows::{RunRow, read, write};
 use crate::waiting::queue::wake;
 
+/// The most runs beside which a run is noted at a time. The sweeper sees the failure of a further one.
+const MOST_NOTES: usize = 10;
+
 /// How the earlier runs of a run are.
 #[derive(Debug)]
 pub(crate) enum Earlier {
     /// All have succeeded, or there are none.
     Succeeded,
-    /// This one has not ended.
-    Open(RunId),
+    /// These have not ended.
+    Open(Vec<RunId>),
     /// One has ended otherwise.
     Failed(PhaseFailure),
 }
@@ -70,11 +73,11 @@ pub(crate) async fn named(
 
 /// How the runs are that `run` waits for.
 pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
-    let (awaited, mut open) = (run.awaited(), None);
+    let (awaited, mut open) = (run.awaited(), Vec::new());
     for (earlier, row) in awaited.iter().zip(rows(store, awaited.iter().map(|earlier| &earlier.run)).await?) {
         let found = row.ok_or(Error::NoSuchRun)?.run;
         if !found.status.is_terminal() {
-            open.get_or_insert(found.id);
+            open.push(found.id);
         } else if !found.has_succeeded() {
             let EarlierRun { run, name } = earlier;
             let detail = format!(
@@ -84,7 +87,7 @@ pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
             return Ok(Earlier::Failed(failure(FailureReason::EarlierRunFailed, detail)));
         }
     }
-    Ok(open.map_or(Earlier::Succeeded, Earlier::Open))
+    Ok(if open.is_empty() { Earlier::Succeeded } else { Earlier::Open(open) })
 }
 
 async fn later_runs(store: &dyn Store, earlier: &RunId) -> Result<(BTreeSet<RunId>, u64), Error> {
@@ -94,14 +97,18 @@ async fn later_runs(store: &dyn Store, earlier: &RunId) -> Result<(BTreeSet<RunI
     }
 }
 
-/// The write that notes `later` beside `earlier`, unless it is noted.
-pub(crate) async fn note(store: &dyn Store, earlier: &RunId, later: &RunId) -> Result<Option<Write>, Error> {
-    let (mut runs, version) = later_runs(store, earlier).await?;
-    // The sweeper resumes those for which the item has no room.
-    if runs.len() >= MOST_WORKSPACES || !runs.insert(later.clone()) {
-        return Ok(None);
+/// The writes that note `later` beside the `open` runs, where it is not noted yet.
+pub(crate) async fn notes(store: &dyn Store, open: &[RunId], later: &RunId) -> Result<Vec<Write>, Error> {
+    let mut writes = Vec::new();
+    for earlier in open.iter().take(MOST_NOTES) {
+        let (mut runs, version) = later_runs(store, earlier).await?;
+        // The sweeper resumes those for which the item has no room.
+        if runs.len() < MOST_WORKSPACES && runs.insert(later.clone()) {
+            let item = Item::new(later_runs_key(earlier), write("the later runs", &runs)?);
+            writes.push(Write::Put(Item { version, ..item }));
+        }
     }
-    Ok(Some(Write::Put(Item { version, ..Item::new(later_runs_key(earlier), write("the later runs", &runs)?) })))
+    Ok(writes)
 }
 
 /// Resumes the runs that wait for `ended`. Each finds out for itself whether it may begin.
