@@ -1459,6 +1459,10 @@ Resources:
             Condition:
               ForAllValues:StringLike: {dynamodb:LeadingKeys: ["GRANTED#*"]}
               "Null": {dynamodb:LeadingKeys: "false"}
+          - Sid: ReadOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
           - Sid: WriteApplyOrders
             Effect: Allow
             Action: [s3:PutObject, s3:GetObject]
@@ -1468,10 +1472,6 @@ Resources:
             Action: kms:Sign
             # With both keys while there are two, because an update changes the role and the function's variable at different moments.
             Resource: !If [TwoOrderKeys, [!GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn], !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]]
-          - Sid: ReadOutputs
-            Effect: Allow
-            Action: s3:GetObject
-            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
   AuthorizeFunction:
     Type: AWS::Lambda::Function
     Properties:

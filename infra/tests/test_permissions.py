@@ -46,7 +46,7 @@ ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x"], "prepare": [*RUNS, "
 ENDERS = ("admit", "intake", "project", "guard", "authorize", "conclude", "sweep")
 LOOKS = {"WS#x": (*ENDERS, "api", "configure", "slack", "pull-requests", "notify", "page"), "GRANTED#x": ("api", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize"),
          "WORKSPACES": ("api", "configure", "drift", "pull-requests"), "CHANGES": ("api", "configure"), "ADMINISTRATORS": ("api", "configure"), "RUN#x": (), "DOC#policy#x": (), "REQ#x": (), "EVENT#x": ("pull-requests",), "PULL#x": (), "REPORT#x": ()}
-MISSES = (*ENDERS, "api", "review", "drift", "notify", "pull-requests")
+MISSES = (*ENDERS, "api", "prepare", "review", "drift", "notify", "pull-requests")
 # Which of them it may remove, where that is not all or nothing.
 REMOVES = {"prepare": [], "review": [], "request-approval": [], "slack": ["WS#x"], "notify": [], "drift": [], "purge": [], "test-reviewer": [],
            "webhook": [], "pull-requests": ["WS#x"]}

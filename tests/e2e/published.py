@@ -79,6 +79,7 @@ OBJECTS = {
     rf"results/{WS}/{RUN}\.json": "result.v1.json",
     rf"projections/{WS}/{RUN}\.json": "projection.v2.json",
     rf"projections/{WS}/{RUN}\.v1\.json": "projection.v1.json",
+    rf"outputs/{WS}/{RUN}/outputs\.json": "common.v1.json#/$defs/outputs",
     r"events/.+\.json": "audit-event.v1.json",
     r"witnesses/[0-9]+\.json": "witness.v1.json",
     r"tampering/.+\.json": "tampering.v1.json",

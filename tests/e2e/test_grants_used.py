@@ -7,6 +7,7 @@ import pytest
 from links import opened
 from mischief import Post, abort, engine_held, hold_in_configuration, kill_runner, swept
 from patience import wait_until
+from test_outputs import LOCATION, NETWORK, OUTPUTS, OWNERS, using
 
 from local.slack import CHANNEL
 from local.stack import ACCOUNT
@@ -105,6 +106,22 @@ def configures(world, slack):
     slack.wait(lambda: not message.buttons, "the message to show the grant")
 
 
+def builds_on(world, workspace):
+    """A workspace reads the outputs of another one, and is checked when they change."""
+    network = workspace(grants=OWNERS)
+    reader = workspace(spec={"secrets": [], "reads": [{"workspace": network.id, "remote_state": LOCATION}]})
+    network.change(output_readers=[reader.id])
+    network.configure(NETWORK)
+    reader.configure(using(f"{OUTPUTS}.vpc"))
+    network.applied().settled()
+    reader.applied().settled()
+    network.edit('"one"', '"two"')
+    network.applied().settled()
+    called(world, "Drift")
+    wait_until(reader.drift_runs, "a check of the reader")[0].ended_well("planned")
+    world.person("alice").cli("state", "list", network.id)
+
+
 def lives(world, workspace, models, slack):
     """Plays the lives of runs, each way that a grant is there for."""
     bob = world.person("bob")
@@ -166,6 +183,7 @@ def lives(world, workspace, models, slack):
     swept(run)
     post.open()
     configures(world, slack)
+    builds_on(world, workspace)
     # The audit.
     for name in ("Witness", "Archive", "Sweep", "Configure"):
         called(world, name)

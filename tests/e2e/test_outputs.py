@@ -5,8 +5,9 @@ import json
 import pytest
 
 from attackers import refused, role_of, stolen
+from local.slack import CHANNEL
 from mischief import exit_code, order_key, receipt_key, replace, task_held
-from patience import moment
+from patience import moment, wait_until
 from runs import ACTIONS
 from signers import Signers
 from test_stolen_roles import Thief
@@ -140,6 +141,7 @@ def test_using_what_is_withheld_or_not_permitted_fails_the_plan(network, reader)
 
 
 def test_a_changed_output_fails_the_apply_that_read_it_and_is_reported_to_readers(world, network, reader):
+    reader.change(slack={"channel": CHANNEL})
     reader.applied().settled()
     reader.configure(using(f'"${{{OUTPUTS}.vpc}}-large"'))
     run, state = reader.waiting(), reader.state()
@@ -150,10 +152,17 @@ def test_a_changed_output_fails_the_apply_that_read_it_and_is_reported_to_reader
     assert reader.state() == state
     reader.no_lock_left()
 
+    # The reader had an open run when the outputs changed, so its check is left to the schedule.
     answer = world.stack.client("lambda").invoke(FunctionName=world.outputs["DriftFunctionArn"], Payload=b"{}")
     assert "FunctionError" not in answer, answer["Payload"].read()
     [check] = reader.drift_runs()
     assert check.end() == "planned" and "vpc-two" in json.dumps(check.projection())
+    assert network.name in world.slack.about(check.id).text
+
+    network.edit('"two"', '"three"')
+    network.applied().settled()
+    [check] = wait_until(lambda: reader.drift_runs()[1:], "a check without the schedule")
+    assert check.end() == "planned" and "vpc-three" in json.dumps(check.projection())
 
 
 def test_only_the_apply_role_of_a_workspace_writes_its_outputs_and_no_other_workspace_reads_them(world, network, reader):

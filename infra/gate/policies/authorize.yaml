@@ -5,6 +5,10 @@
   Condition:
     ForAllValues:StringLike: {dynamodb:LeadingKeys: ["GRANTED#*"]}
     "Null": {dynamodb:LeadingKeys: "false"}
+- Sid: ReadOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
 - Sid: WriteApplyOrders
   Effect: Allow
   Action: [s3:PutObject, s3:GetObject]
@@ -14,7 +18,3 @@
   Action: kms:Sign
   # With both keys while there are two, because an update changes the role and the function's variable at different moments.
   Resource: !If [TwoOrderKeys, [!GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn], !If [FirstSigns, !GetAtt OrderKey.Arn, !GetAtt SecondOrderKey.Arn]]
-- Sid: ReadOutputs
-  Effect: Allow
-  Action: s3:GetObject
-  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
