@@ -115,7 +115,7 @@ pub(crate) enum Command {
     /// Print the outputs of a workspace, without its secrets
     #[command(alias = "outputs")]
     Output(documents::OutputArguments),
-    /// List the resources of a workspace, or bring an existing state into it
+    /// List the resources of a workspace, or adopt an existing state
     #[command(subcommand)]
     State(StateCommand),
     /// Show, write and test policies: the limits for automatic approval

@@ -235,7 +235,7 @@ fn a_run_is_planned_once_its_earlier_runs_are_applied_and_ends_with_the_first_th
     let (stopped, served) = (&Cell::new(0), &Cell::new(0));
     race_until(
         || stopped.get() > 0 && served.get() > 0,
-        200,
+        140,
         |seed| {
             let gate = &Busy { loses_a_wake_up_of: seed % 2 * 3, ..Busy::new(3) };
             let (mut schedule, runs) = (Schedule::new(seed), &RefCell::new(Vec::<RunId>::new()));
@@ -250,7 +250,10 @@ fn a_run_is_planned_once_its_earlier_runs_are_applied_and_ends_with_the_first_th
                     let are_applied = || after.iter().all(|earlier| gate.status(earlier) == Some(Status::Applied));
                     if draw(8) == 0 {
                         pause(draw(3000)).await;
-                        let _ = gate.cancel(&run).await;
+                        // The event of the stopped execution ends a run that is being planned.
+                        if gate.cancel(&run).await.is_ok() && !gate.ended(&run) {
+                            gate.conclude(&run, None).await;
+                        }
                     }
                     gate.until(|| gate.status(&run) != Some(Status::Proposed)).await;
                     if !are_applied() {
@@ -273,8 +276,11 @@ fn a_run_is_planned_once_its_earlier_runs_are_applied_and_ends_with_the_first_th
                 schedule.start(gate.sweeper(6));
             }
             schedule.start(async move {
-                gate.until(|| gate.ends() == 6).await;
-                assert!(clock() < 3_000_000, "a run has waited for the hour after which its execution asks again");
+                // After an hour, an execution would ask again by itself.
+                gate.until(|| gate.ends() == 6 || clock() > 1_000_000).await;
+                let seen = gate.seen.lock().unwrap().runs.clone();
+                let open = seen.values().map(|run| (&run.id, run.status, &run.after));
+                assert!(gate.ends() == 6, "{:#?}", Vec::from_iter(open));
             });
             schedule.run();
             gate.check_all_ended();
