@@ -191,7 +191,13 @@ fn next(section: &Section<'_>) -> Vec<String> {
     }
     next.extend(section.missing.iter().map(|text| sentences(&shortened(text, TEXT))));
     if section.can_apply {
-        let command = code(&inert(&format!("/plangate apply {}", section.name)));
+        // A workspace that comes after others cannot be applied alone.
+        let is_later = match section.content {
+            SectionContent::Run { view, .. } => view.run.pinned.is_none() && !view.run.after.is_empty(),
+            _ => matches!(section.content, SectionContent::Deferred(_)),
+        };
+        let name = if is_later { "" } else { section.name };
+        let command = code(&inert(format!("/plangate apply {name}").trim_end()));
         let is_repeated =
             matches!(section.content, SectionContent::Run { view, .. } if view.run.kind == Kind::Applicable);
         next.push(if is_repeated { format!("{command} repeats it.") } else { format!("Next: {command}.") });
