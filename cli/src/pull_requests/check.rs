@@ -89,11 +89,13 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
         // A missing file is one problem of the settings, not one of each folder.
         let source = Source::of_repository(top, folder, &limits)?
             .including(included(&file.settings).filter(|path| top.join(path).exists()));
+        let source = source.with_settings(&file.settings);
         Ok::<_, CliError>(source.beside(&repository).with_top_folder(Some(repository.own_top_folder())))
     };
     for folder in &folders {
         let source = source_of(folder)?;
-        modules.extend(reader.read(&source).into_iter().flat_map(|usage| usage.modules));
+        let usage = reader.read(&source).unwrap_or_default();
+        modules.extend(usage.modules.into_iter().chain(usage.included_units));
         match file.settings.rule(folder) {
             Ok(Some(rule)) => {
                 let mut obstacles = Vec::new();

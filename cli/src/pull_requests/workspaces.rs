@@ -74,8 +74,9 @@ pub(super) fn find(
     let limits = Limits::default();
     let mut folders: BTreeSet<String> = configuration_folders(top, &limits)?.into_iter().collect();
     let present = folders.clone();
-    let is_configuration =
-        |path: &&String| [".tf", ".tf.json", ".tofu", ".tofu.json"].iter().any(|end| path.ends_with(end));
+    let is_configuration = |path: &&String| {
+        [".tf", ".tf.json", ".tofu", ".tofu.json", "terragrunt.hcl"].iter().any(|end| path.ends_with(end))
+    };
     let removed = change.paths.iter().filter(is_configuration).filter(|path| !top.join(path).exists());
     let removed = removed.map(|path| path.rsplit_once('/').map_or("", |(folder, _)| folder).to_owned());
     let deleted: BTreeSet<String> = removed.filter(|folder| !present.contains(folder)).collect();

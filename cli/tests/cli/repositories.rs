@@ -420,12 +420,12 @@ fn check_needs_no_settings_and_one_bad_folder_hides_no_other() {
     assert_eq!(check().code, 0);
     write(top, "a/main.tf", "locals {");
     write(top, "b/main.tf", "provider \"aws\" {\n  profile = \"b\"\n}\n");
-    write(top, "c/terragrunt.hcl", "");
+    write(top, "c/terragrunt.hcl", "terraform {\n  after_hook \"tell\" { commands = [\"apply\"] }\n}\n");
     let bad = check();
     for part in [
         "`a/main.tf` cannot be read",
         "b/main.tf:2: the runner has no AWS profiles",
-        "Terragrunt unit",
+        "c/terragrunt.hcl: the hook `tell` would not run",
         "6 root modules, 3 with errors",
     ] {
         assert!(bad.code == 3 && bad.out.contains(part), "{part}: {bad:?}");

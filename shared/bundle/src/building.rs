@@ -18,5 +18,6 @@ mod read_files;
 pub(crate) mod repository;
 pub(crate) mod scan;
 pub(crate) mod source;
+pub(crate) mod terragrunt;
 pub(crate) mod usage;
 pub(crate) mod variable_file;

@@ -166,13 +166,11 @@ pub enum BundleError {
         "the folder has only `.tofu` files, which Terraform does not read: rename them to `.tf`, or use a workspace with OpenTofu"
     )]
     OnlyTofuFiles,
-    /// The folder is a unit of Terragrunt.
-    #[error(
-        "`{path}` makes the folder a Terragrunt unit, whose inputs, dependencies and generated files the plan would lack: see docs/guides/repositories.md#not-supported"
-    )]
-    TerragruntUnit {
-        /// The unit's file.
-        path: String,
+    /// A Terragrunt unit cannot run as it is.
+    #[error("{detail}")]
+    Unit {
+        /// The cause and the next step. It has no value of the unit.
+        detail: String,
     },
     /// The plan could differ from that in the checkout for want of a file.
     #[error("`{file}` line {line} can read {what}")]
@@ -351,7 +349,8 @@ impl BundleError {
             }
             Self::NotCheckedOut { .. } => "bundle-not-checked-out",
             Self::VariableUndeclared { .. } => "variable-undeclared",
-            Self::Empty { .. } | Self::OnlyTofuFiles | Self::TerragruntUnit { .. } => "bundle-empty",
+            Self::Empty { .. } | Self::OnlyTofuFiles => "bundle-empty",
+            Self::Unit { .. } => "terragrunt",
             Self::Io { .. } => "bundle-io",
             Self::BackendInOverride { .. } => "backend-in-override",
             Self::OverrideBehind { .. } => "override-behind-the-gates",
@@ -373,6 +372,11 @@ impl BundleError {
             *engine = Some(dialect);
         }
         self
+    }
+
+    /// The refusal of a Terragrunt unit.
+    pub(crate) fn unit(detail: impl Into<String>) -> Self {
+        Self::Unit { detail: detail.into() }
     }
 
     /// An archive or a list that cannot be read.

@@ -21,6 +21,7 @@ pub use building::lock_file::{Locker, this_platform};
 pub use building::obstacles::Obstacle;
 pub use building::pack::Bundle;
 pub use building::source::{SETTINGS_FILE_NAMES, Source};
+pub use building::terragrunt::unit::{RemoteState, Unit, units};
 pub use building::usage::{Usage, UsageReader, configuration_folders};
 pub use building::variable_file::VariableFile;
 pub use configuration::check::CheckedConfiguration;

@@ -145,7 +145,7 @@ impl Scope<'_> {
                 Possible::map(fields.iter().map(|(key, field)| (self.value(key), self.value(field))))
             }
             Expression::Variable(name) => self.names.get(name).cloned().unwrap_or_else(any),
-            Expression::Traversal(start, keys) => self.traversal(start, keys),
+            Expression::Traversal(start, keys, _) => self.traversal(start, keys),
             Expression::Call(call) => self.call(call),
             Expression::Conditional(parts) => self.branches(parts).map(|branch| self.value(branch)).collect(),
             Expression::Operation(operator, operands) => {

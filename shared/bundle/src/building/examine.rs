@@ -2,20 +2,67 @@
 
 use std::collections::BTreeMap;
 
+use crate::analysis::definitions::{Definitions, Files};
 use crate::analysis::reads::Analysis;
 use crate::building::dialects::dialects;
 use crate::building::obstacles::{Obstacle, obstacles};
 use crate::building::repository::{Gathered, gather};
+use crate::building::terragrunt::unit::Unit;
 use crate::configuration::check::walk;
 use crate::configuration::values;
-use crate::{BundleError, CapturedModules, LOCK_FILE_NAME, Limits, Source};
+use crate::hcl::syntax::Expression;
+use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
 
 /// The obstacles of a folder and its local modules, those that block first.
 #[must_use]
 pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
+    match Unit::read(source, limits) {
+        Ok(None) => examine_folder(source, limits),
+        Ok(Some(unit)) => examine_unit(&unit, source, limits),
+        Err(error) => vec![obstacle_of(source, error.reason(), true, &error.to_string())],
+    }
+}
+
+fn obstacle_of(source: &Source, code: &'static str, blocks: bool, message: &str) -> Obstacle {
     let place = if source.folder().is_empty() { "." } else { source.folder() };
-    let obstacle =
-        |code, blocks, message: &str| Obstacle { code, blocks, place: place.to_owned(), message: message.to_owned() };
+    Obstacle { code, blocks, place: place.to_owned(), message: message.to_owned() }
+}
+
+/// What the files of a unit and of its local module show. Generated files are only known after rendering.
+fn examine_unit(unit: &Unit, source: &Source, limits: &Limits) -> Vec<Obstacle> {
+    let mut found = unit.obstacles();
+    if let Some(folder) = unit.module() {
+        let tree = source.clone().with_folder(folder.clone()).tree();
+        let files = Files { tree: &tree, dialect: Dialect::OpenTofu, is_excluded: &|_| false, limits };
+        let given = values::expressions(&[Value::of_json(&unit.known_inputs())], &BTreeMap::new());
+        let analysis = Analysis::of(files, &mut Definitions::default(), &BTreeMap::new(), &given, true);
+        found.extend(analysis.error.iter().map(|error| obstacle_of(source, error.reason(), true, &error.to_string())));
+        if !tree.disk(&folder).is_dir() {
+            found.push(obstacle_of(source, "terragrunt", true, "the folder of `source` does not exist"));
+        }
+        let mut by_cause: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+        if let Some(definition) = analysis.modules.first().map(|root| &root.definition) {
+            for address in definition.blocks.keys() {
+                let Some(name) = address.strip_prefix("variable.").filter(|name| unit.can_give(name)) else { continue };
+                let is_sensitive = definition.argument(address, "sensitive") == Some(&Expression::Bool(true));
+                let cause =
+                    is_sensitive.then(|| "is for a sensitive variable".to_owned()).or_else(|| unit.doubt_about(name));
+                cause.into_iter().for_each(|cause| by_cause.entry(cause).or_default().push(name));
+            }
+        }
+        found.extend(by_cause.iter().map(|(cause, names)| {
+            let message =
+                format!("the workspace needs `secrets` for `{}`, because the input {cause}", names.join("`, `"));
+            obstacle_of(source, "values", false, &message)
+        }));
+        found.extend(obstacles(std::slice::from_ref(&analysis)));
+    }
+    found.sort_by_key(|obstacle| !obstacle.blocks);
+    found
+}
+
+fn examine_folder(source: &Source, limits: &Limits) -> Vec<Obstacle> {
+    let obstacle = |code, blocks, message: &str| obstacle_of(source, code, blocks, message);
     let mut found = Vec::new();
     let examined = gather(source, &CapturedModules::none(), None, limits).and_then(|Gathered { tree, remarks, analyses, excluded, .. }| {
         found = obstacles(&analyses);
@@ -38,8 +85,7 @@ pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
         excluded.map_or(Ok(()), |path| Err(BundleError::ConfigurationExcluded { path }))
     });
     if let Err(error) = examined {
-        let code = if matches!(error, BundleError::TerragruntUnit { .. }) { "terragrunt" } else { error.reason() };
-        found.insert(0, obstacle(code, true, &error.to_string()));
+        found.insert(0, obstacle(error.reason(), true, &error.to_string()));
     }
     found
 }

@@ -41,7 +41,10 @@ pub(crate) fn gather(
     limits: &Limits,
 ) -> Result<Gathered, BundleError> {
     if let Some(name) = TERRAGRUNT_FILES.iter().find(|name| source.planned().join(name).is_file()) {
-        return Err(BundleError::TerragruntUnit { path: source.tree().in_planned(name) });
+        let path = source.tree().in_planned(name);
+        return Err(BundleError::unit(format!(
+            "`{path}` makes the folder a Terragrunt unit, which this command does not render: use `plangate propose`"
+        )));
     }
     // Runners before 0.3 cannot copy packages, so with their paths this is the last resort.
     let runner_copies = source.top_folder.is_some();

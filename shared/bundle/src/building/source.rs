@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
+use plangate_core::config::repository::RepositorySettings;
 use plangate_core::plan::setup::is_folder_name;
 
 use crate::analysis::definitions::file_names;
@@ -13,7 +14,7 @@ use crate::building::git::Git;
 use crate::configuration::check::join;
 use crate::configuration::values::is_found;
 use crate::content::credentials::{is_key_file, looks_like_credentials};
-use crate::content::names::{MODULES, check_path};
+use crate::content::names::{Disposition, MODULES, check_path, fate};
 use crate::content::tree::{Layout, Tree};
 use crate::{BundleError, LOCK_FILE_NAME, Limits, Value};
 
@@ -40,6 +41,7 @@ pub struct Source {
     fixed: BTreeMap<String, serde_json::Value>,
     pub(super) top_folder: Option<String>,
     checkout: Arc<OnceLock<Checkout>>,
+    settings: Arc<RepositorySettings>,
 }
 
 impl Source {
@@ -56,6 +58,7 @@ impl Source {
             fixed: BTreeMap::new(),
             top_folder: None,
             checkout: Arc::default(),
+            settings: Arc::default(),
         }
     }
 
@@ -97,6 +100,21 @@ impl Source {
     #[must_use]
     pub fn including(self, include: impl IntoIterator<Item = String>) -> Self {
         Self { include: include.into_iter().collect(), ..self }
+    }
+
+    /// The same folder, with the settings of its repository. A Terragrunt unit needs them.
+    #[must_use]
+    pub fn with_settings(self, settings: &RepositorySettings) -> Self {
+        Self { settings: Arc::new(settings.clone()), ..self }
+    }
+
+    pub(crate) fn settings(&self) -> &RepositorySettings {
+        &self.settings
+    }
+
+    /// Another folder of the same repository.
+    pub(crate) fn with_folder(self, folder: String) -> Self {
+        Self { folder, ..self }
     }
 
     /// The same folder, with values for its variables.
@@ -160,6 +178,21 @@ impl Source {
     /// Whether a file of the repository looks like credentials, by its name or its content.
     pub(crate) fn has_credentials(&self, path: &str) -> bool {
         !path.starts_with(MODULES) && (looks_like_credentials(path) || is_key_file(&self.top.join(path)))
+    }
+
+    /// Whether the file at the real path `file` can be a secret: it is outside, git ignores it, or it looks like credentials and git
+    /// does not track it.
+    pub(crate) fn is_private(&self, file: &Path) -> bool {
+        let Some(path) = file.strip_prefix(&self.top).ok().and_then(Path::to_str) else { return true };
+        let checkout = self.checkout();
+        fate(path) != Disposition::Keep
+            || checkout.ignored(path).is_some()
+            || !checkout.tracked.contains(path) && self.has_credentials(path)
+    }
+
+    /// The same folder, below the real path of its top.
+    pub(crate) fn with_real_top(self) -> Result<Self, BundleError> {
+        Ok(Self { top: fs::canonicalize(&self.top).map_err(BundleError::io("read", &self.top))?, ..self })
     }
 
     /// An empty tree over the repository.

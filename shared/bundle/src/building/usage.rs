@@ -13,6 +13,7 @@ use crate::analysis::pattern::Pattern;
 use crate::analysis::reads::{Access, Analysis};
 use crate::building::checkout::declared_submodules;
 use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
+use crate::building::terragrunt::unit::Unit;
 use crate::configuration::check::join;
 use crate::configuration::config::is_tofu_file;
 use crate::configuration::values::{expressions, is_found};
@@ -27,6 +28,10 @@ pub struct Usage {
     pub modules: BTreeSet<String>,
     /// Other files and folders, each with all below it.
     pub files: BTreeSet<String>,
+    /// The folders whose `terragrunt.hcl` it includes.
+    pub included_units: BTreeSet<String>,
+    /// The files and folders that Terragrunt reads. They count even if no bundle has them.
+    of_unit: BTreeSet<String>,
     folder: String,
     /// Files that no bundle of the folder contains.
     ignore: Vec<IgnoreFile>,
@@ -43,6 +48,9 @@ impl Usage {
             return true;
         }
         let is_used = |used: &str| path == used || is_above(used, path) || is_above(path, used);
+        if self.of_unit.iter().any(|used| used.is_empty() || is_used(used)) {
+            return true;
+        }
         let is_left_out = || match fate(path) {
             Disposition::Keep => self.ignore.iter().any(|file| file.ignores(path)),
             Disposition::LeaveOut(_) | Disposition::Needless => true,
@@ -63,6 +71,8 @@ impl Usage {
 #[derive(Debug)]
 pub struct UsageReader<'l> {
     top: PathBuf,
+    /// What git tells is the same for all folders.
+    repository: Source,
     limits: &'l Limits,
     definitions: Definitions,
     links: BTreeMap<String, Rc<BTreeSet<String>>>,
@@ -76,7 +86,13 @@ impl<'l> UsageReader<'l> {
     /// The folder does not exist.
     pub fn new(top: &Path, limits: &'l Limits) -> Result<Self, BundleError> {
         let top = fs::canonicalize(top).map_err(BundleError::io("read", top))?;
-        Ok(Self { top, limits, definitions: Definitions::default(), links: BTreeMap::new() })
+        Ok(Self {
+            repository: Source::alone(&top),
+            top,
+            limits,
+            definitions: Definitions::default(),
+            links: BTreeMap::new(),
+        })
     }
 
     /// What the folder of `source` uses: local modules, files that expressions name, included files and variable files.
@@ -86,6 +102,26 @@ impl<'l> UsageReader<'l> {
     /// A folder or an ignore file cannot be read. A module with a syntax error counts as empty: its change touches the folder, whose
     /// bundle then names the error.
     pub fn read(&mut self, source: &Source) -> Result<Usage, BundleError> {
+        let source = source.clone().beside(&self.repository);
+        let mut usage = self.read_folder(&source)?;
+        let Some(unit) = Unit::read(&source, self.limits)? else { return Ok(usage) };
+        if let Some(folder) = unit.module() {
+            let inputs = vec![Value::of_json(&unit.known_inputs())];
+            let module = self.read_folder(&source.with_folder(folder.clone()).with_values(inputs))?;
+            usage.modules.extend(module.modules.into_iter().chain((folder != usage.folder).then(|| folder.clone())));
+            usage.files.extend(module.files.into_iter().chain([folder]));
+            usage.patterns.extend(module.patterns);
+        }
+        usage.included_units.extend(unit.included_folders());
+        usage.of_unit = unit.used_paths();
+        for path in usage.of_unit.clone().iter().filter(|path| !path.is_empty()) {
+            usage.of_unit.extend(self.links_in(path)?.iter().cloned());
+        }
+        Ok(usage)
+    }
+
+    /// What the engine uses in a folder.
+    fn read_folder(&mut self, source: &Source) -> Result<Usage, BundleError> {
         let (tree, limits) = (source.tree(), self.limits);
         let ignore = IgnoreFile::all(&self.top, &tree.planned, limits)?;
         let is_excluded = |path: &str| ignore.iter().any(|file| file.ignores(path));

@@ -45,7 +45,7 @@ impl<'a> Scope<'a> {
                 fields.iter().map(|(key, field)| Some((text(&value(key)?)?, value(field)?))).collect()
             }
             Expression::Template(parts) => self.template(parts, depth),
-            Expression::Traversal(start, keys) => self.traversal(start, keys, depth),
+            Expression::Traversal(start, keys, _) => self.traversal(start, keys, depth),
             Expression::Conditional(parts) => {
                 let [condition, then, otherwise] = &**parts;
                 value(if value(condition)?.as_bool()? { then } else { otherwise })

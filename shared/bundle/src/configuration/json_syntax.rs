@@ -69,7 +69,7 @@ impl Lines {
         for (key, value) in json.members().into_iter().filter(|(key, _)| *key != "//") {
             let line = self.take(key);
             if let Some(count) = labels(parent, key) {
-                let head = Block { kind: key.to_owned(), labels: Vec::new(), body: Body::default(), line };
+                let head = Block { kind: key.to_owned(), labels: Vec::new(), body: Body::default(), line, span: 0..0 };
                 self.blocks(&head, count, value, &mut body.blocks);
                 continue;
             }

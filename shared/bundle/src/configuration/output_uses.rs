@@ -136,7 +136,7 @@ impl<'m> Walk<'m> {
                 self.expression(&each.collection, Fate::Consumed, is_guarded);
                 expression.parts().into_iter().skip(1).for_each(|part| self.expression(part, inner, is_guarded));
             }
-            Expression::Traversal(start, keys) => {
+            Expression::Traversal(start, keys, _) => {
                 let own = match &**start {
                     Expression::Variable(name) if name == "data" || self.resource_types.contains(name.as_str()) => {
                         keys.len()
@@ -164,7 +164,7 @@ impl<'m> Walk<'m> {
     /// The block that an expression refers to, also through local values.
     fn reference(&self, expression: &'m Expression, aliases: usize) -> Option<Reference<'m>> {
         let keys = match expression {
-            Expression::Traversal(_, keys) => keys,
+            Expression::Traversal(_, keys, _) => keys,
             // `"${a}"` is `a`, and so is each reference in JSON.
             Expression::Template(parts) if parts.len() == 1 => return self.reference(parts.first()?, aliases),
             _ => return None,

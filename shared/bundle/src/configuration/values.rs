@@ -230,7 +230,7 @@ fn collection(text: &str) -> Option<Json> {
 }
 
 /// The value of an expression without variables and functions.
-fn constant(expression: &Expression) -> Option<Json> {
+pub(crate) fn constant(expression: &Expression) -> Option<Json> {
     Some(match expression {
         Expression::Null => Json::Null,
         Expression::Bool(value) => Json::Bool(*value),

@@ -14,8 +14,11 @@ const TESTS: [&str; 4] = [".tftest.hcl", ".tftest.json", ".tofutest.hcl", ".tofu
 /// The endings of a packed or saved copy.
 const COPIES: [&str; 8] = [".gz", ".tgz", ".zip", ".zst", ".xz", ".bz2", ".bak", ".backup"];
 
-/// The files that make a folder a unit of Terragrunt.
-pub(crate) const TERRAGRUNT_FILES: [&str; 3] = ["terragrunt.hcl", "terragrunt.hcl.json", "terragrunt.stack.hcl"];
+/// The configuration of a Terragrunt unit.
+pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
+
+/// The files that make a folder a unit or a stack of Terragrunt.
+pub(crate) const TERRAGRUNT_FILES: [&str; 3] = [UNIT_FILE, "terragrunt.hcl.json", "terragrunt.stack.hcl"];
 
 /// Whether a folder has the data of a tool, and nothing that people wrote.
 pub(crate) fn is_tool_data(name: &str) -> bool {

@@ -174,7 +174,7 @@ impl Parser<'_> {
             if matches!(self.rest, [] | [b'}', ..]) {
                 return Ok(body);
             }
-            let (line, name) = (self.line, self.name()?);
+            let (line, start, name) = (self.line, self.offset, self.name()?);
             if self.eat("=") {
                 if !keys.insert(name.clone()) {
                     return self.fail("each argument only once");
@@ -182,9 +182,9 @@ impl Parser<'_> {
                 let (start, value) = (self.ahead().offset, self.expression()?);
                 body.attributes.push(Attribute { key: name, value, line, span: start..self.offset });
             } else {
-                let labels = self.labels()?;
-                body.blocks.push(Block { kind: name, labels, body: self.nested(false, Self::body)?, line });
+                let (labels, inner) = (self.labels()?, self.nested(false, Self::body)?);
                 self.require("`}`")?;
+                body.blocks.push(Block { kind: name, labels, body: inner, line, span: start..self.offset });
             }
             self.end_of_item()?;
         }
@@ -229,8 +229,8 @@ impl Parser<'_> {
                 (_, operand) => Expression::Operation(Operator::Other, vec![operand]),
             });
         }
-        let (start, keys) = (self.term()?, self.keys()?);
-        Ok(if keys.is_empty() { start } else { Expression::Traversal(Box::new(start), keys) })
+        let (offset, start, keys) = (self.offset, self.term()?, self.keys()?);
+        Ok(if keys.is_empty() { start } else { Expression::Traversal(Box::new(start), keys, offset) })
     }
 
     fn keys(&mut self) -> Parsed<Vec<Option<Expression>>> {

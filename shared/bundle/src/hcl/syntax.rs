@@ -31,6 +31,8 @@ pub(crate) struct Block {
     pub(crate) labels: Vec<String>,
     pub(crate) body: Body,
     pub(crate) line: usize,
+    /// Its bytes in its file.
+    pub(crate) span: Range<usize>,
 }
 
 /// Chains of operators and of keys are flat, so only nesting makes a tree deep.
@@ -46,8 +48,8 @@ pub(crate) enum Expression {
     Array(Vec<Expression>),
     Object(Vec<(Expression, Expression)>),
     Variable(String),
-    /// A value and the keys behind it. `None` is a splat.
-    Traversal(Box<Expression>, Vec<Option<Expression>>),
+    /// A value, the keys behind it, and the byte at which it begins. `None` is a splat.
+    Traversal(Box<Expression>, Vec<Option<Expression>>, usize),
     Call(Box<Call>),
     /// The condition and both results.
     Conditional(Box<[Expression; 3]>),
@@ -134,7 +136,7 @@ impl Expression {
 
     /// The first two names of a reference such as `var.size`.
     pub(crate) fn reference(&self) -> Option<(&str, &str)> {
-        let Self::Traversal(start, keys) = self else { return None };
+        let Self::Traversal(start, keys, _) = self else { return None };
         let Self::Variable(name) = &**start else { return None };
         Some((name, keys.first()?.as_ref()?.as_str()?))
     }
@@ -143,7 +145,7 @@ impl Expression {
     pub(crate) fn address(&self) -> String {
         match self {
             Self::String(text) | Self::Variable(text) => text.clone(),
-            Self::Traversal(start, keys) => {
+            Self::Traversal(start, keys, _) => {
                 keys.iter().flatten().filter_map(Self::as_str).fold(start.address(), |all, key| all + "." + key)
             }
             Self::Template(parts) => parts.iter().map(Self::address).collect(),
@@ -157,7 +159,7 @@ impl Expression {
             Self::Null | Self::Bool(_) | Self::Number(_) | Self::String(_) | Self::Variable(_) => Vec::new(),
             Self::Template(parts) | Self::Array(parts) | Self::Operation(_, parts) => parts.iter().collect(),
             Self::Object(fields) => fields.iter().flat_map(|(key, value)| [key, value]).collect(),
-            Self::Traversal(start, keys) => [&**start].into_iter().chain(keys.iter().flatten()).collect(),
+            Self::Traversal(start, keys, _) => [&**start].into_iter().chain(keys.iter().flatten()).collect(),
             Self::Call(call) => call.arguments.iter().collect(),
             Self::Conditional(parts) => parts.iter().collect(),
             Self::For(each) => {

@@ -25,6 +25,43 @@ pub struct RepositorySettings {
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<BTreeMap<String, Workspaces>>")]
     pub folders: BTreeMap<String, Workspaces>,
+    /// What Terragrunt units may put into their bundles.
+    #[serde(default, deserialize_with = "or_empty", skip_serializing_if = "TerragruntSettings::is_empty")]
+    #[schemars(with = "Option<TerragruntSettings>")]
+    pub terragrunt: TerragruntSettings,
+}
+
+/// Terragrunt marks nothing as sensitive, so each value from outside of the repository counts as a secret. These are none.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "repository.v1.terragrunt")]
+pub struct TerragruntSettings {
+    /// Environment variables, for `get_env` and as `TF_VAR_NAME`.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_env: Vec<String>,
+    /// Commands of `run_cmd`, by their first words. Write an absolute path in the repository relative to its top.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_commands: Vec<String>,
+    /// Files that sops decrypts, that git ignores, or that are outside of the repository.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_files: Vec<String>,
+    /// Hooks that run before the plan and write no secret, by their names.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_hooks: Vec<String>,
+    /// Inputs, wherever their values come from. One for a sensitive variable never enters a bundle.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_inputs: Vec<String>,
+}
+
+impl TerragruntSettings {
+    fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// Reads a list whose entries people have removed or commented out. YAML reads that as null.

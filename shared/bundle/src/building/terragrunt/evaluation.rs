@@ -1,0 +1,452 @@
+//! Follows the expressions of a unit, of the files that it includes, and of those that it reads. It starts no program.
+
+mod expressions;
+mod files;
+mod functions;
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::ops::Range;
+use std::path::{Component, Path, PathBuf};
+use std::rc::Rc;
+
+use super::origin::{Origin, Origins};
+use super::references::{DEPENDENCY, Reference, references};
+use super::value::{Shape, Value};
+use crate::configuration::config::parse_hcl;
+use crate::content::names::UNIT_FILE;
+use crate::hcl::syntax::{Block, Body, Expression};
+use crate::{BundleError, Limits, Source};
+
+/// The most expressions inside each other, including local values and other files.
+const DEPTH: usize = 100;
+
+/// What `terragrunt stack generate` writes beside a unit.
+const VALUES_FILE: &str = "terragrunt.values.hcl";
+
+/// A file in Terragrunt's language.
+pub(super) struct File {
+    pub(super) path: PathBuf,
+    pub(super) content: Vec<u8>,
+    pub(super) body: Body,
+}
+
+/// A dependency, after the merge of its blocks.
+pub(super) struct Dependency {
+    pub(super) name: String,
+    pub(super) arguments: Value,
+    /// The folder of the other unit, if it is known.
+    pub(super) folder: Option<PathBuf>,
+    pub(super) blocks: Vec<(PathBuf, Range<usize>)>,
+    /// The outputs that Terragrunt computes with.
+    pub(super) computed: BTreeSet<String>,
+    /// Whether that can be any of them.
+    pub(super) computes_all: bool,
+}
+
+/// All that the evaluation has met.
+#[derive(Default)]
+pub(super) struct Findings {
+    pub(super) files: BTreeMap<PathBuf, Rc<File>>,
+    /// The files that the unit itself includes.
+    pub(super) included: BTreeSet<PathBuf>,
+    /// The files and folders that decide a value, whether they exist or not.
+    pub(super) read: BTreeSet<PathBuf>,
+    /// Those that can be secrets.
+    pub(super) private: BTreeMap<PathBuf, Origin>,
+    /// The files whose content it would use if they existed.
+    pub(super) absent: BTreeSet<PathBuf>,
+    /// The names that `find_in_parent_folders` has not found.
+    pub(super) not_found: BTreeSet<String>,
+    pub(super) dependencies: Vec<Dependency>,
+    /// The references that the runner binds, each with its file and the number of its dependency.
+    pub(super) late: Vec<(PathBuf, Reference, usize)>,
+    /// The environment variables that it reads.
+    pub(super) environment: BTreeSet<String>,
+    /// Those that have neither a value nor a default.
+    pub(super) unset: BTreeSet<String>,
+    pub(super) commands: Origins,
+    /// Whether a function can use AWS credentials.
+    pub(super) needs_credentials: bool,
+    /// What keeps the unit from running, each with its place.
+    pub(super) refusals: BTreeSet<(String, String)>,
+}
+
+/// A file, as a part of one configuration.
+struct Frame {
+    file: Rc<File>,
+    /// The folder of the configuration. For an included file, that is the folder of the including one.
+    folder: PathBuf,
+    includes: Vec<Include>,
+    /// `None` while it is evaluated.
+    locals: RefCell<BTreeMap<String, Option<Value>>>,
+    /// `dependency`, `feature` and `values`, which all files of a configuration share.
+    shared: Rc<RefCell<BTreeMap<&'static str, Value>>>,
+}
+
+struct Include {
+    /// Empty for a block without a label.
+    name: String,
+    frame: Frame,
+    strategy: String,
+}
+
+/// Evaluates one unit.
+struct Reader<'a> {
+    source: &'a Source,
+    /// The top of the checkout. The top of the repository can be below it.
+    root: &'a Path,
+    limits: &'a Limits,
+    found: RefCell<Findings>,
+    /// The references that stand for no value here, by their files and bytes.
+    plain: RefCell<BTreeSet<(PathBuf, usize)>>,
+    /// The files whose inputs other expressions can use.
+    exposed: RefCell<BTreeSet<PathBuf>>,
+    configurations: RefCell<BTreeMap<PathBuf, Value>>,
+    depth: Cell<usize>,
+    /// Whether this is a branch that Terragrunt does not take.
+    is_idle: Cell<bool>,
+}
+
+/// What names stand for in an expression.
+#[derive(Clone)]
+struct Scope<'a> {
+    reader: &'a Reader<'a>,
+    frame: &'a Frame,
+    /// Those of loops and templates.
+    names: BTreeMap<String, Value>,
+}
+
+/// The configuration of the unit in `source`, as `read_terragrunt_config` would give it.
+pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<(Value, Findings), BundleError> {
+    let reader = Reader {
+        source,
+        root,
+        limits,
+        found: RefCell::default(),
+        plain: RefCell::default(),
+        exposed: RefCell::default(),
+        configurations: RefCell::default(),
+        depth: Cell::new(0),
+        is_idle: Cell::new(false),
+    };
+    let frame = reader.open(&clean(&source.planned().join(UNIT_FILE)))?;
+    let plain: Vec<(&Frame, Reference)> = frame
+        .all()
+        .flat_map(|one| references(&one.file.body, &one.file.content).into_iter().map(move |found| (one, found)))
+        .collect();
+    reader.plain.replace(plain.iter().map(|(one, found)| (one.file.path.clone(), found.offset)).collect());
+    let numbers = reader.share(&frame);
+    let configuration = reader.merged(&frame);
+    // What goes to the engine as a whole can have any output.
+    let passed = ["inputs", "generate", "terraform", "remote_state"].map(|name| configuration.fields().remove(name));
+    reader.computes(passed.iter().flatten());
+    let is_deep = frame.includes.iter().any(|include| include.strategy == "deep");
+    let inputs: Vec<Value> = frame.all().map(|one| reader.scope(one).attribute("inputs")).collect();
+    let mut found = reader.found.take();
+    for (one, reference) in plain {
+        let Some(&number) = numbers.get(&reference.dependency) else { continue };
+        // A deep merge looks into the values.
+        let is_merged = is_deep && inputs.iter().filter(|inputs| inputs.get(&reference.input).is_set()).count() > 1;
+        if is_merged || reader.exposed.borrow().contains(&one.file.path) {
+            let dependency = found.dependencies.get_mut(number);
+            dependency.into_iter().for_each(|dependency| dependency.computed.extend(reference.path.first().cloned()));
+        } else {
+            found.late.push((one.file.path.clone(), reference, number));
+        }
+    }
+    found.included = frame.includes.iter().map(|include| include.frame.file.path.clone()).collect();
+    Ok((configuration, found))
+}
+
+impl Frame {
+    /// Its included files and itself, the weakest first.
+    fn all(&self) -> impl Iterator<Item = &Self> {
+        self.includes.iter().map(|include| &include.frame).chain([self])
+    }
+
+    /// Where the file itself is.
+    fn own_folder(&self) -> &Path {
+        self.file.path.parent().unwrap_or(&self.folder)
+    }
+}
+
+impl<'a> Reader<'a> {
+    const fn scope(&'a self, frame: &'a Frame) -> Scope<'a> {
+        Scope { reader: self, frame, names: BTreeMap::new() }
+    }
+
+    /// A path for people.
+    fn shown(&self, path: &Path) -> String {
+        path.strip_prefix(self.source.top()).unwrap_or(path).to_string_lossy().into_owned()
+    }
+
+    fn parse(&self, path: &Path) -> Result<Rc<File>, BundleError> {
+        if let Some(file) = self.found.borrow().files.get(path) {
+            return Ok(Rc::clone(file));
+        }
+        self.found.borrow_mut().read.insert(path.to_owned());
+        let shown = self.shown(path);
+        if !path.starts_with(self.root) || shown.ends_with(".json") {
+            let rule = "plangate reads the files of a unit only in the repository, and not as JSON";
+            return Err(BundleError::unit(format!("the unit uses `{shown}`, but {rule}")));
+        }
+        let content = fs::read(path).map_err(BundleError::io("read", &shown))?;
+        let file = Rc::new(File { path: path.to_owned(), body: parse_hcl(&shown, &content, self.limits)?, content });
+        self.found.borrow_mut().files.insert(path.to_owned(), Rc::clone(&file));
+        Ok(file)
+    }
+
+    /// A file with those that it includes.
+    fn open(&self, path: &Path) -> Result<Frame, BundleError> {
+        let (folder, shared) = (path.parent().unwrap_or(path), Rc::default());
+        let frame = |file| Frame {
+            file,
+            folder: folder.to_owned(),
+            includes: Vec::new(),
+            locals: RefCell::default(),
+            shared: Rc::clone(&shared),
+        };
+        let (own, mut includes) = (frame(self.parse(path)?), Vec::new());
+        if folder.join(VALUES_FILE).is_file() {
+            let values = frame(self.parse(&folder.join(VALUES_FILE))?);
+            let values = self.scope(&values).own();
+            own.shared.borrow_mut().insert("values", values);
+        }
+        for block in own.file.body.blocks_of("include") {
+            let scope = self.scope(&own);
+            let arguments = scope.body(&block.body);
+            let found = arguments.get("path").exact().map(|path| clean(&folder.join(path)));
+            let Some(included) = found.filter(|path| path.is_file()) else {
+                let place = scope.place(block.line);
+                return Err(BundleError::unit(format!("{place}: the file of `include` was not found")));
+            };
+            let (name, strategy) = (block.label().unwrap_or_default().to_owned(), arguments.get("merge_strategy"));
+            let strategy =
+                if strategy.is_set() { strategy.exact().unwrap_or("deep".to_owned()) } else { String::new() };
+            includes.push(Include { name, frame: frame(self.parse(&included)?), strategy });
+        }
+        Ok(Frame { includes, ..own })
+    }
+
+    /// Evaluates `feature` and `dependency`. Returns the number of each dependency.
+    fn share(&self, frame: &Frame) -> BTreeMap<String, usize> {
+        let features = self
+            .blocks(frame, "feature")
+            .into_iter()
+            .map(|(name, (arguments, _))| (name, Value::object([("value".to_owned(), arguments.get("default"))])));
+        frame.shared.borrow_mut().insert("feature", Value::object(features));
+        let (mut numbers, mut all) = (BTreeMap::new(), BTreeMap::new());
+        for (name, (arguments, blocks)) in self.blocks(frame, DEPENDENCY) {
+            let folder = arguments.get("config_path").exact().map(|path| unit_folder(&frame.folder, &path));
+            let dependencies = &mut self.found.borrow_mut().dependencies;
+            let outputs = Value::unknown([Origin::Outputs(dependencies.len())]);
+            let others = Origin::Unclear(format!("an argument of the dependency `{name}`"));
+            all.insert(
+                name.clone(),
+                Shape::Object([("outputs".to_owned(), outputs)].into(), Some([others].into())).into(),
+            );
+            numbers.insert(name.clone(), dependencies.len());
+            dependencies.push(Dependency {
+                name,
+                arguments,
+                folder,
+                blocks,
+                computed: BTreeSet::new(),
+                computes_all: false,
+            });
+        }
+        frame.shared.borrow_mut().insert(DEPENDENCY, Value::object(all));
+        numbers
+    }
+
+    /// The blocks of a kind in all files of a configuration, merged by their names.
+    fn blocks(&self, frame: &Frame, kind: &str) -> BTreeMap<String, (Value, Vec<(PathBuf, Range<usize>)>)> {
+        let mut merged: BTreeMap<String, (Value, Vec<_>)> = BTreeMap::new();
+        let strategies = frame.includes.iter().map(|include| (&include.frame, include.strategy == "deep"));
+        for (one, is_deep) in [(frame, false)].into_iter().chain(strategies.rev()) {
+            for block in one.file.body.blocks_of(kind) {
+                let (name, own) = (block.label().unwrap_or_default().to_owned(), self.scope(one).body(&block.body));
+                let (arguments, blocks) = merged.entry(name).or_default();
+                if blocks.is_empty() {
+                    *arguments = own;
+                } else if is_deep {
+                    *arguments = own.deeply_merged(arguments);
+                }
+                blocks.push((one.file.path.clone(), block.span.clone()));
+            }
+        }
+        merged
+    }
+
+    /// A configuration after the merge of its includes.
+    fn merged(&self, frame: &Frame) -> Value {
+        let own = self.scope(frame).own();
+        let mut merged = own.clone();
+        for include in frame.includes.iter().rev() {
+            let included = self.scope(&include.frame).own();
+            if include.strategy == "no_merge" {
+                continue;
+            }
+            merged = included.merged(&merged, &|name, earlier, later| match name {
+                "inputs" | "exclude" if include.strategy == "deep" => earlier.deeply_merged(later),
+                "inputs" | "generate" => earlier.overridden(later),
+                "dependencies" => earlier.deeply_merged(later),
+                "terraform" => earlier.merged(later, &|name, earlier, later| {
+                    let has_names = name.ends_with("_hook") || name == "extra_arguments";
+                    if has_names { earlier.overridden(later) } else { later.clone() }
+                }),
+                _ => later.clone(),
+            });
+        }
+        merged
+    }
+
+    /// The result of `read_terragrunt_config`.
+    fn configuration(&self, path: &Path) -> Result<Value, BundleError> {
+        if let Some(known) = self.configurations.borrow().get(path) {
+            return Ok(known.clone());
+        }
+        let frame = self.open(path)?;
+        self.exposed.borrow_mut().extend(frame.all().map(|one| one.file.path.clone()));
+        // The result is kept for branches that are taken, too.
+        let was_idle = self.is_idle.replace(false);
+        self.share(&frame);
+        let whole = with_other_fields(&self.merged(&frame));
+        self.is_idle.set(was_idle);
+        self.configurations.borrow_mut().insert(path.to_owned(), whole.clone());
+        Ok(whole)
+    }
+
+    /// Notes that Terragrunt computes with these values. Returns their origins.
+    fn computes<'v>(&self, values: impl IntoIterator<Item = &'v Value>) -> Origins {
+        let origins = values.into_iter().flat_map(Value::all_origins).collect();
+        self.needs(&origins, None);
+        origins
+    }
+
+    /// Notes the use of one output, or of all, by a value with these origins.
+    fn needs(&self, origins: &Origins, output: Option<&str>) {
+        for origin in origins.iter().filter(|_| !self.is_idle.get()) {
+            if let Origin::Outputs(number) = origin
+                && let Some(dependency) = self.found.borrow_mut().dependencies.get_mut(*number)
+            {
+                dependency.computed.extend(output.map(str::to_owned));
+                dependency.computes_all |= output.is_none();
+            }
+        }
+    }
+}
+
+impl Scope<'_> {
+    fn place(&self, line: usize) -> String {
+        format!("{}:{line}", self.reader.shown(&self.frame.file.path))
+    }
+
+    /// Something that plangate cannot follow.
+    fn unclear(&self, what: &str, line: usize) -> Origin {
+        Origin::Unclear(format!("{what} in {}", self.place(line)))
+    }
+
+    /// The origins of all that the file itself says.
+    fn file_origins(&self) -> Option<Origin> {
+        self.reader.private(&self.frame.file.path)
+    }
+
+    fn attribute(&self, name: &str) -> Value {
+        self.frame.file.body.value(name).map_or(Shape::Missing.into(), |value| self.value(value))
+    }
+
+    /// The arguments and blocks of the file, without its includes.
+    fn own(&self) -> Value {
+        let mut fields = self.body(&self.frame.file.body).with(self.file_origins()).fields();
+        fields.insert("locals".to_owned(), self.locals());
+        fields.extend(self.frame.shared.borrow().get(DEPENDENCY).map(|all| (DEPENDENCY.to_owned(), all.clone())));
+        Value::object(fields)
+    }
+
+    /// Arguments by their names, and blocks by their kinds and labels.
+    fn body(&self, body: &Body) -> Value {
+        let arguments = body.attributes.iter().map(|argument| (argument.key.clone(), self.value(&argument.value)));
+        let is_open = |block: &&Block| !matches!(block.kind.as_str(), "locals" | "include" | "feature" | DEPENDENCY);
+        body.blocks.iter().filter(is_open).fold(Value::object(arguments), |all, block| {
+            let names = [&block.kind].into_iter().chain(&block.labels).rev();
+            let nested = names.fold(self.body(&block.body), |inner, name| Value::object([(name.clone(), inner)]));
+            all.merged(&nested, &|_, earlier, later| earlier.overridden(later))
+        })
+    }
+
+    fn definitions(&self) -> impl Iterator<Item = (&String, &Expression)> {
+        let blocks = self.frame.file.body.blocks_of("locals");
+        blocks.flat_map(|block| &block.body.attributes).map(|local| (&local.key, &local.value))
+    }
+
+    fn locals(&self) -> Value {
+        Value::object(self.definitions().map(|(name, _)| (name.clone(), self.local(name))))
+    }
+
+    fn local(&self, name: &str) -> Value {
+        let known = self.frame.locals.borrow().get(name).cloned();
+        let definition = self.definitions().find(|(key, _)| *key == name);
+        let (None, Some((_, expression))) = (&known, definition) else {
+            // Terragrunt refuses a circle.
+            return known.flatten().unwrap_or(Shape::Missing.into());
+        };
+        self.frame.locals.borrow_mut().insert(name.to_owned(), None);
+        let was_idle = self.reader.is_idle.replace(false);
+        let value = self.reader.scope(self.frame).value(expression).with(self.file_origins());
+        self.reader.is_idle.set(was_idle);
+        self.frame.locals.borrow_mut().insert(name.to_owned(), Some(value.clone()));
+        value
+    }
+
+    /// The variable `include`. `keys` are the known ones behind it.
+    fn includes(&self, keys: &[&str]) -> Value {
+        let mut all = BTreeMap::new();
+        for Include { name, frame, .. } in &self.frame.includes {
+            let scope = self.reader.scope(frame);
+            let exposed = if keys.get(usize::from(!name.is_empty())) == Some(&"locals") {
+                Value::object([("locals".to_owned(), scope.locals())])
+            } else {
+                self.reader.exposed.borrow_mut().insert(frame.file.path.clone());
+                with_other_fields(&scope.own())
+            };
+            if name.is_empty() {
+                return exposed;
+            }
+            all.insert(name.clone(), exposed);
+        }
+        Value::object(all)
+    }
+}
+
+/// Terragrunt gives a configuration further fields, which can repeat any of its values.
+fn with_other_fields(configuration: &Value) -> Value {
+    let fields = configuration.fields();
+    let origins = fields.iter().filter(|(name, _)| *name != DEPENDENCY).flat_map(|(_, field)| field.all_origins());
+    let origins = origins.collect();
+    Shape::Object(fields, Some(origins)).into()
+}
+
+/// The folder of the unit that `path` names from `folder`.
+pub(super) fn unit_folder(folder: &Path, path: &str) -> PathBuf {
+    let mut found = clean(&folder.join(path));
+    if found.ends_with(UNIT_FILE) {
+        found.pop();
+    }
+    found
+}
+
+/// An absolute path without `.` and `..`.
+pub(super) fn clean(path: &Path) -> PathBuf {
+    let mut clean = PathBuf::new();
+    for part in path.components() {
+        if part == Component::ParentDir {
+            clean.pop();
+        } else {
+            clean.push(part);
+        }
+    }
+    clean
+}

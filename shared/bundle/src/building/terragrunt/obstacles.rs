@@ -1,0 +1,272 @@
+//! What keeps a unit from running in plangate as it runs with Terragrunt.
+
+use std::collections::BTreeMap;
+use std::path::{Component, Path};
+
+use super::evaluation::Dependency;
+use super::origin::doubt;
+use super::unit::{Code, Unit};
+use super::value::{GAP, Value};
+use crate::Obstacle;
+use crate::configuration::config::is_configuration_file;
+use crate::content::names::UNIT_FILE;
+use crate::hcl::parser::parse;
+use crate::hcl::syntax::Body;
+
+/// The steps that Terragrunt takes on the proposer's machine before it would plan. Rendering runs their hooks.
+const RENDERING: [&str; 4] = ["terragrunt-read-config", "init-from-module", "init", "plan"];
+
+/// The options of `plan` that do not change the plan.
+const HARMLESS_OPTIONS: [&str; 9] = [
+    "compact-warnings",
+    "concise",
+    "detailed-exitcode",
+    "input",
+    "lock",
+    "lock-timeout",
+    "no-color",
+    "out",
+    "parallelism",
+];
+
+/// Whether an argument of `plan` has no effect on the plan.
+pub(super) fn is_harmless(argument: &str) -> bool {
+    let option = argument.trim_start_matches('-');
+    option == "refresh=true" || HARMLESS_OPTIONS.contains(&option.split('=').next().unwrap_or(option))
+}
+
+/// Whether a generated file only says where the state is, which the workspace decides.
+pub(super) fn is_backend(name: &str, content: &[u8]) -> bool {
+    fn has_only(body: &Body, kind: &str) -> bool {
+        body.attributes.is_empty() && !body.blocks.is_empty() && body.blocks.iter().all(|block| block.kind == kind)
+    }
+    let is_it =
+        |body: Body| has_only(&body, "terraform") && body.blocks.iter().all(|one| has_only(&one.body, "backend"));
+    is_configuration_file(name) && parse(content).is_ok_and(is_it)
+}
+
+/// Whether a block can be meant for this command.
+fn is_for(block: &Value, command: &str) -> bool {
+    block.get("commands").texts().is_none_or(|commands| commands.iter().any(|one| one == command))
+}
+
+impl Unit {
+    /// What keeps it from running, and what works otherwise than with Terragrunt. Inputs are judged with the module's variables.
+    pub(crate) fn obstacles(&self) -> Vec<Obstacle> {
+        let file = self.source.tree().in_planned(UNIT_FILE);
+        let mut all = Vec::new();
+        let mut add = |blocks, place: &str, message| {
+            all.push(Obstacle { code: "terragrunt", blocks, place: place.to_owned(), message });
+        };
+        self.found.refusals.iter().for_each(|(place, message)| add(true, place, message.clone()));
+        let mut refusals = [self.refused_hooks(), self.refused_files(), self.refused_arguments()].concat();
+        refusals
+            .extend(self.found.dependencies.iter().enumerate().filter_map(|(number, one)| self.refused(number, one)));
+        refusals.extend(self.refused_settings());
+        refusals.into_iter().for_each(|message| add(true, &file, message));
+        self.notes().into_iter().for_each(|message| add(false, &file, message));
+        all
+    }
+
+    fn notes(&self) -> Vec<String> {
+        let mut notes = Vec::from_iter(self.unset_variables());
+        if self.configuration.get("iam_role").is_set() {
+            notes.push("the providers get the role of the workspace, not `iam_role` (docs/accounts.md)".to_owned());
+        }
+        let names = self.environment().into_keys().filter(|name| !name.starts_with("TF_VAR_"));
+        notes.extend(names.map(|name| format!("the runner does not get `{name}` of `env_vars`")));
+        notes.extend(self.found.dependencies.iter().filter(|one| one.is_computed() && one.has_outputs()).map(|one| {
+            format!(
+                "the unit computes with outputs of `{}`, so it can only be proposed once they exist, and again when they change. \
+                 To avoid that, pass them to inputs as they are",
+                one.name
+            )
+        }));
+        notes
+    }
+
+    /// Names the environment variables that the unit needs and does not get.
+    pub(super) fn unset_variables(&self) -> Option<String> {
+        let names = Vec::from_iter(self.found.unset.iter().map(String::as_str)).join("`, `");
+        (!names.is_empty()).then(|| format!("the unit reads `{names}` from the environment, where that is not set"))
+    }
+
+    fn refused_settings(&self) -> Vec<String> {
+        let mut refusals = Vec::new();
+        let unclear =
+            |what: &str| format!("plangate cannot tell {what}: make it of texts, local values, files and `get_env`");
+        match self.code() {
+            Code::Unknown => refusals.push(unclear("the `source`")),
+            Code::Local(copied, _) if self.in_repository(&copied).is_none() => {
+                refusals.push("`source` leads out of the repository, from where nothing gets into a bundle".to_owned());
+            }
+            Code::Local(..) | Code::Remote => {}
+        }
+        refusals.extend(self.listed().is_none().then(|| unclear("the `paths` of `dependencies`")));
+        refusals.extend(self.prevents_destroy().is_none().then(|| unclear("`prevent_destroy`")));
+        let exclude = self.configuration.get("exclude");
+        let can_be = |name| exclude.get(name).is_set() && exclude.get(name).flag() != Some(false);
+        let is_meant = |action: &String| ["plan", "apply", "all", "all_except_output"].contains(&action.as_str());
+        if can_be("if") && can_be("no_run") && exclude.get("actions").texts().is_none_or(|all| all.iter().any(is_meant))
+        {
+            refusals
+                .push("`exclude` with `no_run` keeps the unit from running: give its folder no workspace".to_owned());
+        }
+        refusals
+    }
+
+    pub(super) fn prevents_destroy(&self) -> Option<bool> {
+        let setting = self.configuration.get("prevent_destroy");
+        if setting.is_set() { setting.flag() } else { Some(false) }
+    }
+
+    /// The hooks that are not switched off, each with its kind and name.
+    fn hooks(&self) -> impl Iterator<Item = (&'static str, String, Value)> {
+        let of_kind = |kind| {
+            let hooks = self.configuration.get("terraform").get(kind).fields();
+            hooks.into_iter().map(move |(name, hook)| (kind, name, hook))
+        };
+        let hooks = ["before_hook", "after_hook", "error_hook"].into_iter().flat_map(of_kind);
+        hooks.filter(|(.., hook)| hook.get("if").flag() != Some(false))
+    }
+
+    /// Whether rendering runs a hook.
+    pub(super) fn runs_hooks(&self) -> bool {
+        self.hooks().any(|(.., hook)| RENDERING.iter().any(|command| is_for(&hook, command)))
+    }
+
+    fn refused_hooks(&self) -> Vec<String> {
+        let public = &self.source.settings().terragrunt.public_hooks;
+        let refused = |(kind, name, hook): (&str, String, Value)| {
+            let missed =
+                ["apply", "destroy", "plan"].into_iter().filter(|command| (kind, *command) != ("before_hook", "plan"));
+            if let Some(command) = { missed }.find(|command| is_for(&hook, command)) {
+                return Some(format!(
+                    "the hook `{name}` would not run for `{command}`, because the runner does not start Terragrunt: take `{command}` \
+                     out of its `commands`, and do its work in the pipeline"
+                ));
+            }
+            let runs = kind != "error_hook" && RENDERING.iter().any(|command| is_for(&hook, command));
+            (runs && !public.iter().any(|public| public.trim() == name)).then(|| {
+                format!(
+                    "the hook `{name}` runs where the unit is proposed, and what it writes gets into the bundle. If that is no secret, \
+                     add `{name}` to `terragrunt.public_hooks` in `plangate.yaml`"
+                )
+            })
+        };
+        self.hooks().filter_map(refused).collect()
+    }
+
+    /// The files that Terragrunt generates, by the names of their blocks: each with its path, if that is known, and its content.
+    pub(super) fn generated(&self) -> Vec<(String, Option<String>, Value)> {
+        let mut blocks = self.configuration.get("generate").fields();
+        blocks.retain(|_, block| block.get("disable").flag() != Some(true));
+        let state = self.configuration.get("remote_state");
+        if state.get("generate").is_set() {
+            let text = if state.get("encryption").is_set() { "" } else { "terraform {\n  backend \"any\" {}\n}\n" };
+            let contents = Value::text(text).with(state.all_origins());
+            let fields = [("path", state.get("generate").get("path")), ("contents", contents)];
+            blocks
+                .insert("remote_state".to_owned(), Value::object(fields.map(|(name, field)| (name.to_owned(), field))));
+        }
+        let is_inside = |path: &String| {
+            Path::new(path).components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir))
+        };
+        let file = |(name, block): (String, Value)| {
+            (name, block.get("path").exact().filter(is_inside), block.get("contents").with(block.get("path").origins))
+        };
+        blocks.into_iter().map(file).collect()
+    }
+
+    /// Why a generated file that has more than a backend must not be bundled.
+    pub(super) fn refused_file(&self, name: &str, contents: &Value) -> Option<String> {
+        let doubt = doubt(&contents.all_origins(), None, &self.source.settings().terragrunt)?;
+        Some(format!(
+            "the file that `{name}` generates {doubt}. A secret needs a variable, and `secrets` of the workspace"
+        ))
+    }
+
+    fn refused_files(&self) -> Vec<String> {
+        let refused = |(name, path, contents): (String, Option<String>, Value)| match path {
+            None => Some(format!("the file that `{name}` generates needs a known `path` below the module's folder")),
+            // Staging leaves it out, or refuses it.
+            Some(path)
+                if is_backend(path.trim_start_matches("./"), contents.partial().replace(GAP, "gap").as_bytes()) =>
+            {
+                None
+            }
+            Some(_) => self.refused_file(&name, &contents),
+        };
+        let mut refusals = Vec::from_iter(self.generated().into_iter().filter_map(refused));
+        if self.configuration.get("generate").more().is_some() {
+            refusals.push("plangate cannot tell which files `generate` names: write it as blocks".to_owned());
+        }
+        refusals
+    }
+
+    /// The `extra_arguments` that can be meant for `plan`.
+    pub(super) fn extra_arguments(&self) -> impl Iterator<Item = Value> {
+        let blocks = self.configuration.get("terraform").get("extra_arguments").fields();
+        blocks.into_values().filter(|block| is_for(block, "plan"))
+    }
+
+    /// Their known `env_vars`.
+    fn environment(&self) -> BTreeMap<String, Value> {
+        self.extra_arguments().flat_map(|block| block.get("env_vars").fields()).collect()
+    }
+
+    fn refused_arguments(&self) -> Vec<String> {
+        let steers =
+            |name: &String| name.starts_with("AWS_") || name.starts_with("TF_CLI_ARGS") || name == "TF_WORKSPACE";
+        let steering = self.environment().into_keys().filter(steers);
+        let mut refusals = Vec::from_iter(steering.map(|name| {
+            format!("the plan would lack `{name}` of `env_vars`: set this in the provider's block or in the workspace")
+        }));
+        for (name, block) in self.configuration.get("terraform").get("extra_arguments").fields() {
+            let arguments = block.get("arguments").items().unwrap_or_default();
+            let has_effect = arguments
+                .iter()
+                .map(Value::partial)
+                .any(|one| !is_harmless(&one) && one != "-auto-approve")
+                || ["required_var_files", "optional_var_files", "env_vars"].iter().any(|name| block.get(name).is_set());
+            if has_effect && is_for(&block, "apply") && !is_for(&block, "plan") {
+                refusals.push(format!("`extra_arguments` `{name}` is only for `apply`, which gets a saved plan: add `plan` to its `commands`"));
+            }
+        }
+        refusals
+    }
+
+    /// The workspace of a dependency, as `plangate.yaml` names it.
+    pub(super) fn workspace_of(&self, dependency: &Dependency) -> Option<String> {
+        let folder = self.in_repository(dependency.folder.as_ref()?)?;
+        match self.source.settings().rule(&folder).ok()??.assignments.as_slice() {
+            [only] => Some(only.workspace.clone()),
+            _ => None,
+        }
+    }
+
+    fn refused(&self, number: usize, dependency: &Dependency) -> Option<String> {
+        let (name, is_late) = (&dependency.name, self.found.late.iter().any(|(.., of)| *of == number));
+        let is_unclear =
+            |name: &&str| dependency.arguments.get(name).is_set() && dependency.arguments.get(name).flag().is_none();
+        let unclear = ["enabled", "skip_outputs"].into_iter().find(is_unclear);
+        if let Some(argument) =
+            unclear.or((dependency.is_enabled() && dependency.folder.is_none()).then_some("config_path"))
+        {
+            return Some(format!(
+                "plangate cannot tell `{argument}` of the dependency `{name}`: make it of texts, local values, files and `get_env`"
+            ));
+        }
+        let is_read = dependency.has_outputs() && (is_late || dependency.is_computed());
+        // Before there is a `plangate.yaml`, no folder has a workspace.
+        let is_assigned = self.source.settings().folders.is_empty() || self.workspace_of(dependency).is_some();
+        (is_read && !is_assigned).then(|| unassigned(name))
+    }
+}
+
+/// The refusal of a dependency without a workspace.
+pub(super) fn unassigned(name: &str) -> String {
+    format!(
+        "the dependency `{name}` needs exactly one workspace: name it for its folder under `folders` in `plangate.yaml`"
+    )
+}

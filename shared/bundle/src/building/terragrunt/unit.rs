@@ -1,0 +1,180 @@
+//! A unit, as far as its files tell.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use serde_json::Value as Json;
+
+use super::evaluation::{Dependency, Findings, clean, evaluate, unit_folder};
+use super::value::{GAP, Value};
+use crate::content::names::{TERRAGRUNT_FILES, UNIT_FILE};
+use crate::{BundleError, Limits, Source};
+
+/// The settings of backends that say where a state is, and that are no secrets.
+const LOCATION: [&str; 6] = ["bucket", "key", "region", "workspace_key_prefix", "prefix", "path"];
+
+/// A Terragrunt unit. Reading it starts no program.
+pub struct Unit {
+    pub(super) source: Source,
+    /// The top of the checkout. The top of the repository can be below it.
+    pub(super) root: PathBuf,
+    /// Its arguments and blocks, after the merge of its includes.
+    pub(super) configuration: Value,
+    pub(super) found: Findings,
+}
+
+/// Shows no content: it may be a secret.
+impl std::fmt::Debug for Unit {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Unit").field(&self.folder()).finish()
+    }
+}
+
+/// The `remote_state` of a unit.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RemoteState {
+    /// The type of the backend, such as `s3`.
+    pub backend: String,
+    /// Its known settings. Of those that come from the environment, only the location is here, because others can be secrets.
+    pub config: BTreeMap<String, Json>,
+    /// The names of the other settings, such as a bucket that is named by `get_aws_account_id()`.
+    pub unknown: BTreeSet<String>,
+}
+
+/// Where the configuration for the engine comes from.
+pub(super) enum Code {
+    /// A folder of this machine that Terragrunt copies, and the module in it.
+    Local(PathBuf, PathBuf),
+    Remote,
+    Unknown,
+}
+
+/// The units among `folders` of the repository at `top`, by their folders. A `terragrunt.hcl` that others include is no unit.
+#[must_use]
+pub fn units(top: &Path, folders: &[String], limits: &Limits) -> BTreeMap<String, Result<Unit, BundleError>> {
+    let repository = Source::alone(top);
+    let read = |folder: &String| {
+        let source = Source::of_repository(top, folder, limits).map(|source| source.beside(&repository));
+        Some((folder.clone(), source.and_then(|source| Unit::read(&source, limits)).transpose()?))
+    };
+    let mut units: BTreeMap<_, _> = folders.iter().filter_map(read).collect();
+    let included: BTreeSet<String> = units.values().flatten().flat_map(Unit::included_folders).collect();
+    units.retain(|folder, _| !included.contains(folder));
+    units
+}
+
+impl Unit {
+    /// Reads the folder of `source`. `None` if it is no unit.
+    ///
+    /// # Errors
+    /// The unit or a file that it includes cannot be read.
+    pub fn read(source: &Source, limits: &Limits) -> Result<Option<Self>, BundleError> {
+        let Some(name) = TERRAGRUNT_FILES.iter().find(|name| source.planned().join(name).is_file()) else {
+            return Ok(None);
+        };
+        if *name != UNIT_FILE {
+            let next = if name.ends_with(".json") {
+                "plangate reads no unit in JSON: write it as `terragrunt.hcl`"
+            } else {
+                "a stack is no unit: run `terragrunt stack generate`, and propose each unit that it writes"
+            };
+            return Err(BundleError::unit(format!("`{}`: {next}", source.tree().in_planned(name))));
+        }
+        let source = source.clone().with_real_top()?;
+        let root = source.top().ancestors().find(|folder| folder.join(".git").exists());
+        let root = root.unwrap_or(source.top()).to_owned();
+        let (configuration, found) = evaluate(&source, &root, limits)?;
+        Ok(Some(Self { source, root, configuration, found }))
+    }
+
+    /// Its folder, relative to the top of the repository.
+    #[must_use]
+    pub fn folder(&self) -> &str {
+        self.source.folder()
+    }
+
+    /// The folders of the units that its `dependency` and `dependencies` blocks name, relative to the top.
+    #[must_use]
+    pub fn dependencies(&self) -> BTreeSet<String> {
+        let named = self.found.dependencies.iter().filter(|one| one.is_enabled()).filter_map(|one| one.folder.clone());
+        let listed = self.listed().unwrap_or_default().into_iter().map(|path| unit_folder(&self.disk(), &path));
+        named.chain(listed).filter_map(|folder| self.in_repository(&folder)).collect()
+    }
+
+    /// Its `remote_state`.
+    #[must_use]
+    pub fn remote_state(&self) -> Option<RemoteState> {
+        let block = self.configuration.get("remote_state");
+        let mut state =
+            RemoteState { backend: block.get("backend").exact()?, config: BTreeMap::new(), unknown: BTreeSet::new() };
+        let config = block.get("config");
+        for (name, value) in config.fields() {
+            match value.json().filter(|_| value.all_origins().is_empty() || LOCATION.contains(&name.as_str())) {
+                Some(value) => drop(state.config.insert(name, value)),
+                None => drop(state.unknown.insert(name)),
+            }
+        }
+        if config.more().is_some() {
+            state
+                .unknown
+                .extend(LOCATION.into_iter().filter(|name| !state.config.contains_key(*name)).map(str::to_owned));
+        }
+        Some(state)
+    }
+
+    /// The paths of its `dependencies` block, if they are known.
+    pub(super) fn listed(&self) -> Option<Vec<String>> {
+        let paths = self.configuration.get("dependencies").get("paths");
+        if paths.is_set() { paths.texts() } else { Some(Vec::new()) }
+    }
+
+    /// Where it is on this machine.
+    pub(super) fn disk(&self) -> PathBuf {
+        clean(&self.source.planned())
+    }
+
+    /// A path of this machine, relative to the top.
+    pub(super) fn in_repository(&self, path: &Path) -> Option<String> {
+        Some(path.strip_prefix(self.source.top()).ok()?.to_str()?.to_owned())
+    }
+
+    /// The folders whose `terragrunt.hcl` it includes.
+    pub(crate) fn included_folders(&self) -> impl Iterator<Item = String> {
+        let files = self.found.included.iter().filter(|file| file.ends_with(UNIT_FILE));
+        files.filter_map(|file| self.in_repository(file.parent()?))
+    }
+
+    pub(super) fn code(&self) -> Code {
+        let source = self.configuration.get("terraform").get("source");
+        let text = if source.is_set() { source.partial() } else { ".".to_owned() };
+        let start = text.split(GAP).next().unwrap_or_default();
+        let is_path = start.starts_with(['.', '/']) || start.starts_with("file:") || self.disk().join(start).exists();
+        if !is_path {
+            return Code::Remote;
+        }
+        let path = text.trim_start_matches("file::").trim_start_matches("file://");
+        let (copied, module) =
+            path.split('?').next().and_then(|path| path.split_once("//").or(Some((path, "")))).unwrap_or_default();
+        if copied.contains(GAP) || module.contains(GAP) {
+            return Code::Unknown;
+        }
+        let copied = clean(&self.disk().join(copied));
+        Code::Local(copied.clone(), clean(&copied.join(module.trim_start_matches('/'))))
+    }
+}
+
+impl Dependency {
+    pub(super) fn is_enabled(&self) -> bool {
+        self.arguments.get("enabled").flag() != Some(false)
+    }
+
+    /// Whether Terragrunt reads its outputs. Otherwise it has only mocks.
+    pub(super) fn has_outputs(&self) -> bool {
+        self.is_enabled() && self.arguments.get("skip_outputs").flag() != Some(true)
+    }
+
+    /// Whether rendering needs its outputs.
+    pub(super) fn is_computed(&self) -> bool {
+        self.computes_all || !self.computed.is_empty()
+    }
+}

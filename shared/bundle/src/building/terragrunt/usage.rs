@@ -1,0 +1,74 @@
+//! What a unit uses from its repository.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value as Json;
+
+use super::evaluation::clean;
+use super::origin::doubt;
+use super::unit::{Code, Unit};
+use super::value::{GAP, Shape, Value};
+
+impl Unit {
+    /// The folder of its module, if that is in the repository.
+    pub(crate) fn module(&self) -> Option<String> {
+        let Code::Local(_, module) = self.code() else { return None };
+        self.in_repository(&module)
+    }
+
+    /// The inputs whose values are known.
+    pub(crate) fn known_inputs(&self) -> BTreeMap<String, Json> {
+        let inputs = self.configuration.get("inputs").fields();
+        inputs.into_iter().filter_map(|(name, input)| Some((name, input.json()?))).collect()
+    }
+
+    /// Why an input can be a secret, and what to declare if it is none.
+    pub(crate) fn doubt_about(&self, input: &str) -> Option<String> {
+        doubt(
+            &self.configuration.get("inputs").get(input).all_origins(),
+            Some(input),
+            &self.source.settings().terragrunt,
+        )
+    }
+
+    /// Whether it can have this input.
+    pub(crate) fn can_give(&self, input: &str) -> bool {
+        self.configuration.get("inputs").get(input).is_set()
+    }
+
+    /// The files and folders that can change it, besides its own folder and its module. The empty path is all of the repository.
+    pub(crate) fn used_paths(&self) -> BTreeSet<String> {
+        let mut paths = self.found.read.clone();
+        if matches!(self.code(), Code::Unknown) || !self.found.refusals.is_empty() {
+            paths.insert(self.source.top().to_owned());
+        }
+        let (top, mut texts) = (self.source.top().to_string_lossy(), Vec::new());
+        for name in ["inputs", "generate", "terraform"] {
+            let mut fields = self.configuration.get(name).fields();
+            fields.retain(|field, _| (name, field.as_str()) != ("terraform", "source"));
+            fields.values().for_each(|field| all_texts(field, &mut texts));
+        }
+        for rest in texts.iter().flat_map(|text| text.split(&*top).skip(1)) {
+            let path = leading_path(rest);
+            let is_cut = rest.get(path.len()..).is_some_and(|rest| rest.starts_with(GAP));
+            let path = if is_cut { path.rsplit_once('/').map_or("", |(folder, _)| folder) } else { path };
+            paths.insert(clean(&self.source.top().join(path.trim_start_matches('/'))));
+        }
+        paths.iter().filter_map(|path| self.in_repository(path)).collect()
+    }
+}
+
+/// The beginning of a text, as far as it looks like a path.
+pub(super) fn leading_path(text: &str) -> &str {
+    text.split(|letter: char| letter.is_whitespace() || letter.is_control() || "\"'\\,;:*?$".contains(letter))
+        .next()
+        .unwrap_or(text)
+}
+
+fn all_texts(value: &Value, found: &mut Vec<String>) {
+    match &value.shape {
+        Shape::List(items) => items.iter().for_each(|item| all_texts(item, found)),
+        Shape::Object(fields, _) => fields.values().for_each(|field| all_texts(field, found)),
+        _ => found.push(value.partial()),
+    }
+}

@@ -1,0 +1,182 @@
+//! What the files of a Terragrunt unit tell without Terragrunt. tests/real/test_terragrunt.py has the rendering.
+
+use std::path::Path;
+use std::process::Command;
+
+use plangate_bundle::{Limits, Source, UsageReader, configuration_folders, examine, units};
+use serde_json::json;
+
+use super::{folder, write};
+
+const ROOT: &str = r#"
+locals {
+  stage = read_terragrunt_config(find_in_parent_folders("stage.hcl")).locals.name
+}
+remote_state {
+  backend = "s3"
+  config = {
+    bucket = "states-${get_aws_account_id()}"
+    key    = "${path_relative_to_include()}/terraform.tfstate"
+    region = yamldecode(file("settings.yaml")).regions[local.stage]
+    token  = get_env("PATH")
+  }
+}
+"#;
+
+const INCLUDE: &str = "include \"root\" {\n  path   = find_in_parent_folders()\n  expose = true\n}\n";
+
+fn repository() -> tempfile::TempDir {
+    let app = r#"
+terraform { source = "${get_parent_terragrunt_dir()}/../modules//app" }
+dependency "network" { config_path = "../network" }
+dependency "old" {
+  config_path = "../old"
+  enabled     = include.root.locals.stage != "test"
+}
+dependencies { paths = ["../../shared/terragrunt.hcl"] }
+inputs = { policy = "${get_repo_root()}/policies/app.json" }
+"#;
+    folder(&[
+        ("live/terragrunt.hcl", ROOT),
+        ("live/settings.yaml", "regions: {test: eu-west-1}\n"),
+        ("live/test/stage.hcl", "\u{feff}locals {\r\n  name = \"test\"\r\n}\r\n"),
+        ("live/test/app/terragrunt.hcl", &format!("{INCLUDE}{app}")),
+        ("live/test/network/terragrunt.hcl", &format!("{INCLUDE}terraform {{ source = \"tfr:///a/b/c?version=1\" }}")),
+        ("modules/app/main.tf", "module \"label\" { source = \"../label\" }"),
+        ("modules/label/main.tf", ""),
+    ])
+}
+
+#[test]
+fn units_are_found_with_their_dependencies_and_states() {
+    let (top, limits) = (repository(), Limits::default());
+    let found = units(top.path(), &configuration_folders(top.path(), &limits).unwrap(), &limits);
+    assert_eq!(Vec::from_iter(found.keys()), ["live/test/app", "live/test/network"]);
+    let app = found["live/test/app"].as_ref().unwrap();
+    assert_eq!(Vec::from_iter(app.dependencies()), ["live/shared", "live/test/network"]);
+    let state = app.remote_state().unwrap();
+    assert_eq!(json!(state.config), json!({"key": "test/app/terraform.tfstate", "region": "eu-west-1"}));
+    assert_eq!((state.backend.as_str(), json!(state.unknown)), ("s3", json!(["bucket", "token"])));
+}
+
+#[test]
+fn a_change_touches_the_units_that_read_the_file() {
+    let (top, limits) = (repository(), Limits::default());
+    let mut reader = UsageReader::new(top.path(), &limits).unwrap();
+    let mut usage = |unit| reader.read(&Source::of_repository(top.path(), unit, &limits).unwrap()).unwrap();
+    let (app, network) = (usage("live/test/app"), usage("live/test/network"));
+    for (path, expected) in [
+        ("live/terragrunt.hcl", (true, true)),
+        ("live/settings.yaml", (true, true)),
+        ("live/test/stage.hcl", (true, true)),
+        // It would take the place of the included file.
+        ("live/test/terragrunt.hcl", (true, true)),
+        ("modules/app/terraform.tfvars", (true, false)),
+        ("modules/label/main.tf", (true, false)),
+        ("policies/app.json", (true, false)),
+        ("live/test/network/terragrunt.hcl", (false, true)),
+        ("modules/other/main.tf", (false, false)),
+        ("policies/other.json", (false, false)),
+    ] {
+        assert_eq!((app.includes(path), network.includes(path)), expected, "{path}");
+    }
+}
+
+/// What `repo check` says about `top/unit` with these settings for Terragrunt.
+fn said(top: &Path, settings: &serde_json::Value) -> String {
+    let settings = serde_json::from_value(json!({ "terragrunt": settings })).unwrap();
+    let source = Source::of_repository(top, "unit", &Limits::default()).unwrap().with_settings(&settings);
+    let obstacles = examine(&source, &Limits::default()).into_iter();
+    obstacles.map(|one| format!("{} {}\n", if one.blocks { "error" } else { "note" }, one.message)).collect()
+}
+
+#[test]
+fn a_value_from_outside_is_followed_into_the_input_that_gets_it() {
+    let top = folder(&[
+        (".gitignore", "local.*\n"),
+        ("root.hcl", "locals {\n  s = get_env(\"PATH\")\n  p = 1\n}\ninputs = { tags = { a = local.s }, b = 1 }"),
+        ("unit/main.tf", "variable \"a\" {}\nvariable \"b\" {}\nvariable \"tags\" {}"),
+        ("unit/local.tfvars", "a = \"hidden\"\n"),
+        ("unit/text.tpl", "${x} ${file(\"local.tfvars\")}"),
+        ("unit/other.tpl", "${x}"),
+    ]);
+    assert!(Command::new("git").args(["init", "-q"]).current_dir(top.path()).status().unwrap().success());
+    let (environment, command) = (json!({"public_env": ["PATH"]}), json!({"public_commands": ["git show"]}));
+    let (file, input) = (json!({"public_files": ["./unit/local.tfvars"]}), json!({"public_inputs": ["a"]}));
+    let root = "locals { root = read_terragrunt_config(\"../root.hcl\") }\n";
+    let include =
+        |strategy| format!("include \"r\" {{\n path = \"../root.hcl\"\n merge_strategy = \"{strategy}\"\n}}\n");
+    for (before, inputs, expected, declared) in [
+        ("", r#"{ a = upper(get_env("PATH", "x")), b = 1 }"#, "a", &environment),
+        ("locals { l = { s = get_env(\"PATH\"), p = 1 } }\n", "{ a = local.l.s, b = local.l.p }", "a", &environment),
+        ("", r#"{ a = get_env("PATH") == "x" ? 1 : 2, b = 1 }"#, "a", &environment),
+        ("", r#"{ a = true ? 1 : get_env("PATH"), b = 1 }"#, "a", &environment),
+        ("", r#"{ a = [for k, v in { (get_env("PATH")) = 1 } : k] }"#, "a", &environment),
+        ("", r#"{ for k, v in { a = get_env("PATH"), b = 1 } : k => v }"#, "a", &environment),
+        ("", r#"{ a = try({}.x, lookup({}, "y", get_env("PATH"))) }"#, "a", &environment),
+        ("", r#"{ a = templatefile("other.tpl", { x = get_env("PATH") }) }"#, "a", &environment),
+        ("feature \"f\" { default = get_env(\"PATH\") }\n", "{ a = feature.f.value }", "a", &environment),
+        (root, "{ a = local.root.locals.s, b = local.root.locals.p }", "a", &environment),
+        (root, "local.root.inputs", "tags", &environment),
+        (&include("no_merge"), "{ a = include.r.locals.s, b = include.r.inputs.b }", "a", &environment),
+        (&include("deep"), "{ tags = { c = 1 } }", "tags", &environment),
+        (&include("shallow"), "{ tags = {}, a = include.r.inputs.tags }", "a", &environment),
+        ("", r#"{ a = run_cmd("--terragrunt-quiet", "git", "show", "x") }"#, "a", &command),
+        ("", r#"merge({ a = 1 }, jsondecode(run_cmd("git", "show")), { b = 1, tags = 1 })"#, "a", &command),
+        ("", r#"{ a = yamldecode(sops_decrypt_file("local.tfvars")).a }"#, "a", &file),
+        ("", r#"jsondecode(read_tfvars_file("local.tfvars"))"#, "a", &file),
+        ("", r#"{ a = templatefile("text.tpl", { x = 1 }), b = file("other.tpl") }"#, "a", &file),
+        ("", r#"{ a = [for f in fileset(".", "*") : file("./${f}")] }"#, "a", &file),
+        ("", r#"{ a = file(timestamp()) }"#, "a", &input),
+        ("", r#"{ a = read_from_a_vault("x") }"#, "a", &input),
+    ] {
+        write(top.path(), "unit/terragrunt.hcl", &format!("{before}inputs = {inputs}\n"));
+        let note = said(top.path(), &json!({"public_commands": ["git status"], "public_env": ["HOME"]}));
+        let list = declared.as_object().unwrap().keys().next().unwrap();
+        assert!(
+            note.starts_with(&format!("note the workspace needs `secrets` for `{expected}`, because")),
+            "{inputs}: {note}"
+        );
+        assert!(note.contains(list) && note.lines().count() == 1 && !note.contains("hidden"), "{inputs}: {note}");
+        assert_eq!(said(top.path(), declared), "", "{inputs}");
+    }
+}
+
+#[test]
+fn what_would_not_work_as_with_terragrunt_is_refused_by_name() {
+    let top = folder(&[("unit/main.tf", "")]);
+    let hook = |kind, rest| format!("terraform {{\n {kind}_hook \"h\" {{\n execute = [\"true\"]\n {rest}\n }}\n}}");
+    let extra = |rest| format!("terraform {{\n extra_arguments \"e\" {{\n {rest}\n }}\n}}");
+    let generate = |path, text| format!("generate \"g\" {{\n path = \"{path}\"\n contents = <<E\n{text}\nE\n}}");
+    for (unit, expected) in [
+        (hook("before", "commands = [\"plan\", \"apply\"]"), "error the hook `h` would not run for `apply`"),
+        (hook("after", "commands = [\"plan\"]"), "error the hook `h` would not run for `plan`"),
+        (hook("before", "commands = [\"plan\"]"), "add `h` to `terragrunt.public_hooks`"),
+        (hook("before", "commands = [\"apply\"]\n if = false"), ""),
+        (hook("after", "commands = [\"import\"]"), ""),
+        (
+            generate("a.tf", "locals { a = \"${get_env(\"PATH\")}\" }"),
+            "error the file that `g` generates depends on the environment variable `PATH`",
+        ),
+        (generate("a.tf", "terraform {\n backend \"s3\" { key = \"${run_cmd(\"x\")}\" }\n}"), ""),
+        (generate("a.tf", "# ${get_terraform_command()}"), "`get_terraform_command()` in unit/terragrunt.hcl:4"),
+        (generate("../a.tf", ""), "error the file that `g` generates needs a known `path`"),
+        (
+            extra("commands = [\"apply\"]\n arguments = [\"-var=a=1\"]"),
+            "error `extra_arguments` `e` is only for `apply`",
+        ),
+        (extra("commands = [\"apply\"]\n arguments = [\"-lock-timeout=5m\"]"), ""),
+        (extra("commands = [\"plan\"]\n env_vars = { AWS_REGION = \"x\" }"), "error the plan would lack `AWS_REGION`"),
+        ("terraform { source = \"../..//x\" }".to_owned(), "error `source` leads out of the repository"),
+        ("dependency \"d\" { config_path = run_cmd(\"x\") }".to_owned(), "error plangate cannot tell `config_path`"),
+        (
+            "include { path = \"../none.hcl\" }".to_owned(),
+            "error unit/terragrunt.hcl:1: the file of `include` was not found",
+        ),
+        ("locals { a = read_terragrunt_config(\".\") }".to_owned(), "error it has more than 100 expressions"),
+    ] {
+        write(top.path(), "unit/terragrunt.hcl", &unit);
+        let said = said(top.path(), &json!(null));
+        assert!(said.contains(expected) && said.is_empty() == expected.is_empty(), "{unit}: {said}");
+    }
+}
