@@ -53,6 +53,8 @@ Environment:
                       account: output Bucket of the stack there
   PLANGATE_ENGINE     engine that downloads remote modules; by default `tofu` or
                       `terraform` from PATH
+  PLANGATE_TERRAGRUNT
+                      Terragrunt, if it is not `terragrunt` from PATH
   PLANGATE_SSH_KEY    file of the SSH key that signs approvals, if several can
   AWS_*               credentials and region, as for the AWS CLI
   TZ                  time zone of the times that are shown

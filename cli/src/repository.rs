@@ -31,7 +31,7 @@ impl Repository {
         let settings = SettingsFile::read(source.top())?.map(|file| file.settings).unwrap_or_default();
         let rule = settings.rule(source.folder()).map_err(|error| CliError::Usage(error.to_string()))?;
         let assignments = rule.map(|rule| rule.assignments).unwrap_or_default();
-        Ok(Self { source: source.including(included(&settings)), assignments })
+        Ok(Self { source: source.including(included(&settings)).with_settings(&settings), assignments })
     }
 
     /// The only workspace of the folder.

@@ -91,6 +91,7 @@ impl From<BundleError> for RunnerError {
             BundleError::LockFileMissing { .. }
             | BundleError::LockFileWithoutH1 { .. }
             | BundleError::LockFileOfOtherEngine { .. } => FailureReason::LockFileInvalid,
+            BundleError::Outputs { reason, .. } => *reason,
             BundleError::Io { .. } => FailureReason::GateError,
             _ => FailureReason::BundleRefused,
         };

@@ -4,6 +4,7 @@ pub(crate) mod apply;
 pub(crate) mod approvers;
 pub(crate) mod backend;
 pub(crate) mod cli_config;
+mod inputs;
 pub mod local_exec;
 pub(crate) mod plan;
 pub(crate) mod plan_document;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_core::config::DocumentKind;
-use plangate_core::config::workspace::{EngineName, Variants};
+use plangate_core::config::workspace::{EngineName, SecretReference, Variants};
 use plangate_core::guardrails::toggles::ReassemblyRules;
 use plangate_core::ids::WorkspaceId;
 use plangate_core::purpose::CommitId;
@@ -152,6 +152,8 @@ pub(crate) struct ProposedWorkspace {
     pub(crate) var_files: Vec<String>,
     /// The variables that the workspace sets itself.
     pub(crate) variables: BTreeMap<String, serde_json::Value>,
+    /// The variables that get a secret. They are unknown if the caller may not read.
+    pub(crate) secrets: Option<Vec<String>>,
     /// The variables that avoid findings, by the policy.
     pub(crate) reassembly: Option<ReassemblyRules>,
     /// What becomes of variants that pass.
@@ -179,6 +181,11 @@ pub(crate) fn proposed_workspace(api: &Api<'_>, id_or_name: &str) -> Result<Prop
         has_engine_workspace: field("/engine_workspace").is_some(),
         var_files: field("/var_files").and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default(),
         variables: field("/variables").and_then(|values| serde_json::from_value(values).ok()).unwrap_or_default(),
+        secrets: answer.as_ref().map(|_| {
+            let secrets =
+                field("/secrets").and_then(|secrets| serde_json::from_value::<Vec<SecretReference>>(secrets).ok());
+            secrets.into_iter().flatten().map(|secret| secret.variable).collect()
+        }),
         variants: field("/variants").and_then(|variants| serde_json::from_value(variants).ok()).unwrap_or_default(),
         commit: answer.as_ref().and_then(|answer| answer.document.known.as_ref()?.current.as_ref()?.commit.clone()),
         platform: answer.as_ref().and_then(|answer| answer.platform.clone()),

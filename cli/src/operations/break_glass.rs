@@ -174,8 +174,11 @@ fn unpack(console: &Console, args: &Unpack) -> Result<Exit, CliError> {
     make(&args.folder)?;
     let (source, data) = (args.folder.join("source"), args.folder.join("data"));
     make(&data)?;
-    let made = unpack_verified(archive, &order.order.bundle.digest, &source, &Limits::default())
-        .and_then(|bundle| Ok((bundle.make_ready(order.dialect(), &data)?, bundle)));
+    let made = unpack_verified(archive, &order.order.bundle.digest, &source, &Limits::default()).and_then(|bundle| {
+        let configuration = bundle.make_ready(order.dialect(), &data)?;
+        bundle.bind_inputs(&configuration, &order.order)?;
+        Ok((configuration, bundle))
+    });
     let (configuration, bundle) = made.inspect_err(|_| {
         // Nobody must use an incomplete folder. The first error matters more than a failure to remove the folder.
         let _ = std::fs::remove_dir_all(&args.folder);

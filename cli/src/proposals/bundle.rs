@@ -8,7 +8,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{bytes, inert};
 use crate::output::console::Console;
-use crate::proposals::engine;
+use crate::proposals::{engine, terragrunt};
 use crate::repository::Repository;
 
 /// The output of `bundle --json`.
@@ -35,7 +35,8 @@ pub(crate) fn bundle(console: &Console, args: &BundleFolder) -> Result<Exit, Cli
         }
         _ => Some(CheckoutPaths { top_folder: args.top_folder.clone() }),
     };
-    let bundle = engine::build_bundle(Repository::of(&args.folder)?.source, None, console, |_| Ok(paths))?;
+    let source = terragrunt::rendered(Repository::of(&args.folder)?.source, None, console)?;
+    let bundle = engine::build_bundle(source, None, console, |_| Ok(paths))?;
     if let Some(path) = &args.output {
         std::fs::write(path, bundle.bytes())
             .map_err(|source| CliError::Write { path: inert(&path.to_string_lossy()), source })?;

@@ -175,7 +175,7 @@ fn download(source: &Source, workspace: Option<&ProposedWorkspace>, console: &Co
 }
 
 /// Whether somebody can answer a question on the terminal. CI systems set `CI`, and some of them give their jobs a terminal.
-fn reaches_a_person(console: &Console) -> bool {
+pub(super) fn reaches_a_person(console: &Console) -> bool {
     console.can_ask() && std::env::var_os("CI").is_none_or(|value| value.is_empty() || value == "false")
 }
 

@@ -15,8 +15,8 @@ use crate::error::CliError;
 use crate::format::bytes;
 use crate::output::console::Console;
 use crate::output::style::Tone;
-use crate::proposals::engine;
 use crate::proposals::purpose::Background;
+use crate::proposals::{engine, terragrunt};
 
 /// A folder to propose.
 #[derive(Debug)]
@@ -46,7 +46,8 @@ impl Proposal {
         background: &Background,
     ) -> Result<ProposeRequest, CliError> {
         let Self { source, workspace, .. } = self;
-        let bundle = engine::build_bundle(source.clone(), Some(&workspace), console, |draft| {
+        let rendered = terragrunt::rendered(source.clone(), Some((api, &workspace, self.kind)), console)?;
+        let bundle = engine::build_bundle(rendered, Some(&workspace), console, |draft| {
             Ok(announce(api, &workspace.id, draft)?.paths)
         })?;
         let dim = |text: &str| console.err_paint.tone(Tone::Dim, text);

@@ -82,7 +82,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     let limits = Limits::default();
     let mut reader = UsageReader::new(top, &limits)?;
     let mut explanation = Explanation::default();
-    let (mut modules, mut without_rule) = (BTreeSet::new(), Vec::new());
+    let (mut modules, mut without_rule, mut dependencies) = (BTreeSet::new(), Vec::new(), BTreeMap::new());
     let folders = configuration_folders(top, &limits)?;
     let repository = Source::alone(top);
     let source_of = |folder: &str| {
@@ -96,6 +96,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
         let source = source_of(folder)?;
         let usage = reader.read(&source).unwrap_or_default();
         modules.extend(usage.modules.into_iter().chain(usage.included_units));
+        dependencies.insert(shown(folder), usage.dependencies);
         match file.settings.rule(folder) {
             Ok(Some(rule)) => {
                 let mut obstacles = Vec::new();
@@ -131,7 +132,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     explanation.unassigned = unassigned.into_iter().map(|folder| shown(folder).to_owned()).collect();
     explanation.find_idle_rules(file, &folders);
     explanation.find_shared_workspaces();
-    explanation.find_wrong_order();
+    explanation.find_wrong_order(&dependencies);
     for path in &file.settings.include {
         if !top.join(plain(path)).exists() {
             explanation.problem(file.place(path), format!("`include` names `{}`, which does not exist", inert(path)));
@@ -173,9 +174,19 @@ impl Explanation {
         }
     }
 
-    /// Finds cycles and unknown names in `after`.
-    fn find_wrong_order(&mut self) {
-        for (name, message) in order::problems(self.folders.iter().flat_map(|folder| &folder.workspaces)) {
+    /// Finds cycles and unknown names in `after`. `dependencies` are the folders that each Terragrunt unit comes after.
+    fn find_wrong_order(&mut self, dependencies: &BTreeMap<&str, BTreeSet<String>>) {
+        let mut assignments = Vec::new();
+        for later in &self.folders {
+            let is_earlier = |other: &&AssignedFolder| {
+                dependencies.get(later.folder.as_str()).is_some_and(|all| all.contains(plain(&other.folder)))
+            };
+            let earlier = self.folders.iter().filter(is_earlier).flat_map(|other| &other.workspaces);
+            let earlier = Vec::from_iter(earlier.map(|one| one.workspace.clone()));
+            let after = |one: &Assignment| [one.after.as_slice(), &earlier].concat();
+            assignments.extend(later.workspaces.iter().map(|one| Assignment { after: after(one), ..one.clone() }));
+        }
+        for (name, message) in order::problems(assignments.iter()) {
             let folder = self.folders.iter().find(|folder| folder.workspaces.iter().any(|one| one.workspace == name));
             self.problems.extend(folder.map(|folder| Problem { place: folder.place.clone(), message }));
         }

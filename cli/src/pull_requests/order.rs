@@ -26,8 +26,11 @@ impl<'w> Order<'w> {
     /// A workspace that the change touches comes after one that has no folder.
     pub(super) fn of(workspaces: &'w [RepositoryWorkspace]) -> Result<Self, CliError> {
         let positions = positions(workspaces);
-        let mut declared = Graph::new();
+        let mut declared: Graph<usize> = Graph::new();
         for (position, workspace) in workspaces.iter().enumerate() {
+            let units =
+                workspaces.iter().enumerate().filter(|(_, other)| workspace.dependencies.contains(&other.folder));
+            declared.entry(position).or_default().extend(units.map(|(earlier, _)| earlier));
             for name in &workspace.assignment.after {
                 match positions.get(name.as_str()) {
                     Some(earlier) => drop(declared.entry(position).or_default().insert(*earlier)),

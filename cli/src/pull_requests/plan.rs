@@ -82,6 +82,7 @@ impl Checkout {
         }
         let include = self.settings.iter().flat_map(|file| included(&file.settings));
         let source = Source::of_repository(&self.top, &workspace.folder, &Limits::default())?.including(include);
+        let source = self.settings.iter().fold(source, |source, file| source.with_settings(&file.settings));
         let values = assigned_values(&source, &workspace.assignment)?;
         let proposal = Proposal {
             source: source.with_values(values),

@@ -29,6 +29,8 @@ pub(super) struct RepositoryWorkspace {
     pub(super) id: Result<WorkspaceId, String>,
     /// The document, if the caller may read it.
     document: Option<Document>,
+    /// The folders that it depends on, if it is a Terragrunt unit.
+    pub(super) dependencies: BTreeSet<String>,
     /// Whether the change touches it.
     pub(super) is_affected: bool,
     /// Whether the change deletes its configuration, and gives it no other folder.
@@ -132,7 +134,15 @@ fn named(documents: &[Document], folder: String, assignment: Assignment) -> Repo
             )
         }),
     };
-    RepositoryWorkspace { folder, id, document: document.cloned(), assignment, is_affected: false, is_deleted: false }
+    RepositoryWorkspace {
+        folder,
+        id,
+        document: document.cloned(),
+        assignment,
+        dependencies: BTreeSet::new(),
+        is_affected: false,
+        is_deleted: false,
+    }
 }
 
 /// Marks the workspaces that the change touches.
@@ -169,7 +179,10 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         };
         let source = source.with_workspace_values(fixed.unwrap_or_default());
         let is_touched = match reader.read(&source) {
-            Ok(usage) => change.paths.iter().any(|path| usage.includes(path)),
+            Ok(usage) => {
+                workspace.dependencies.clone_from(&usage.dependencies);
+                change.paths.iter().any(|path| usage.includes(path))
+            }
             // It cannot be planned, and its bundle names the cause.
             Err(_) => !change.paths.is_empty(),
         };

@@ -525,3 +525,25 @@ fn a_cycle_and_an_unknown_name_are_refused_by_name_before_anything_is_proposed()
         assert!(proposed(&gate).is_empty());
     }
 }
+
+#[test]
+fn the_dependencies_of_units_order_their_workspaces() {
+    let repository = shop();
+    let unit = |top: &Path, name: &str, text: &str| write(top, &format!("environments/{name}/terragrunt.hcl"), text);
+    unit(repository.folder.path(), "staging", "dependency \"test\" { config_path = \"../test\" }\n");
+    repository.commit("Make a unit");
+    let job = pull_request(&repository, |top| {
+        unit(top, "test", "dependencies { paths = [\"../staging\"] }\n");
+        write(top, "environments/staging/more.tf", "");
+    });
+    let gate = planning(Some(true));
+    for (command, code) in [("check", 3), ("plan", 2)] {
+        let said = repo(Some(&gate), &repository, repository.folder.path(), &[command], &job.variables());
+        let cycle = "`shop-staging` comes after `shop-test`";
+        assert!(said.code == code && (said.err.clone() + &said.out).contains(cycle), "{command}: {said:?}");
+    }
+    unit(repository.folder.path(), "test", "");
+    let variables = [job.variables(), vec![("PLANGATE_TERRAGRUNT", "/nonexistent/terragrunt")]].concat();
+    let said = repo(Some(&gate), &repository, repository.folder.path(), &["plan", "--no-wait"], &variables);
+    assert!(said.err.contains("`terragrunt` was not found: install 1.0") && proposed(&gate).is_empty(), "{said:?}");
+}

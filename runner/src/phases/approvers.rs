@@ -96,11 +96,12 @@ pub(crate) fn check_plan_file(context: &PhaseContext<'_>, prepared: &Prepared, p
     bundle.own_plan(plan).map_err(|error| RunnerError::failed(FailureReason::ApprovalNotSigned, error))
 }
 
-/// Checks that the variables which the projection leaves out have their defaults. An approver cannot see another value.
+/// Checks that the variables which the projection leaves out have their defaults or their inputs. An approver cannot see another value.
 ///
 /// # Errors
 /// `approval-not-signed`.
 pub(crate) fn check_variables(prepared: &Prepared, document: &[u8]) -> Result<()> {
+    prepared.inputs.check(document)?;
     match prepared.variables.unexplained(document)? {
         None => Ok(()),
         Some(name) => {

@@ -18,6 +18,7 @@ use crate::error::{Result, RunnerError};
 use crate::estate::{self, EstateSession};
 use crate::folder::{Folder, read_plain};
 use crate::phase_context::PhaseContext;
+use crate::phases::inputs::Inputs;
 use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
@@ -45,6 +46,8 @@ pub(crate) struct Prepared {
     pub(crate) variables: Variables,
     /// The outputs of other workspaces that it can read.
     pub(crate) reads: Reads,
+    /// The inputs of a Terragrunt unit.
+    pub(super) inputs: Inputs,
     /// The dependency lock (`R11`).
     pub(crate) lock_file: LockFile,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
@@ -83,7 +86,8 @@ impl Prepared {
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
-        let reads = Reads::prepare(&folder, &source, &configuration, order)?;
+        let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
+        let inputs = Inputs::bind(context, &source, &configuration, &mut reads)?;
         let lock_file = source.lock_file_digest().map_or(LockFile::None, LockFile::Present);
         context.evidence.lock_file = Some(lock_file.clone());
         folder.hand_over(&folder.source())?;
@@ -91,7 +95,7 @@ impl Prepared {
 
         sensitive::learn_configuration(&configuration, context.log)?;
         let secrets = Values::of_secrets(secrets, &configuration, context.log)?;
-        let variables = Variables::prepare(&folder, &source, &configuration, order, secrets)?;
+        let variables = Variables::prepare(&folder, &source, &configuration, order, inputs.names(), secrets)?;
         let sources = order.providers.as_ref();
         let tokens = cli_config::tokens(context.cloud, sources, context.log)?;
         let image = context.config.provider_mirror.as_deref();
@@ -116,6 +120,7 @@ impl Prepared {
             dialect,
             variables,
             reads,
+            inputs,
             lock_file,
             configuration,
             kept,

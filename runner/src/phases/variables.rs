@@ -85,11 +85,12 @@ impl Variables {
     /// # Errors
     /// `bundle-refused` if a file of the workspace is missing, or if a value that is no secret is given to a variable that is
     /// sensitive or ephemeral.
-    pub(crate) fn prepare(
+    pub(crate) fn prepare<'i>(
         folder: &Folder,
         source: &VerifiedBundle,
         configuration: &CheckedConfiguration,
         order: &WorkOrder,
+        inputs: impl Iterator<Item = &'i String>,
         secrets: Values,
     ) -> Result<Self> {
         let mut files = Vec::new();
@@ -112,6 +113,7 @@ impl Variables {
             files.push(folder.give("secrets.tfvars.json", &secrets.file())?);
         }
         let mut sources = configuration.values().clone();
+        sources.extend(inputs.map(|name| (name.clone(), VariableSource::Repository)));
         sources.extend(fixed.into_iter().map(|name| (name, VariableSource::Workspace)));
         sources.extend(secrets.0.keys().map(|name| (name.clone(), VariableSource::Secret)));
         sources.retain(|name, _| configuration.declares(name));

@@ -14,4 +14,5 @@ pub(crate) mod output_uses;
 pub(crate) mod programs;
 pub(crate) mod provider_blocks;
 pub(crate) mod references;
+pub(crate) mod unit;
 pub(crate) mod values;

@@ -5,6 +5,8 @@ use std::path::PathBuf;
 
 use plangate_core::digest::Digest;
 
+use plangate_core::failure::FailureReason;
+
 use crate::Dialect;
 
 /// The command that completes the lock file, for the engine if it is known.
@@ -170,6 +172,14 @@ pub enum BundleError {
     #[error("{detail}")]
     Unit {
         /// The cause and the next step. It has no value of the unit.
+        detail: String,
+    },
+    /// The outputs in an order do not complete the inputs of a unit.
+    #[error("{detail}")]
+    Outputs {
+        /// Why the run fails.
+        reason: FailureReason,
+        /// The cause and the next step. It has no value.
         detail: String,
     },
     /// The plan could differ from that in the checkout for want of a file.
@@ -350,7 +360,7 @@ impl BundleError {
             Self::NotCheckedOut { .. } => "bundle-not-checked-out",
             Self::VariableUndeclared { .. } => "variable-undeclared",
             Self::Empty { .. } | Self::OnlyTofuFiles => "bundle-empty",
-            Self::Unit { .. } => "terragrunt",
+            Self::Unit { .. } | Self::Outputs { .. } => "terragrunt",
             Self::Io { .. } => "bundle-io",
             Self::BackendInOverride { .. } => "backend-in-override",
             Self::OverrideBehind { .. } => "override-behind-the-gates",

@@ -201,7 +201,7 @@ impl PlanOptions {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum VariableSource {
-    /// A variable file in the repository that the engine loads by itself.
+    /// A variable file in the repository that the engine loads by itself, or an input of a Terragrunt unit.
     Repository,
     /// The proposal.
     Proposal,

@@ -55,6 +55,16 @@ impl Checkout {
         checkout
     }
 
+    /// The same for copies, each with the path of its original.
+    pub(crate) fn of_copies<'p>(&self, copies: impl Iterator<Item = (&'p str, &'p str)>) -> Self {
+        let mut checkout = Self { is_silent: self.is_silent, ..Self::default() };
+        for (copy, original) in copies {
+            checkout.tracked.extend(self.tracked.contains(original).then(|| copy.to_owned()));
+            checkout.ignored.extend(self.ignored(original).map(|_| copy.to_owned()));
+        }
+        checkout
+    }
+
     /// The ignored file or folder that `path` is, or is in.
     pub(crate) fn ignored<'p>(&self, path: &'p str) -> Option<&'p str> {
         ancestors(path).find(|path| self.ignored.contains(*path))

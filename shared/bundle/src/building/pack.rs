@@ -92,12 +92,12 @@ impl Bundle {
                 .map(str::to_owned)
                 .collect(),
             remarks: remarks.into_iter().collect(),
-            sources: tree
-                .layout
-                .iter()
-                .filter(|(_, node)| !matches!(node, Node::Folder { .. }))
-                .map(|(path, _)| tree.disk(path))
-                .collect(),
+            sources: source.originals(
+                tree.layout
+                    .iter()
+                    .filter(|(_, node)| !matches!(node, Node::Folder { .. }))
+                    .map(|(path, _)| tree.disk(path)),
+            ),
             single_platform_provider: lock.and_then(LockFile::single_platform_provider).map(str::to_owned),
         })
     }

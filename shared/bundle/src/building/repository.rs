@@ -17,8 +17,9 @@ use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, CapturedManifest, package};
 use crate::configuration::notes::{NOTES, Notes};
 use crate::configuration::values;
-use crate::content::names::{MODULES, PLANNED, TERRAGRUNT_FILES, check_path};
+use crate::content::names::{MODULES, PLANNED, TERRAGRUNT_FILES, UNIT_NOTES, check_path};
 use crate::content::tree::{Node, Tree, is_above};
+use crate::hcl::syntax::Expression;
 use crate::{BundleError, CapturedModules, Dialect, Limits, Source};
 
 /// A tree with remarks for the proposer.
@@ -84,7 +85,11 @@ fn collect(
         variables.extend(module.variables);
     }
     let proposed = values::files(&source.values, &variables, limits)?;
-    let given = values::expressions(&source.all_values(&is_excluded, limits), &variables);
+    let mut given = values::expressions(&source.all_values(&is_excluded, limits), &variables);
+    for name in source.rendered().into_iter().flat_map(|rendered| rendered.notes.inputs.keys()) {
+        // Only the runner knows its value.
+        given.insert(name.clone(), Expression::Variable(String::new()));
+    }
     let mut definitions = Definitions::default();
     let mut analyse = |calls: &[Captured]| -> Vec<Analysis> {
         let calls = calls.iter().map(|call| (call.key.clone(), call.clone())).collect();
@@ -120,7 +125,11 @@ fn collect(
     collector.change_files()?;
     name_ignored_files(&mut collector);
     let excluded = name_excluded_files(&mut collector, &analyses);
-    let Collector { mut tree, remarks, .. } = collector;
+    let Collector { mut tree, mut remarks, .. } = collector;
+    if let Some(rendered) = source.rendered() {
+        tree.add(UNIT_NOTES, &serde_json::to_vec(&rendered.notes).map_err(BundleError::damaged)?, limits)?;
+        remarks.extend(rendered.remarks.iter().cloned());
+    }
     for file in proposed {
         tree.add(&tree.in_planned(&file.name), &file.content, limits)?;
     }
@@ -160,6 +169,7 @@ fn arranged(mut tree: Tree, keeps_path: bool, limits: &Limits) -> Result<Tree, B
             || is_above(path, &folder)
             || is_above(&folder, path)
             || path == ".terraform"
+            || path == UNIT_NOTES
             || path.starts_with(MODULES)
     };
     if folder.is_empty() || !keeps_path && tree.layout.iter().all(|(path, _)| is_own(path)) {

@@ -1,18 +1,20 @@
 //! A folder to plan, with all that decides the content of its bundle.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
 use plangate_core::config::repository::RepositorySettings;
 use plangate_core::plan::setup::is_folder_name;
+use tempfile::TempDir;
 
 use crate::analysis::definitions::file_names;
 use crate::building::checkout::Checkout;
 use crate::building::git::Git;
 use crate::configuration::check::join;
-use crate::configuration::values::is_found;
+use crate::configuration::unit::UnitNotes;
+use crate::configuration::values::{expressions, is_found};
 use crate::content::credentials::{is_key_file, looks_like_credentials};
 use crate::content::names::{Disposition, MODULES, check_path, fate};
 use crate::content::tree::{Layout, Tree};
@@ -42,6 +44,21 @@ pub struct Source {
     pub(super) top_folder: Option<String>,
     checkout: Arc<OnceLock<Checkout>>,
     settings: Arc<RepositorySettings>,
+    /// Present if Terragrunt has rendered the folder.
+    rendered: Option<Arc<Rendered>>,
+}
+
+/// What belongs to the files that Terragrunt has rendered.
+#[derive(Debug)]
+pub(crate) struct Rendered {
+    /// The files stand there until this is dropped.
+    pub(super) _scratch: TempDir,
+    pub(super) notes: UnitNotes,
+    /// The file in the checkout for each file that has one, by its path.
+    pub(super) originals: BTreeMap<String, PathBuf>,
+    /// The files that Terragrunt has read.
+    pub(super) read: BTreeSet<PathBuf>,
+    pub(super) remarks: Vec<String>,
 }
 
 impl Source {
@@ -59,6 +76,7 @@ impl Source {
             top_folder: None,
             checkout: Arc::default(),
             settings: Arc::default(),
+            rendered: None,
         }
     }
 
@@ -115,6 +133,34 @@ impl Source {
     /// Another folder of the same repository.
     pub(crate) fn with_folder(self, folder: String) -> Self {
         Self { folder, ..self }
+    }
+
+    /// The folder below `top` into which this unit was rendered.
+    pub(super) fn with_rendering(self, top: PathBuf, folder: String, rendered: Rendered) -> Self {
+        let originals = rendered
+            .originals
+            .iter()
+            .filter_map(|(path, file)| Some((path.as_str(), file.strip_prefix(&self.top).ok()?.to_str()?)));
+        let checkout = Arc::new(self.checkout().of_copies(originals).into());
+        Self { top, folder, checkout, rendered: Some(Arc::new(rendered)), ..self }
+    }
+
+    pub(super) fn rendered(&self) -> Option<&Rendered> {
+        self.rendered.as_deref()
+    }
+
+    /// The inputs of a rendered unit that its bundle lacks, each with the cause and what to do.
+    pub fn missing_inputs(&self) -> impl Iterator<Item = (&String, &String)> {
+        let proposed = expressions(&self.values, &BTreeMap::new());
+        let missing = self.rendered().into_iter().flat_map(|rendered| &rendered.notes.secrets);
+        missing.filter(move |(name, _)| !proposed.contains_key(*name))
+    }
+
+    /// The files of the checkout that these files of a bundle were made of.
+    pub(super) fn originals(&self, files: impl Iterator<Item = PathBuf>) -> Vec<PathBuf> {
+        let Some(rendered) = self.rendered() else { return files.collect() };
+        let copied = files.filter_map(|file| rendered.originals.get(file.strip_prefix(&self.top).ok()?.to_str()?));
+        copied.chain(&rendered.read).cloned().collect()
     }
 
     /// The same folder, with values for its variables.
@@ -204,7 +250,10 @@ impl Source {
 
     /// The lock file of the last commit. Outside of git, the folder's own file counts as committed.
     pub(crate) fn committed_lock_file(&self) -> Option<Vec<u8>> {
-        let file = fs::canonicalize(self.planned().join(LOCK_FILE_NAME)).ok()?;
+        let original =
+            self.rendered().and_then(|rendered| rendered.originals.get(&self.tree().in_planned(LOCK_FILE_NAME)));
+        // That of a remote source is as committed as its configuration.
+        let file = fs::canonicalize(original.cloned().unwrap_or_else(|| self.planned().join(LOCK_FILE_NAME))).ok()?;
         if !file.ancestors().any(|folder| folder.join(GIT).exists()) {
             return fs::read(file).ok();
         }

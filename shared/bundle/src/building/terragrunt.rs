@@ -1,10 +1,17 @@
 //! Terragrunt units. The proposer's own Terragrunt renders a unit, and decides all of its values. plangate reads the unit's files
 //! too, to learn what Terragrunt does not tell: where each value comes from, and which files and outputs the unit uses.
 
+mod dependencies;
 mod evaluation;
+mod inputs;
+mod mirror;
 mod obstacles;
 mod origin;
+pub(crate) mod program;
 mod references;
+mod rendering;
+mod staging;
+pub(crate) mod stand_in;
 pub(crate) mod unit;
 mod usage;
 mod value;

@@ -28,6 +28,8 @@ pub struct Usage {
     pub modules: BTreeSet<String>,
     /// Other files and folders, each with all below it.
     pub files: BTreeSet<String>,
+    /// The folders of the Terragrunt units that it depends on.
+    pub dependencies: BTreeSet<String>,
     /// The folders whose `terragrunt.hcl` it includes.
     pub included_units: BTreeSet<String>,
     /// The files and folders that Terragrunt reads. They count even if no bundle has them.
@@ -113,7 +115,7 @@ impl<'l> UsageReader<'l> {
             usage.patterns.extend(module.patterns);
         }
         usage.included_units.extend(unit.included_folders());
-        usage.of_unit = unit.used_paths();
+        (usage.dependencies, usage.of_unit) = (unit.dependencies(), unit.used_paths());
         for path in usage.of_unit.clone().iter().filter(|path| !path.is_empty()) {
             usage.of_unit.extend(self.links_in(path)?.iter().cloned());
         }

@@ -125,6 +125,10 @@ impl CheckedConfiguration {
         self.variables.contains_key(variable)
     }
 
+    pub(crate) fn variable(&self, name: &str) -> Option<&Variable> {
+        self.variables.get(name)
+    }
+
     /// Whether the configuration declares a variable as sensitive or ephemeral.
     #[must_use]
     pub fn is_secret(&self, variable: &str) -> bool {

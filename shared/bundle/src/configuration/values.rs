@@ -8,7 +8,7 @@ use plangate_core::suggestion::nearest;
 use plangate_core::types::VariableSource;
 use serde_json::Value as Json;
 
-use crate::configuration::config::{Variable, parse_hcl};
+use crate::configuration::config::{Variable, parse_hcl, without_mark};
 use crate::configuration::literals::Literals;
 use crate::configuration::{json, json_syntax};
 use crate::content::tree::Tree;
@@ -221,16 +221,39 @@ pub fn typed(text: &str, takes_collection: bool) -> Json {
 
 /// Reads a list or a map, as JSON or as the engines write it. `None` for any other text, and for one with expressions.
 fn collection(text: &str) -> Option<Json> {
-    let read = serde_json::from_str(text).ok().or_else(|| {
-        let body = parse(format!("value = {}\n", text.trim()).as_bytes()).ok()?;
-        let value = body.attribute("value").filter(|_| body.attributes.len() + body.blocks.len() == 1)?;
-        constant(&value.value)
-    });
+    let read = serde_json::from_str(text).ok().or_else(|| constant_in(text));
     read.filter(|value: &Json| value.is_array() || value.is_object())
 }
 
+/// The value of a text in the engines' syntax, if it has no variables and functions.
+pub(crate) fn constant_in(text: &str) -> Option<Json> {
+    let body = parse(format!("value = {}\n", text.trim()).as_bytes()).ok()?;
+    let value = body.attribute("value").filter(|_| body.attributes.len() + body.blocks.len() == 1)?;
+    constant(&value.value)
+}
+
+/// The values in a variable file.
+pub(crate) fn constants_in_file(
+    path: &str,
+    content: &[u8],
+    limits: &Limits,
+) -> Result<BTreeMap<String, Json>, BundleError> {
+    let content = to_utf8(content.to_vec(), limits.configuration_file_bytes);
+    let unparseable = |line: usize, what: &str| BundleError::ConfigurationUnparseable {
+        path: path.to_owned(),
+        detail: format!("line {line}: expected {what}"),
+    };
+    if is_json(path) {
+        return serde_json::from_slice(without_mark(&content)).map_err(|error| unparseable(error.line(), "JSON"));
+    }
+    let given = parse_hcl(path, &content, limits)?.attributes.into_iter();
+    given
+        .map(|given| Ok((given.key, constant(&given.value).ok_or_else(|| unparseable(given.line, "a constant"))?)))
+        .collect()
+}
+
 /// The value of an expression without variables and functions.
-pub(crate) fn constant(expression: &Expression) -> Option<Json> {
+fn constant(expression: &Expression) -> Option<Json> {
     Some(match expression {
         Expression::Null => Json::Null,
         Expression::Bool(value) => Json::Bool(*value),

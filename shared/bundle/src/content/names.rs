@@ -8,6 +8,9 @@ pub(crate) const MODULES: &str = ".terraform/modules";
 /// A link in a bundle to the folder that the engine plans. Without it, the engine plans the top.
 pub(crate) const PLANNED: &str = ".terraform/planned";
 
+/// What the bundle of a Terragrunt unit tells the runner. Older runners refuse any file there, so none plans a unit without it.
+pub(crate) const UNIT_NOTES: &str = ".terraform/terragrunt.json";
+
 /// The endings of the engines' own tests.
 const TESTS: [&str; 4] = [".tftest.hcl", ".tftest.json", ".tofutest.hcl", ".tofutest.json"];
 
@@ -49,8 +52,8 @@ pub(crate) fn fate(path: &str) -> Disposition {
         Some(rest) if rest.starts_with('/') => (rest.trim_start_matches('/'), true),
         _ => (path, false),
     };
-    // The folder on the way to the captured modules, and only our link in it.
-    if !captured && (path == ".terraform" || path == PLANNED) {
+    // The folder on the way to the captured modules, and only our own files in it.
+    if !captured && (path == ".terraform" || path == PLANNED || path == UNIT_NOTES) {
         return Disposition::Keep;
     }
     let mut fate = Disposition::Keep;

@@ -7,7 +7,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::Path;
 
-use crate::content::names::printable;
+use crate::content::names::{UNIT_NOTES, printable};
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
 /// Override files merge in the byte order of their names, the last one wins: `~` stands behind every letter.
@@ -74,7 +74,7 @@ fn refuse_files(source: &Path) -> Result<(), BundleError> {
             for entry in fs::read_dir(&inside).map_err(BundleError::io("list", &inside))? {
                 let name = entry.map_err(BundleError::io("list", &inside))?.file_name();
                 // Captured modules stand there; they are configuration like the rest.
-                if name != "modules" {
+                if name != "modules" && Path::new(".terraform").join(&name) != Path::new(UNIT_NOTES) {
                     return refused(&[b".terraform/", name.as_bytes()].concat());
                 }
             }

@@ -29,11 +29,11 @@ const COPIED_BYTES: u64 = 2 << 30;
 /// An unpacked bundle whose bytes were those of its digest (`R4`). Only [`unpack_verified`] makes one.
 #[derive(Debug)]
 pub struct VerifiedBundle {
-    tree: Tree,
+    pub(super) tree: Tree,
     root: PathBuf,
     digest: Digest,
     lock_file_digest: Option<Digest>,
-    limits: Limits,
+    pub(super) limits: Limits,
 }
 
 impl VerifiedBundle {

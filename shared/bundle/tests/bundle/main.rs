@@ -11,6 +11,7 @@ mod reads;
 mod repository;
 mod round_trip;
 mod syntax;
+mod unit_inputs;
 mod units;
 mod usage;
 mod variants;

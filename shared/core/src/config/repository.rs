@@ -44,7 +44,7 @@ pub struct TerragruntSettings {
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_commands: Vec<String>,
-    /// Files that sops decrypts, that git ignores, or that are outside of the repository.
+    /// Files that sops decrypts, that git ignores, or that are outside of the repository. A folder counts for all in it.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_files: Vec<String>,

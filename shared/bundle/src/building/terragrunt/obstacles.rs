@@ -71,7 +71,9 @@ impl Unit {
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::from_iter(self.unset_variables());
         if self.configuration.get("iam_role").is_set() {
-            notes.push("the providers get the role of the workspace, not `iam_role` (docs/accounts.md)".to_owned());
+            notes.push(
+                "the providers get the role of the workspace, not `iam_role` (docs/operate/accounts.md)".to_owned(),
+            );
         }
         let names = self.environment().into_keys().filter(|name| !name.starts_with("TF_VAR_"));
         notes.extend(names.map(|name| format!("the runner does not get `{name}` of `env_vars`")));

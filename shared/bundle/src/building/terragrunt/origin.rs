@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use plangate_core::config::repository::{TerragruntSettings, plain};
 
+use crate::content::tree::ancestors;
+
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Origin {
     /// An environment variable.
@@ -29,7 +31,9 @@ impl Origin {
                 let start = Vec::from_iter(public.split_whitespace().map(str::to_owned));
                 !start.is_empty() && words.starts_with(&start)
             }),
-            Self::File(path) => settings.public_files.iter().any(|public| plain(public) == plain(path)),
+            Self::File(path) => {
+                settings.public_files.iter().any(|public| ancestors(plain(path)).any(|above| above == plain(public)))
+            }
             Self::Unclear(_) => false,
             Self::Outputs(_) => true,
         }

@@ -1,5 +1,7 @@
 //! The value of an expression. Each result has the origins of all that can decide it.
 
+use std::collections::BTreeMap;
+
 use serde_json::Value as Json;
 
 use super::{DEPTH, Scope};
@@ -206,7 +208,7 @@ pub(super) fn with_secrets_of(chosen: Value, other: &Value) -> Value {
         (Shape::Object(..), Shape::Object(..)) => {
             let fields =
                 chosen.fields().into_iter().map(|(name, field)| (with_secrets_of(field, &other.get(&name)), name));
-            let fields: std::collections::BTreeMap<_, _> = fields.map(|(field, name)| (name, field)).collect();
+            let fields: BTreeMap<_, _> = fields.map(|(field, name)| (name, field)).collect();
             let others = other.fields().into_iter().filter(|(name, _)| !fields.contains_key(name));
             let others = others.flat_map(|(_, field)| field.all_origins()).chain(other.more().into_iter().flatten());
             let others: Origins = secrets(others.collect()).collect();

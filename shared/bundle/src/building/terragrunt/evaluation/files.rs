@@ -12,6 +12,7 @@ use crate::building::terragrunt::value::{GAP, Shape, Value};
 use crate::configuration::values::is_json;
 use crate::content::names::{Disposition, UNIT_FILE, fate, is_tool_data};
 use crate::hcl::parser::{parse, parse_template};
+use crate::hcl::syntax::Expression;
 
 impl Reader<'_> {
     /// The origin of a file's content, unless it is an ordinary file of the repository.
@@ -113,7 +114,7 @@ impl Scope<'_> {
         };
         let mut used = BTreeMap::new();
         template.visit(&mut |part| {
-            if let crate::hcl::syntax::Expression::Variable(name) = part {
+            if let Expression::Variable(name) = part {
                 used.insert(name.clone(), names.get(name));
             }
         });

@@ -1,0 +1,67 @@
+//! Renders a Terragrunt unit before it is bundled. This program is Terragrunt's engine meanwhile.
+
+use std::path::PathBuf;
+
+use plangate_bundle::{BundleError, Dialect, Limits, Source, Terragrunt, Unit};
+use plangate_core::outputs::Outputs;
+use plangate_core::types::Kind;
+use plangate_wire::Reason;
+
+use crate::api::Api;
+use crate::api::configuration::{ProposedWorkspace, workspace_id};
+use crate::error::CliError;
+use crate::format::inert;
+use crate::operations::outputs::published;
+use crate::output::console::Console;
+use crate::proposals::engine::reaches_a_person;
+
+/// The run that a unit is rendered for.
+pub(crate) type Purpose<'a> = (&'a Api<'a>, &'a ProposedWorkspace, Kind);
+
+/// What to bundle for `source`: the folder itself, unless it is a unit.
+///
+/// # Errors
+/// The unit is refused, or Terragrunt fails.
+pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &Console) -> Result<Source, CliError> {
+    let limits = Limits::default();
+    let Some(unit) = Unit::read(&source, &limits)? else { return Ok(source) };
+    let workspace = purpose.map(|(_, workspace, _)| workspace);
+    let named = std::env::var_os("PLANGATE_TERRAGRUNT").filter(|name| !name.is_empty());
+    // Terragrunt starts in another folder.
+    let program = named.map_or("terragrunt".into(), PathBuf::from);
+    let program =
+        if program.components().count() > 1 { std::path::absolute(&program).unwrap_or(program) } else { program };
+    let stand_in =
+        std::env::current_exe().map_err(|error| CliError::Machine(format!("cannot find this program: {error}")))?;
+    let engine = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
+    let terragrunt = Terragrunt { program: &program, stand_in: &stand_in, engine, may_ask: reaches_a_person(console) };
+    let outputs = |name: &str| match purpose {
+        Some((api, ..)) => outputs_of(api, name).map_err(|error| error.to_string()),
+        None => Err("this command does not use the API, so use `plangate propose`".to_owned()),
+    };
+    console.step("rendering the unit with Terragrunt");
+    let source =
+        unit.render(terragrunt, &outputs, purpose.is_some_and(|(.., kind)| kind == Kind::PlanOnly), &limits)?;
+    // The runner decides what is open here.
+    let is_certain = workspace.is_some_and(|workspace| workspace.secrets.is_some() && workspace.var_files.is_empty());
+    let is_given = |name: &String| {
+        workspace.is_some_and(|known| {
+            known.variables.contains_key(name) || known.secrets.iter().flatten().any(|secret| secret == name)
+        })
+    };
+    let causes =
+        Vec::from_iter(source.missing_inputs().filter(|(name, _)| !is_given(name)).map(|(_, cause)| inert(cause)));
+    if is_certain && !causes.is_empty() {
+        return Err(BundleError::Unit { detail: causes.join("; ") }.into());
+    }
+    causes.iter().for_each(|cause| console.note(&format!("note: {cause}")));
+    Ok(source)
+}
+
+/// The outputs of a workspace. They are empty if it has published none.
+fn outputs_of(api: &Api<'_>, name: &str) -> Result<Outputs, CliError> {
+    match published(api, &workspace_id(api, name)?) {
+        Err(CliError::Refused(body)) if body.reason == Reason::NotThereYet => Ok(Outputs::default()),
+        answer => Ok(answer?.outputs),
+    }
+}

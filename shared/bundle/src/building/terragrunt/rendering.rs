@@ -1,0 +1,90 @@
+//! Makes a folder that can be bundled of a unit.
+
+use std::collections::BTreeSet;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::PathBuf;
+
+use super::dependencies::Published;
+use super::inputs::Inputs;
+use super::mirror::Mirror;
+use super::program::Terragrunt;
+use super::staging::Staging;
+use super::unit::Unit;
+use crate::building::source::Rendered;
+use crate::configuration::unit::UnitNotes;
+use crate::{BundleError, Limits, Source};
+
+impl Unit {
+    /// Lets Terragrunt render the unit, outside of the checkout. `published` is only asked for outputs that the unit computes with.
+    /// With `allows_mocks`, their mocks can take their place, and then no runner applies the bundle.
+    ///
+    /// # Errors
+    /// The unit would not work as with Terragrunt, could show a secret, or Terragrunt fails.
+    pub fn render(
+        &self,
+        terragrunt: Terragrunt<'_>,
+        published: &Published<'_>,
+        allows_mocks: bool,
+        limits: &Limits,
+    ) -> Result<Source, BundleError> {
+        let (refusals, remarks): (Vec<_>, Vec<_>) = self.obstacles().into_iter().partition(|obstacle| obstacle.blocks);
+        if !refusals.is_empty() {
+            let causes =
+                refusals.iter().map(|one| format!("{}: {}", one.place, one.message)).chain(self.unset_variables());
+            return Err(BundleError::unit(Vec::from_iter(causes).join("; ")));
+        }
+        let temporary = std::env::temp_dir();
+        let scratch =
+            tempfile::Builder::new().prefix("plangate-unit-").permissions(Permissions::from_mode(0o700)).tempdir();
+        let scratch = scratch.map_err(BundleError::io("create", &temporary))?;
+        let at = fs::canonicalize(scratch.path()).map_err(BundleError::io("read", &temporary))?;
+        // The search would go on above the mirror, where anybody can write.
+        let mut above = at.ancestors().flat_map(|folder| self.found.not_found.iter().map(|name| folder.join(name)));
+        if let Some(file) = above.find(|file| file.exists()) {
+            return Err(BundleError::unit(format!(
+                "`find_in_parent_folders` would find `{}`: set TMPDIR to another folder",
+                file.display()
+            )));
+        }
+
+        let mut notes = UnitNotes { prevent_destroy: self.prevents_destroy() != Some(false), ..UnitNotes::default() };
+        let replacements = self.replace_dependencies(&at.join("dependencies"), published, allows_mocks, &mut notes)?;
+        let mirror = Mirror::make(self, &at.join("mirror"), &replacements)?;
+        let cache = at.join("cache");
+        let call = terragrunt.plan(self, &mirror, &at, &cache)?;
+        self.refuse_written_files(&mirror)?;
+
+        let top = at.join("staged").join(self.source.own_top_folder());
+        let mut staging = Staging::new(self, &mirror, (&cache, &call.folder), top, limits)?;
+        let inputs = Inputs::of(self, call, &staging, terragrunt.engine, limits)?;
+        let mut read: BTreeSet<PathBuf> = self.found.files.keys().chain(&inputs.files).cloned().collect();
+        inputs.write(&mut staging, &mut notes)?;
+        self.source.included().try_for_each(|path| staging.add(&self.source.top().join(path)))?;
+        // Any file that the unit reads can have the value of an input that is left out.
+        let public = &self.source.settings().terragrunt;
+        let is_secret = |file: &&PathBuf| {
+            !notes.secrets.is_empty() || self.found.private.get(*file).is_some_and(|origin| !origin.is_public(public))
+        };
+        let staging = staging.exclude(read.iter().chain(self.found.read.iter().filter(is_secret)).cloned())?;
+
+        read.extend(self.found.read.iter().filter(|file| file.is_file()).cloned());
+        let remarks = remarks.into_iter().map(|one| one.message).collect();
+        let rendered = Rendered { _scratch: scratch, notes, originals: staging.originals, read, remarks };
+        Ok(self.source.clone().with_rendering(staging.top, staging.folder, rendered))
+    }
+
+    /// Refuses what a command has written for Terragrunt to read or to copy, such as a decrypted file.
+    fn refuse_written_files(&self, mirror: &Mirror<'_>) -> Result<(), BundleError> {
+        if self.found.commands.iter().all(|command| command.is_public(&self.source.settings().terragrunt)) {
+            return Ok(());
+        }
+        match mirror.written().or_else(|| self.found.absent.iter().find(|file| mirror.path(file).exists()).cloned()) {
+            None => Ok(()),
+            Some(file) => Err(BundleError::unit(format!(
+                "a command of `run_cmd` or a hook has written `{}`. If that is no secret, add the command to `terragrunt.public_commands` in `plangate.yaml`",
+                self.in_repository(&file).unwrap_or_default()
+            ))),
+        }
+    }
+}

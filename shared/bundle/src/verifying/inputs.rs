@@ -1,0 +1,217 @@
+//! Completes the inputs of a Terragrunt unit with the outputs in an order. Whatever the proposer has rendered, a mock gets only into a
+//! plan-only run.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_core::failure::FailureReason;
+use plangate_core::ids::WorkspaceId;
+use plangate_core::outputs::{Offered, Outputs};
+use plangate_core::protocol::order::{Source, WorkOrder};
+use plangate_core::types::{Kind, VariableSource};
+use serde_json::Value;
+
+use crate::configuration::unit::{Piece, RenderedWith, UnitNotes, input_value, withheld};
+use crate::configuration::values::{constants_in_file, found_files, names_in_file};
+use crate::verifying::ready::write_new;
+use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
+
+/// The variable file with the completed inputs. Engines read it before those of a proposal.
+const BOUND_FILE: &str = "~outputs.auto.tfvars.json";
+
+/// The inputs of a unit, with the values in its module's variable files. Other bundles have none.
+#[derive(Default)]
+pub struct Inputs {
+    /// The values of those that neither the proposal nor the workspace replaces.
+    pub values: BTreeMap<String, Value>,
+    /// The workspaces whose outputs they have.
+    pub sources: BTreeSet<WorkspaceId>,
+    /// The dependencies whose mocks they have.
+    pub mocked: BTreeSet<String>,
+}
+
+impl VerifiedBundle {
+    /// Writes the inputs that have outputs into a variable file which the engine finds by itself.
+    ///
+    /// # Errors
+    /// An output is missing, withheld or not the one that was rendered, an input lacks its secret, or the run must not have a mock.
+    pub fn bind_inputs(&self, configuration: &CheckedConfiguration, order: &WorkOrder) -> Result<Inputs, BundleError> {
+        let Some(notes) = UnitNotes::read(&self.tree, &self.limits)? else { return Ok(Inputs::default()) };
+        if notes.prevent_destroy && order.options.destroy {
+            return Err(BundleError::unit("the unit has `prevent_destroy`: remove that before you destroy it"));
+        }
+        let mut replaced = BTreeSet::from_iter(order.variables.keys().cloned());
+        replaced.extend(order.secrets.iter().map(|secret| secret.variable.clone()));
+        for path in &order.var_files {
+            replaced.extend(self.variable_file(path)?.1);
+        }
+        let proposed = configuration.values().iter().filter(|(_, source)| **source == VariableSource::Proposal);
+        replaced.extend(proposed.map(|(name, _)| name.clone()));
+        if let Some(cause) = notes.secrets.iter().find_map(|(name, cause)| (!replaced.contains(name)).then_some(cause))
+        {
+            return Err(BundleError::unit(cause));
+        }
+        let mut binder = Binder { notes: &notes, order, inputs: Inputs::default() };
+        binder.check_rendering()?;
+        let mut bound = BTreeMap::new();
+        for (name, pieces) in notes.inputs.iter().filter(|(name, _)| !replaced.contains(*name)) {
+            let variable =
+                configuration.variable(name).ok_or_else(|| BundleError::damaged("an input has no variable"))?;
+            let value =
+                binder.text(name, pieces)?.map_or(Ok(Value::Null), |text| input_value(name, &text, variable))?;
+            bound.insert(name.clone(), value);
+        }
+        if !bound.is_empty() {
+            write_new(&self.planned().join(BOUND_FILE), &serde_json::to_vec(&bound).map_err(BundleError::damaged)?)?;
+        }
+        let mut values = BTreeMap::new();
+        for (path, content) in found_files(&self.tree, &self.limits)? {
+            match constants_in_file(&path, &content, &self.limits) {
+                Ok(mut constants) => values.append(&mut constants),
+                // Only the engine knows the values in such a file of the module. Rendering writes none.
+                Err(_) => {
+                    names_in_file(&path, &content, &self.limits)?.iter().for_each(|name| drop(values.remove(name)))
+                }
+            }
+        }
+        values.retain(|name, _| {
+            configuration.declares(name)
+                && !replaced.contains(name)
+                && !configuration.ephemeral_variables().contains(name)
+        });
+        values.append(&mut bound);
+        Ok(Inputs { values, ..binder.inputs })
+    }
+}
+
+struct Binder<'a> {
+    notes: &'a UnitNotes,
+    order: &'a WorkOrder,
+    inputs: Inputs,
+}
+
+fn failed(reason: FailureReason, detail: String) -> BundleError {
+    BundleError::Outputs { reason, detail }
+}
+
+impl<'a> Binder<'a> {
+    fn allows_mocks(&self) -> bool {
+        self.order.kind == Kind::PlanOnly
+    }
+
+    /// The outputs of a workspace. It has none if it has published none.
+    fn outputs(&mut self, workspace: &str) -> Result<Cow<'a, Outputs>, BundleError> {
+        let is_it = |source: &&Source| source.name == workspace || source.workspace.as_str() == workspace;
+        let Some(source) = self.order.sources.iter().find(is_it) else {
+            let detail = format!(
+                "the unit depends on `{workspace}`: name that workspace under `reads` of this one, and this one under its `output_readers`"
+            );
+            return Err(failed(FailureReason::OutputWithheld, detail));
+        };
+        if source.outputs == Offered::Unpublished {
+            return Ok(Cow::Owned(Outputs::default()));
+        }
+        let outputs = source.outputs.get();
+        let outputs = outputs
+            .map_err(|why| failed(FailureReason::OutputWithheld, format!("the workspace `{workspace}` {why}")))?;
+        self.inputs.sources.insert(source.workspace.clone());
+        Ok(Cow::Borrowed(outputs))
+    }
+
+    /// Checks what the proposer's Terragrunt has computed with.
+    fn check_rendering(&mut self) -> Result<(), BundleError> {
+        let again = |what: String| {
+            failed(FailureReason::OutputsChanged, format!("{what}: propose the folder, to render it again"))
+        };
+        if let Some(name) = self.notes.mocked.first().filter(|_| !self.allows_mocks()) {
+            return Err(again(format!("the unit was rendered with mock outputs of `{name}`, which are never applied")));
+        }
+        self.inputs.mocked.clone_from(&self.notes.mocked);
+        for rendered @ RenderedWith { workspace, names, .. } in &self.notes.rendered_with {
+            let outputs = self.outputs(workspace)?;
+            if let Some(detail) = withheld(workspace, &outputs, names.as_ref()) {
+                return Err(failed(FailureReason::OutputWithheld, detail));
+            }
+            if RenderedWith::new(workspace.clone(), names.clone(), &outputs) != *rendered {
+                return Err(again(format!("the unit was rendered with other outputs than `{workspace}` has now")));
+            }
+        }
+        Ok(())
+    }
+
+    /// The value at `path` in the outputs of a dependency.
+    fn value(&mut self, input: &str, name: &str, path: &[String]) -> Result<Value, BundleError> {
+        let invalid = || BundleError::damaged("an input has no dependency");
+        let (dependency, (output, keys)) =
+            self.notes.dependencies.get(name).zip(path.split_first()).ok_or_else(invalid)?;
+        let published =
+            dependency.workspace.as_deref().map(|workspace| self.outputs(workspace)).transpose()?.unwrap_or_default();
+        let workspace = dependency.workspace.as_deref().unwrap_or(name);
+        if let Some(detail) = withheld(workspace, &published, Some(&[output.clone()].into())) {
+            return Err(failed(
+                FailureReason::OutputWithheld,
+                format!("{detail}: give `{input}` a secret of the workspace"),
+            ));
+        }
+        let real = published.values.get(output).and_then(|output| part(&output.value, keys));
+        let mocks = self.allows_mocks().then(|| dependency.with_mocks(&published)).unwrap_or_default();
+        let value = mocks.get(output).and_then(|output| part(&output.value, keys)).or(real);
+        self.inputs.mocked.extend((value != real).then(|| name.to_owned()));
+        value.cloned().ok_or_else(|| match &dependency.workspace {
+            Some(_) => failed(
+                FailureReason::OutputsUnavailable,
+                format!("the input `{input}` needs the output `{}`, which `{workspace}` has not published", path.join(".")),
+            ),
+            None => BundleError::unit(format!(
+                "the input `{input}` can only get a mock, because the dependency `{name}` is not enabled or has `skip_outputs`. \
+                 A mock is never applied: write the value under `inputs`"
+            )),
+        })
+    }
+
+    /// The text that Terragrunt gives to an engine for an input. `None` for null.
+    fn text(&mut self, input: &str, pieces: &[Piece]) -> Result<Option<String>, BundleError> {
+        let mut whole = String::new();
+        for piece in pieces {
+            let (value, is_nested, is_in_template) = match piece {
+                Piece::Text(text) => (text.as_str().into(), false, true),
+                Piece::Output { dependency, path, is_nested, is_in_template } => {
+                    (self.value(input, dependency, path)?, *is_nested, *is_in_template)
+                }
+            };
+            let text = match value {
+                Value::String(text) if !is_nested => text,
+                Value::Null if !is_nested && !is_in_template => return Ok(None),
+                Value::Null | Value::Array(_) | Value::Object(_) if is_in_template => {
+                    return Err(BundleError::unit(format!(
+                        "the input `{input}` has an output in a text that is null, a list or a map"
+                    )));
+                }
+                Value::String(_) if is_in_template => {
+                    let quoted = encoded(&value);
+                    quoted.get(1..quoted.len() - 1).unwrap_or_default().to_owned()
+                }
+                _ => encoded(&value),
+            };
+            whole.push_str(&text);
+        }
+        Ok(Some(whole))
+    }
+}
+
+fn part<'v>(whole: &'v Value, keys: &[String]) -> Option<&'v Value> {
+    keys.iter().try_fold(
+        whole,
+        |value, key| if value.is_array() { value.get(key.parse::<usize>().ok()?) } else { value.get(key) },
+    )
+}
+
+/// JSON as Terragrunt writes it. A variable without a type gets exactly this text.
+fn encoded(value: &Value) -> String {
+    let json = value.to_string().replace("$${", "${").replace("${", "$${");
+    let escaped = |letter: char| match letter {
+        '<' | '>' | '&' | '\u{2028}' | '\u{2029}' => format!("\\u{:04x}", u32::from(letter)),
+        _ => letter.to_string(),
+    };
+    json.chars().map(escaped).collect()
+}
