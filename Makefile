@@ -86,7 +86,8 @@ test-rare: setup build provider ## run the tests that `make test` leaves out to 
 OFFLINE = $(if $(shell unshare --net ip link set lo up 2>/dev/null && echo yes),unshare --net sh -c 'ip link set lo up && exec "$$@"' sh)
 IGNORED_RUNNER_TEST := cargo test --locked --workspace --test runner -- --ignored
 REAL_ENGINE = $(or $(PLANGATE_ENGINE),$(TOOLS)/bin/tofu)
-REAL = PLANGATE_ENGINE="$(REAL_ENGINE)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(OFFLINE)
+REAL = PLANGATE_ENGINE="$(REAL_ENGINE)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" \
+	PLANGATE_TERRAGRUNT="$(or $(PLANGATE_TERRAGRUNT),$(TOOLS)/terragrunt/terragrunt)" $(OFFLINE)
 
 .PHONY: real-tools
 real-tools: setup
@@ -94,8 +95,9 @@ real-tools: setup
 	@$(if $(PLANGATE_PROVIDER_MIRROR),,$(PYTHON) -m local.tools providers)
 
 .PHONY: test-real
-test-real: setup build real-tools ## take configurations through the stack with OpenTofu and the real AWS provider, which it installs. Each change has to pass this, too
-	@$(REAL) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py
+test-real: setup build real-tools ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
+	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
+	@$(REAL) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) encrypted)
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) another_user)
 

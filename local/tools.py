@@ -2,8 +2,9 @@
 
     python3 -m local.tools engine       OpenTofu, as target/tools/bin/tofu
     python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
+    python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
 
-They come from conda-forge if micromamba is installed, and otherwise from their makers.
+They come from conda-forge if micromamba is installed, and otherwise, except for Terragrunt, from their makers.
 """
 
 import argparse
@@ -22,7 +23,7 @@ import zipfile
 from collections.abc import Iterator
 
 FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
-ENGINE, MIRROR = FOLDER / "bin/tofu", FOLDER / "mirror"
+ENGINE, MIRROR, TERRAGRUNT = FOLDER / "bin/tofu", FOLDER / "mirror", FOLDER / "terragrunt/terragrunt"
 
 VERSION = "1.11.5"
 RELEASE = f"https://github.com/opentofu/opentofu/releases/download/v{VERSION}"
@@ -41,6 +42,8 @@ PROVIDERS = {
     "time": ("0.14.0", "h520bb56_0", "7109d7bf6bd1d8f0962588dc3b790219e0b3d8fd30e3b647e565b3a01f7175bd"),
     "tls": ("4.3.0", "h520bb56_0", "6cf6b386b319d106f2cd9608628446bef2ecb1146f31108b1a9d4eb23e45ec87"),
 }
+# The same for Terragrunt.
+TERRAGRUNT_BUILD = ("1.0.6", "ha8f183a_0", "0cce1ec2f4041c776642fe7aa273541627a949e24465e97de4a7a924d9b8f05d")
 
 
 class ToolError(Exception):
@@ -91,6 +94,19 @@ def install_providers() -> None:
             subprocess.run([engine, f"-chdir={work}", "providers", "mirror", new], check=True)
 
 
+def install_terragrunt() -> None:
+    """Installs TERRAGRUNT, unless it is there."""
+    version, build, digest = TERRAGRUNT_BUILD
+    if _has(TERRAGRUNT.parent, version):
+        return
+    if not _has_conda_forge():
+        raise ToolError("only the build of conda-forge for x86_64 is pinned, and it needs micromamba")
+    print(f"installing Terragrunt {version} as {TERRAGRUNT}", file=sys.stderr)
+    with _replacing(TERRAGRUNT.parent, version) as (work, new):
+        program = _from_conda_forge(work, ["--no-deps", f"terragrunt={version}={build}"]) / "bin/terragrunt"
+        shutil.copy(_verified(program, digest), new / TERRAGRUNT.name)
+
+
 def _has(folder: pathlib.Path, pins: str) -> bool:
     return (folder / ".pins").is_file() and (folder / ".pins").read_text() == pins
 
@@ -133,6 +149,7 @@ def main() -> None:
     commands = {
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
+        "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
     }
     parser = argparse.ArgumentParser(prog="python3 -m local.tools", description=__doc__.splitlines()[0])
     parser.add_argument("what", choices=commands)
