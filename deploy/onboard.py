@@ -13,7 +13,7 @@ import re
 import subprocess
 from typing import Any
 
-from . import DeployError, approvers, changes, dist, errors, receipt_keys, stack_parameters, workspace_access
+from . import DeployError, approvers, changes, dist, errors, readers, receipt_keys, stack_parameters, workspace_access
 from .account import Account, agreed, say
 from .package import OUT
 from .release import Release
@@ -63,8 +63,7 @@ def document(identity, name, told, outputs, region):
             "state": {"bucket": outputs["StateBucket"], "key": outputs["StateKey"], "region": region},
             "plan_role": outputs["PlanRoleArn"], "apply_role": outputs["ApplyRoleArn"],
             "sealed_bucket": outputs["StateBucket"], "sealed_key": outputs["SealedKeyArn"], "secrets": secrets}
-    if "plan_expiry_seconds" in told:
-        spec["plan_expiry_seconds"] = told["plan_expiry_seconds"]
+    spec |= {field: told[field] for field in ("plan_expiry_seconds", "engine_workspace", "reads", "output_readers", "pull_requests") if field in told}
     return {"id": identity, "namespace": told.get("namespace", name), "owner": told.get("owner", "platform"), "spec": spec}
 
 
@@ -200,7 +199,11 @@ def take_in(account, settings, release, name, program, api=None, yes=False):
     shared, stands = changes.outputs(gate), changes.parameters(gate)
     administrator = Administrator(account, stands["AdministratorRoleArn"], api or shared["ApiUrl"], program)
 
-    begun = [tags[ID] for tags, _ in stacks(cloudformation, settings.stack) if tags.get(NAME) == name]
+    existing = [tags for tags, _ in stacks(cloudformation, settings.stack)]
+    told = readers.with_ids(told, {tags.get(NAME): tags[ID] for tags in existing})
+    if missing := readers.names(told):
+        raise DeployError(f"`{name}` names `{missing[0]}`, which has no stack yet. `make install` creates workspaces that name each other")
+    begun = [tags[ID] for tags in existing if tags.get(NAME) == name]
     if len(begun) > 1:
         raise DeployError(f"more than one stack is of a workspace `{name}`: {', '.join(sorted(begun))}; delete those that are not in use")
     identity = begun[0] if begun else administrator.ask("workspace", "new-id")["id"]
@@ -225,7 +228,7 @@ def stack_change(account: Account, settings: Settings, release: Release, gate: d
     cloudformation, bucket, stack = account.client("cloudformation"), account.code_bucket(settings.stack), f"{settings.stack}-{identity}"
     account.upload(bucket, f"{release.prefix}/workspace.yaml", release.folder / "workspace.yaml")
     wanted = {**gate_name(cloudformation, settings, release, stack, told), **receipt_keys.parameter(account, release, identity, told),
-              **stack_parameters.derived(account, release, gate, spec, told.get("parameters", {})),
+              **stack_parameters.derived(account, release, gate, spec, told),
               "WorkspaceId": identity, "ExchangeBucket": gate["ExchangeBucket"], "DocumentKeyArn": gate["DocumentKeyArn"]}
     return changes.make(cloudformation, stack, account.url(bucket, f"{release.prefix}/workspace.yaml"), wanted,
                         {**settings.gate_tags, NAME: name, ID: identity}, account.pause)

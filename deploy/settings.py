@@ -4,10 +4,11 @@ import dataclasses
 import json
 import pathlib
 import re
+from typing import Any
 
-from . import DeployError
+from . import DeployError, readers
 
-LIMIT = 256 * 1024
+LIMIT = 4 * 1024 * 1024
 # Set by the deployment itself, from the release and from the runs in flight.
 OWN = ("GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefinitions", "RunnerEngines", "RecordFormat")
 _FIELDS = {"region": str, "stack": str, "parameters": dict, "tags": dict, "image": dict, "workspaces": dict,
@@ -17,7 +18,8 @@ ACTIONS = ["read", "read-logs", "propose", "destroy", "approve", "administer"]
 _TYPES = {str: "a text", dict: "an object", list: "a list", int: "a number", bool: "true or false"}
 NAME = "[a-z][a-z0-9-]{0,39}"
 REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"
-_WORKSPACE = {"engine": dict, "policy": str, "namespace": str, "owner": str, "plan_expiry_seconds": int, "parameters": dict, "secrets": list, "approvers": dict}
+_WORKSPACE = {"engine": dict, "policy": str, "namespace": str, "owner": str, "plan_expiry_seconds": int, "parameters": dict, "secrets": list, "approvers": dict,
+              "engine_workspace": str, "reads": list, "output_readers": list, "pull_requests": dict}
 _IMAGE = {"base": str, "engines": list, "programs": list, "limits": dict, "retired_order_keys": list}
 _ENGINE = {"name": str, "version": str, "file": str, "sha256": str}
 _PROGRAM = {"path": str, "file": str, "sha256": str}
@@ -60,6 +62,11 @@ class Settings:
 
 def load(path):
     """Reads the settings; a DeployError that names the first thing that is not as it must be."""
+    return parse(read(path), str(path))
+
+
+def read(path: pathlib.Path) -> Any:
+    """The JSON of the settings."""
     try:
         with open(path, "rb") as file:
             text = file.read(LIMIT + 1)
@@ -68,17 +75,21 @@ def load(path):
     if len(text) > LIMIT:
         raise DeployError(f"{path} is over {LIMIT} bytes")
     try:
-        told = json.loads(text, object_pairs_hook=_once)
+        return json.loads(text, object_pairs_hook=_once)
     except UnicodeError:
         raise DeployError(f"{path} is no JSON in UTF-8: save it with that encoding") from None
     except ValueError as error:
         raise DeployError(f"{path} is no JSON: {error}") from None
-    return parse(told, str(path))
+
+
+def are_begun(path: pathlib.Path) -> bool:
+    """Whether the file has only workspaces, as `plangate repo init` writes it before the first installation."""
+    return isinstance(told := read(path), dict) and list(told) == ["workspaces"]
 
 
 def save(settings: Settings, path: pathlib.Path) -> None:
     """Writes the settings, unless the file says the same."""
-    if path.exists() and load(path) == settings:
+    if path.exists() and not are_begun(path) and load(path) == settings:
         return
     fresh = path.with_name(f"{path.name}.new")
     fresh.write_text(json.dumps({name: value for name, value in dataclasses.asdict(settings).items() if value or name == "parameters"}, indent=2) + "\n")
@@ -130,6 +141,9 @@ def parse(told, where="the settings"):
     for name, workspace in told.get("workspaces", {}).items():
         place = f"{where}: workspace {name}"
         _is(workspace, _WORKSPACE, ("engine", "policy"), place)
+        _neighbours(workspace, set(told["workspaces"]) - {name}, place)
+        if not re.fullmatch("(?!default$)[A-Za-z0-9_-]{1,90}", workspace.get("engine_workspace", "none")):
+            raise DeployError(f"{place}: `engine_workspace` has up to 90 letters, digits, `-` and `_`. For `default`, leave it out")
         _is(workspace["engine"], {"name": str, "version": str}, ("name", "version"), f"{place}: engine")
         _texts(workspace.get("parameters", {}), f"{place}: parameters")
         for secret in workspace.get("secrets", []):
@@ -140,6 +154,16 @@ def parse(told, where="the settings"):
                 if not (isinstance(keys, list) and keys and all(isinstance(key, str) for key in keys)):
                     raise DeployError(f"{place}: approvers: `{person}` needs a list of SSH public keys")
     return Settings(**{"tags": {}, "image": {}, "workspaces": {}, **told})
+
+
+def _neighbours(workspace: dict[str, Any], others: set[str], where: str) -> None:
+    """Checks `reads` and `output_readers`. Teams choose the names of workspaces outside of the settings, so these are named by their ids."""
+    for each in workspace.get("reads", []):
+        _is(each, {"workspace": str, "remote_state": dict}, ("workspace",), f"{where}: an entry of `reads`")
+    if not all(isinstance(each, str) for each in workspace.get("output_readers", [])):
+        raise DeployError(f"{where}: `output_readers` is a list of names or ids")
+    if unknown := [name for name in readers.names(workspace) if name not in others]:
+        raise DeployError(f"{where}: `{unknown[0]}` in `reads` or `output_readers` is no other workspace of the settings: correct the name, or write its id")
 
 
 def _is(told, fields, needed, where):

@@ -1,6 +1,7 @@
 """The parameters of a workspace's stack that follow from the control plane, the release and the workspace's document."""
 
 import pathlib
+import re
 from typing import Any
 
 from .account import Account
@@ -17,11 +18,22 @@ def secret_arns(gate: dict[str, str], prefix: str) -> str:
     return ",".join(prefix + name for name in sorted({"/", *names, *paths} - {""}))
 
 
-def derived(account: Account, release: Release, gate: dict[str, str], spec: dict[str, Any], given: dict[str, str]) -> dict[str, str]:
-    """`given`, the parameters in the settings, with those that nobody should have to copy. `spec` is empty for a new workspace."""
+def state_key(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
+    """The parameter with the key of the state. A document decides, because a state does not move when the settings change."""
+    if spec:
+        # In a policy, other characters can stand for more than one object.
+        return {"StateKey": spec["state"]["key"]} if re.fullmatch("state/[A-Za-z0-9_./-]+", spec["state"]["key"]) else {}
+    return {"StateKey": f"state/{told['engine_workspace']}/terraform.tfstate"} if "engine_workspace" in told else {}
+
+
+def derived(account: Account, release: Release, gate: dict[str, str], spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
+    """The parameters in `told`, the settings of a workspace, with those that nobody should have to copy. `spec` is empty for a new workspace."""
+    given, template = told.get("parameters", {}), (release.folder / "workspace.yaml").read_text()
     found = dict(given)
     # Releases 0.1 and 0.2, to which an installation can go back, lack these.
-    if "\n  GateSecretArns:" in (release.folder / "workspace.yaml").read_text():
+    if "${StateKey}" in template:
+        found |= state_key(spec, told)
+    if "\n  GateSecretArns:" in template:
         found["GateSecretArns"] = secret_arns(gate, f"arn:{account.partition}:ssm:{account.region}:{account.number}:parameter")
         found.setdefault("ManagesGate", "ENABLED" if spec.get("manages_gate") else "DISABLED")
     if given.get("ReviewerCodePrefix") or spec.get("reviewer", {}).get("binding") in OWN_FUNCTION:

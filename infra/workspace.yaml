@@ -77,6 +77,13 @@ Parameters:
       Name of a permission set of IAM Identity Center. Its users can also assume the break-glass role. Their sessions do not prove a
       second factor to AWS, so Identity Center has to require one at every sign-in (Settings, Authentication, Multi-factor
       authentication). The permission set should last one hour and allow only sts:AssumeRole on the break-glass role.
+  StateKey:
+    Type: String
+    Default: state/terraform.tfstate
+    AllowedPattern: "state/[A-Za-z0-9_./-]+"
+    Description: >-
+      Key of the state, the only object that AdoptPrincipalArns can create and StateReaderArns can read. `make install` and `make onboard` take it from
+      the workspace's document, or from `engine_workspace` in the settings.
   AdoptPrincipalArns:
     Type: CommaDelimitedList
     Default: ""
@@ -199,7 +206,7 @@ Resources:
               - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${GateName}/${GateName}-${WorkspaceId}-plan", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/${WorkspaceId}-plan"]
             StringEquals:
               kms:ViaService: !Sub "s3.${AWS::Region}.amazonaws.com"
-              kms:EncryptionContext:aws:s3:arn: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/terraform.tfstate
+              kms:EncryptionContext:aws:s3:arn: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/${StateKey}
 
   SealedKeyAlias:
     Type: AWS::KMS::Alias
@@ -341,7 +348,7 @@ Resources:
           Effect: Deny
           Principal: "*"
           Action: s3:GetObject
-          NotResource: !Sub ${StateBucket.Arn}/state/terraform.tfstate
+          NotResource: !Sub ${StateBucket.Arn}/${StateKey}
           Condition:
             ArnNotEquals:
               aws:PrincipalArn:
@@ -352,7 +359,7 @@ Resources:
           Effect: Deny
           Principal: "*"
           Action: s3:GetObject
-          Resource: !Sub ${StateBucket.Arn}/state/terraform.tfstate
+          Resource: !Sub ${StateBucket.Arn}/${StateKey}
           Condition:
             ArnNotEquals:
               aws:PrincipalArn:
@@ -380,7 +387,7 @@ Resources:
           Effect: Allow
           Principal: {AWS: !If [HasStateReaders, !Ref StateReaderArns, !GetAtt PlanRole.Arn]}
           Action: s3:GetObject
-          Resource: !Sub ${StateBucket.Arn}/state/terraform.tfstate
+          Resource: !Sub ${StateBucket.Arn}/${StateKey}
         - Sid: UnderTheSealedKey # no key named is the bucket's default, which is it. A profile can know only its alias
           Effect: Deny
           Principal: "*"
@@ -795,7 +802,7 @@ Resources:
           - Sid: CreateState
             Effect: Allow
             Action: s3:PutObject
-            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/terraform.tfstate
+            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/${StateKey}
             Condition: {"Null": {s3:if-none-match: "false"}}
           - Sid: SealState
             Effect: Allow
@@ -944,7 +951,7 @@ Resources:
 
 Outputs:
   StateBucket: {Value: !Ref StateBucket}
-  StateKey: {Value: state/terraform.tfstate}
+  StateKey: {Value: !Ref StateKey}
   SealedKeyArn: {Value: !GetAtt SealedKey.Arn}
   PlanRoleArn: {Value: !GetAtt PlanRole.Arn}
   ApplyRoleArn: {Value: !GetAtt ApplyRole.Arn}

@@ -8,7 +8,7 @@ import pathlib
 from .. import DeployError, errors
 from ..account import Account, say
 from ..release import ROOT
-from ..settings import load, save
+from ..settings import are_begun, load, read, save
 from . import questions
 from .steps import Options, install
 
@@ -27,8 +27,8 @@ def main() -> None:
         fcntl.flock(os.open(ROOT / "deploy", os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         raise DeployError("another `make install` runs in this clone: wait for it, or use a second clone") from None
-    if not arguments.settings.exists():
-        save(questions.settings(), arguments.settings)
+    if not arguments.settings.exists() or are_begun(arguments.settings):
+        save(questions.settings(read(arguments.settings)["workspaces"] if arguments.settings.exists() else {}), arguments.settings)
         say(f"\nwrote {arguments.settings}. Keep it: it has no secrets, and each upgrade needs it")
     settings = load(arguments.settings)
     install(Account.of(settings.region, arguments.pause), settings,

@@ -24,8 +24,8 @@ def ask(question: str, pattern: str, form: str, default: str = "") -> str:
         say(f"  {form}")
 
 
-def settings() -> Settings:
-    """Asks, and changes nothing."""
+def settings(workspaces: dict[str, Any]) -> Settings:
+    """Asks, and changes nothing. `workspaces` are those that `plangate repo init` has written."""
     if not sys.stdin.isatty():
         raise DeployError("there are no settings, and no terminal to ask for them: begin with a copy of deploy/example.json")
     account = Account.of(ask("AWS region", REGION, "write it like eu-central-1", os.environ.get("AWS_REGION") or Account.of(None).region or ""))
@@ -37,10 +37,13 @@ def settings() -> Settings:
     if changes.describe(account.client("cloudformation"), stack):
         raise DeployError(f"`{stack}` is installed already, and new settings would replace its own: name its file with SETTINGS=FILE")
     parameters = {"RunnerRepository": f"{stack}-runner", **({"ArchiveDays": "1", "LogRetentionDays": "30"} if trial else {"ConfigurationReview": "ENABLED"})}
-    name, version = ask("Engine, opentofu or terraform, with its version", f"(opentofu|terraform) {VERSION}",
-                        "write it like `terraform 1.11.4`", DEFAULT_ENGINE).split()
-    workspace = ask("Name of the first workspace", f"(?!try-out$){NAME}", f"{NAMES}; try-out is taken", "shop")
-    policies = {"PlanPolicyArns": f"arn:{account.partition}:iam::aws:policy/ReadOnlyAccess", "ApplyPolicyArns": _policy(account)}
+    begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters}
+    workspaces = parse({**begun, "workspaces": workspaces}).workspaces or _first_workspace()
+    engines = sorted({(each["engine"]["name"], each["engine"]["version"]) for each in workspaces.values()})
+    if without := [each for each in workspaces.values() if "ApplyPolicyArns" not in each.get("parameters", {})]:
+        policies = {"PlanPolicyArns": f"arn:{account.partition}:iam::aws:policy/ReadOnlyAccess", "ApplyPolicyArns": _policy(account)}
+        for each in without:
+            each["parameters"] = policies | each.get("parameters", {})
     channel = ask("Slack channel for approvals, like #changes (empty: no Slack)", r"|#?[\w.-]+", "write its name or id, without spaces")
     if channel and (url := os.environ.get("SLACK_API_URL")):
         parameters["SlackApiUrl"] = url
@@ -49,10 +52,15 @@ def settings() -> Settings:
     people: dict[str, Any] = {}
     for person in dict.fromkeys(re.split("[ ,]+", names)):
         people[person] = _person(account, person, bool(channel), people)
-    return parse({
-        "region": account.region, "stack": stack, "trial": trial, "parameters": parameters, "image": {"engines": [{"name": name, "version": version}]},
-        "workspaces": {workspace: {"engine": {"name": name, "version": version}, "policy": "default", "parameters": policies}}, "people": people,
-        **({"slack": {"channel": channel}} if channel else {})})
+    return parse({**begun, "image": {"engines": [{"name": name, "version": version} for name, version in engines]}, "workspaces": workspaces,
+                  "people": people, **({"slack": {"channel": channel}} if channel else {})})
+
+
+def _first_workspace() -> dict[str, Any]:
+    name, version = ask("Engine, opentofu or terraform, with its version", f"(opentofu|terraform) {VERSION}",
+                        "write it like `terraform 1.11.4`", DEFAULT_ENGINE).split()
+    workspace = ask("Name of the first workspace", f"(?!try-out$){NAME}", f"{NAMES}; try-out is taken", "shop")
+    return {workspace: {"engine": {"name": name, "version": version}, "policy": "default"}}
 
 
 def _policy(account: Account) -> str:

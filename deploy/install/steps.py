@@ -116,6 +116,7 @@ class Installation:
             lines += [f"control plane {settings.stack}:", *changes.show(change_set)] if change_set.pending else []
             administrator.permit(account, settings, stack["ApiId"])
             self.workspaces = workspaces.find(account, settings, self.release, self.administrator())
+            workspaces.fill_in_ids(self.workspaces)
             workspaces.each_of([each for each in self.workspaces if each.has_stack], lambda each: self.prepare(each, stack | change_set.parameters))
         else:
             template = Template((self.release.folder / "gate.yaml").read_text(), settings.parameters, account.number, account.region, account.partition)
@@ -183,6 +184,7 @@ class Installation:
         except DeployError as error:
             failure = error
         caller = self.administrator()
+        workspaces.fill_in_ids(self.workspaces)
         for workspace in done:
             workspaces.register(self.account, self.settings, caller, self.journal, workspace)
         if failure:

@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable
 from typing import Any
 
-from .. import DeployError, changes, errors, onboard, receipt_keys, template
+from .. import DeployError, changes, errors, onboard, readers, receipt_keys, template
 from ..account import Account, say
 from ..journal import Journal
 from ..release import Release
@@ -14,7 +14,7 @@ from ..settings import Settings
 
 AT_A_TIME = 8
 # The fields of a document that follow the settings.
-FIELDS = ("engine", "policy", "plan_expiry_seconds", "secrets", "slack")
+FIELDS = ("engine", "policy", "plan_expiry_seconds", "secrets", "slack", "reads", "output_readers", "pull_requests")
 
 
 @dataclasses.dataclass
@@ -55,6 +55,13 @@ def find(account: Account, settings: Settings, release: Release, administrator: 
     return sorted([*found, *(Workspace(name, told) for name, told in settings.workspaces.items() if name not in named)], key=lambda each: each.name)
 
 
+def fill_in_ids(workspaces: list[Workspace]) -> None:
+    """Replaces the names in `reads` and `output_readers`, as far as their workspaces have stacks."""
+    ids = {each.name: each.identity for each in workspaces if each.outputs}
+    for each in workspaces:
+        each.told = readers.with_ids(each.told, ids)
+
+
 def _profile(document: dict[str, Any]) -> str:
     return str(document.get("profile", {}).get("profile", ""))
 
@@ -87,7 +94,7 @@ def new_fields(settings: Settings, journal: Journal, workspace: Workspace) -> di
     if not spec or not workspace.outputs:
         return {}
     for field, value in _settings(settings, workspace).items():
-        if before[field] != value if before else field not in spec:
+        if before.get(field) != value if before else field not in spec:
             fields[field] = value
     if "secrets" in fields:
         fields["secrets"] = [{**each, "parameter": workspace.outputs["SecretPrefix"] + each["parameter"]} for each in fields["secrets"]]
@@ -123,6 +130,9 @@ def show(settings: Settings, journal: Journal, workspaces: list[Workspace]) -> l
 
 def register(account: Account, settings: Settings, administrator: onboard.Administrator, journal: Journal, workspace: Workspace) -> None:
     """Brings the document of a workspace with a complete stack up to date."""
+    if missing := readers.names(workspace.told):
+        say(f"note: the document of `{workspace.name}` is not written, because `{missing[0]}` has no stack of `make install`: create it, or name it by its id")
+        return
     if _is_unknown(journal, workspace) or (workspace.document and "engine" in workspace.told):
         fields = new_fields(settings, journal, workspace)
         written = not fields or administrator.set_fields(workspace.identity, fields)

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from deploy import DeployError, settings
+from deploy import DeployError, settings, stack_parameters
 from deploy.release import ROOT
 
 GOOD = json.loads((ROOT / "deploy/example.json").read_text())
@@ -45,6 +45,9 @@ def test_the_example_is_read_as_it_stands():
     (changed("workspaces", "payments", "polcy", value="x"), "payments: unknown: polcy"),
     (changed("workspaces", "payments", "engine", value={"name": "opentofu"}), "`version` is missing"),
     (changed("workspaces", "payments", "secrets", value=[{"variable": "a"}]), "`parameter` is missing"),
+    (changed("workspaces", "payments", "reads", value=[{"workspace": "network"}]), "`network` in `reads` or `output_readers` is no other workspace"),
+    (changed("workspaces", "payments", "output_readers", value=["payments"]), "`payments` in `reads` or `output_readers` is no other workspace"),
+    (changed("workspaces", "payments", "engine_workspace", value="*"), "`engine_workspace` has up to 90"),
     ([], "no object"),
 ])
 def test_what_is_not_as_it_must_be_is_named(told, reason):
@@ -54,9 +57,16 @@ def test_what_is_not_as_it_must_be_is_named(told, reason):
 
 @pytest.mark.parametrize(("text", "reason"), [
     (b"{", "no JSON"), (b'{"region": "a", "region": "b"}', "stands twice"), (b" " * (settings.LIMIT + 1), "is over"), (None, "example.json"),
-])
+], ids=["broken", "twice", "large", "missing"])
 def test_a_file_that_cannot_be_read_is_told(tmp_path, text, reason):
     if text is not None:
         (tmp_path / "deploy.json").write_bytes(text)
     with pytest.raises(DeployError, match=reason):
         settings.load(tmp_path / "deploy.json")
+
+
+def test_the_key_of_a_state_follows_the_document_and_is_no_pattern():
+    told = {"engine_workspace": "test"}
+    assert stack_parameters.state_key({}, told) == {"StateKey": "state/test/terraform.tfstate"}
+    assert stack_parameters.state_key({"state": {"key": "state/live/terraform.tfstate"}}, told) == {"StateKey": "state/live/terraform.tfstate"}
+    assert all(stack_parameters.state_key({"state": {"key": key}}, told) == {} for key in ("state/*", "artifacts/plan"))

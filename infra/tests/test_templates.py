@@ -359,7 +359,7 @@ def adopters_only_create_the_state(found):
     """The role for `plangate state adopt` writes the one state object if there is none, and can do nothing else."""
     bucket = "arn:aws:s3:::plangate-${WorkspaceId}-111122223333"
     allowed = [(listed(each["Action"]), arns(each["Resource"]), each.get("Condition")) for each in permissions(found, "AdoptRole")]
-    if allowed != [(["s3:PutObject"], [f"{bucket}/state/terraform.tfstate"], {"Null": {"s3:if-none-match": "false"}}),
+    if allowed != [(["s3:PutObject"], [bucket + "/${StateKey}"], {"Null": {"s3:if-none-match": "false"}}),
                    (["kms:GenerateDataKey"], ["${SealedKey.Arn}"], None)]:
         yield f"the role may {allowed}"
     if found["Resources"]["AdoptRole"].get("Condition") != "HasAdopters" or found["Parameters"]["AdoptPrincipalArns"]["Default"]:
