@@ -97,7 +97,7 @@ real-tools: setup
 .PHONY: test-real
 test-real: setup build real-tools ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
-	@$(REAL) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py
+	@$(REAL) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_moving_units.py
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) encrypted)
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) another_user)
 

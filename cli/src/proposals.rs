@@ -7,4 +7,4 @@ pub(crate) mod propose;
 pub(crate) mod proposed_values;
 pub(crate) mod purpose;
 pub(crate) mod reassemble;
-mod terragrunt;
+pub(crate) mod terragrunt;

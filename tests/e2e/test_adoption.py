@@ -11,6 +11,7 @@ from local.stack import ACCOUNT
 from people import Answer
 
 CONFIGURATION = 'resource "terraform_data" "existing" {\n  input = "made before plangate"\n}\noutput "name" {\n  value = terraform_data.existing.output\n}\n'
+KEYS = ["state/terraform.tfstate", "state/production/terraform.tfstate"]
 
 
 @pytest.fixture
@@ -25,13 +26,13 @@ def existing(world, tmp_path):
 
 
 @pytest.fixture
-def shop(world, workspace):
-    """A workspace into which the administrator can bring a state."""
+def shop(world, workspace, request):
+    """A workspace into which the administrator can bring a state. Its parameter is the key of that state."""
     iam, role = world.stack.client("iam"), world.gate.administrator.rsplit("/", 1)[-1]
     # AWS accepts the trust policy alone, because it names the role. The emulator also asks for this.
     allowed = {"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": f"arn:aws:iam::{ACCOUNT}:role/plangate/adopt/*"}
     iam.put_role_policy(RoleName=role, PolicyName="adopt", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [allowed]}))
-    yield workspace(template={"AdoptPrincipalArns": world.gate.administrator})
+    yield workspace(template={"AdoptPrincipalArns": world.gate.administrator, "StateKey": getattr(request, "param", KEYS[0])})
     iam.delete_role_policy(RoleName=role, PolicyName="adopt")
 
 
@@ -90,6 +91,7 @@ def test_a_state_that_plangate_has_not_seen_yet_is_not_replaced(world, shop, exi
     assert shop.state()[1] == version
 
 
+@pytest.mark.parametrize("shop", KEYS, indirect=True)
 def test_the_role_that_adopts_can_neither_read_nor_replace_a_state(world, shop):
     shop.put_state(b"{}")
     role = f"arn:aws:iam::{ACCOUNT}:role/plangate/adopt/{shop.id}-adopt"
@@ -97,6 +99,27 @@ def test_the_role_that_adopts_can_neither_read_nor_replace_a_state(world, shop):
     s3 = world.stack.session(keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"]).client("s3")
     place = {"Bucket": shop.bucket, "Key": shop.state_key}
     for call in (lambda: s3.get_object(**place), lambda: s3.put_object(**place, Body=b"x"), lambda: s3.delete_object(**place),
-                 lambda: s3.put_object(Bucket=shop.bucket, Key="state/other", Body=b"x", IfNoneMatch="*")):
+                 lambda: s3.put_object(Bucket=shop.bucket, Key=next(key for key in KEYS if key != shop.state_key), Body=b"x", IfNoneMatch="*")):
         with pytest.raises(ClientError, match="AccessDenied"):
             call()
+
+
+def test_readers_of_a_state_with_an_engine_workspace_get_only_this_object(world, workspace):
+    alice = world.person("alice")
+    shop = workspace(template={"StateReaderArns": alice.arn, "StateKey": KEYS[1]})
+    for key in (*KEYS, f"{KEYS[1]}.tflock"):
+        world.stack.client("s3").put_object(Bucket=shop.bucket, Key=key, Body=b"{}")
+    s3 = alice.session.client("s3")
+    assert s3.get_object(Bucket=shop.bucket, Key=KEYS[1])["Body"].read() == b"{}"
+    for key in (KEYS[0], f"{KEYS[1]}.tflock"):
+        with pytest.raises(ClientError, match="AccessDenied"):
+            s3.get_object(Bucket=shop.bucket, Key=key)
+
+
+@pytest.mark.parametrize("shop", KEYS[1:], indirect=True)
+def test_only_an_engine_workspace_begins_with_an_empty_state(world, shop, tmp_path):
+    (empty := tmp_path / "empty.tfstate").write_text('{"version": 4, "terraform_version": "1.0.0", "serial": 1, "lineage": "production", "resources": []}')
+    assert "nothing to adopt" in adopts(world, shop, empty, expect=1).err
+    shop.change(engine_workspace="production")
+    adopts(world, shop, empty)
+    assert shop.propose("--plan-only").end() == "planned"

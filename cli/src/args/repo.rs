@@ -1,5 +1,7 @@
 //! The arguments of `repo`.
 
+use std::path::PathBuf;
+
 use clap::{Args, Subcommand, ValueEnum};
 use plangate_core::ids::Person;
 use plangate_core::run::purpose::PullRequest;
@@ -12,6 +14,10 @@ use super::propose::person;
 pub(crate) enum RepoCommand {
     /// List each root module with its workspaces, what keeps it from running, and what to do. Needs no AWS
     Check(RepoCheck),
+    /// Write the workspaces of the root modules into `plangate.yaml`, and their settings for `make install`. Needs no AWS
+    Init(RepoInit),
+    /// Bring the state of each workspace in from the backend that its folder names, with your own engine and credentials
+    Adopt(RepoAdopt),
     /// Plan the workspaces that a change touches. For pipelines
     Plan(RepoPlan),
     /// Propose to apply the workspaces that a change touches, in their order. For changes without a pull request
@@ -21,10 +27,12 @@ pub(crate) enum RepoCommand {
 impl RepoCommand {
     /// Whether `--output json` was given.
     pub(crate) fn wants_json(&self) -> bool {
-        let (Self::Check(RepoCheck { output })
-        | Self::Plan(RepoPlan { output, .. })
-        | Self::Propose(RepoPlan { output, .. })) = self;
-        *output == Output::Json
+        match self {
+            Self::Check(RepoCheck { output })
+            | Self::Plan(RepoPlan { output, .. })
+            | Self::Propose(RepoPlan { output, .. }) => *output == Output::Json,
+            Self::Init(_) | Self::Adopt(_) => false,
+        }
     }
 }
 
@@ -43,6 +51,63 @@ pub(crate) struct RepoCheck {
     /// The form of the output
     #[arg(long, value_enum, value_name = "FORM", default_value_t = Output::Text)]
     output: Output,
+}
+
+/// `repo init`
+#[derive(Debug, Args)]
+pub(crate) struct RepoInit {
+    /// Only root modules in and below these folders get new workspaces
+    #[arg(value_name = "FOLDER")]
+    pub(crate) folders: Vec<PathBuf>,
+    /// The settings of the installation. The command adds to them, or begins them
+    #[arg(long, value_name = "FILE", default_value = "deploy.json")]
+    pub(crate) settings: PathBuf,
+    /// IAM role or user that may adopt the states. Can be repeated
+    #[arg(long, value_name = "ARN", value_parser = principal)]
+    pub(crate) adopter: Vec<String>,
+    /// IAM policy for the applies of the workspaces that have none. Can be repeated
+    #[arg(long, value_name = "ARN", value_parser = policy)]
+    pub(crate) apply_policy: Vec<String>,
+    /// An engine workspace of the root modules that use them. Each gets a workspace. Can be repeated
+    #[arg(long, value_name = "NAME", value_parser = engine_workspace)]
+    pub(crate) engine_workspace: Vec<String>,
+    /// What you give to `init` of the engine as -backend-config: a file, or NAME=VALUE. Can be repeated
+    #[arg(long, value_name = "FILE")]
+    pub(crate) backend_config: Vec<String>,
+    /// A variable file for the new workspaces. Can be repeated
+    #[arg(long, value_name = "FILE")]
+    pub(crate) var_file: Vec<PathBuf>,
+}
+
+fn principal(text: &str) -> Result<String, String> {
+    let expected = "expected an ARN like arn:aws:iam::111122223333:role/platform, not that of a session";
+    iam_arn(text, &["role/", "user/"]).ok_or_else(|| expected.to_owned())
+}
+
+fn policy(text: &str) -> Result<String, String> {
+    iam_arn(text, &["policy/"]).ok_or_else(|| "expected an ARN like arn:aws:iam::aws:policy/PowerUserAccess".to_owned())
+}
+
+fn iam_arn(text: &str, kinds: &[&str]) -> Option<String> {
+    let (partition, rest) = text.trim().split_once(":iam::")?;
+    let (_, resource) = rest.split_once(':').filter(|_| partition.starts_with("arn:aws"))?;
+    kinds.iter().any(|kind| resource.starts_with(kind)).then(|| text.trim().to_owned())
+}
+
+fn engine_workspace(text: &str) -> Result<String, String> {
+    let is_name =
+        (1..=90).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-".contains(&b));
+    is_name
+        .then(|| text.to_owned())
+        .ok_or_else(|| "expected one name of up to 90 letters, digits, `-` and `_`".to_owned())
+}
+
+/// `repo adopt`
+#[derive(Debug, Args)]
+pub(crate) struct RepoAdopt {
+    /// Only the workspaces in and below these folders
+    #[arg(value_name = "FOLDER")]
+    pub(crate) folders: Vec<PathBuf>,
 }
 
 /// `repo plan`

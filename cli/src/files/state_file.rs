@@ -115,10 +115,7 @@ impl Fields {
             None => return Err(format!("this is not a state: it has no `version`; {PULL}")),
         }
         let managed = self.resources.iter().filter(|resource| resource.mode == "managed");
-        match managed.map(|resource| resource.instances.len()).sum() {
-            0 => Err("this state has no resources, so there is nothing to adopt; propose the configuration".to_owned()),
-            count => Ok(count),
-        }
+        Ok(managed.map(|resource| resource.instances.len()).sum())
     }
 }
 
@@ -155,7 +152,6 @@ mod tests {
             (r#"{"version":3,"serial":1,"lineage":"l","modules":[]}"#, "Terraform 0.11 or older"),
             (r#"{"version":5,"terraform_version":"9.0.0"}"#, "a newer engine wrote (version 9.0.0)"),
             (r#"{"data":{"type":"state-versions"}}"#, "`hosted-state-download-url`"),
-            (r#"{"version":4,"serial":1,"lineage":"l","resources":[]}"#, "nothing to adopt"),
             (&STATE.replace("\"lineage\":\"l-1\"", "\"lineage\":\"\""), "no lineage"),
             (r#"{"serial":1,"lineage":"l","encrypted_data":"hunter2"}"#, "OpenTofu has encrypted this state"),
         ] {

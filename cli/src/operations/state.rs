@@ -6,9 +6,10 @@ use aws_sdk_s3::error::ProvideErrorMetadata as _;
 use aws_sdk_s3::primitives::ByteStream;
 use http::Method;
 use plangate_core::digest::Digest;
+use plangate_core::ids::WorkspaceId;
 use plangate_wire::{AdoptAnswer, AdoptRequest};
 
-use crate::api::configuration::workspace_id;
+use crate::api::configuration::{proposed_workspace, workspace_id};
 use crate::api::{Api, RetryPolicy};
 use crate::api::{credentials, random_ids};
 use crate::args::documents::StateCommand;
@@ -32,38 +33,54 @@ pub(crate) fn state(api: &Api<'_>, console: &Console, command: &StateCommand) ->
     let bytes = read_file(file, PLAN_DOCUMENT_LIMIT)?;
     let state = StateFile::parse(bytes, *encrypted).map_err(|detail| invalid(file, detail))?;
     let id = workspace_id(api, workspace)?;
-    let request = AdoptRequest {
-        request_id: random_ids::request_id()?,
-        lineage: state.lineage.clone(),
-        serial: state.serial,
-        digest: Digest::of(&state.bytes),
-    };
-    let path = ["v1", "workspaces", id.as_str(), "adopt"];
-    let answer: AdoptAnswer = api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?;
+    let (lineage, serial, resources, digest) =
+        (state.lineage.clone(), state.serial, state.resources, Digest::of(&state.bytes));
     console.status("writing the state");
-    let version = write(&answer, state.bytes);
+    let written = adopt(api, &id, state);
     console.clear_status();
-    let version = version?;
+    let Written::Created(version) = written? else {
+        return Err(CliError::StateNotWritten("the workspace has a state already, and it was not changed".to_owned()));
+    };
     if console.json {
         console.out_json(&serde_json::json!({
-            "workspace": id, "lineage": state.lineage, "serial": state.serial, "resources": state.resources,
-            "digest": request.digest, "version_id": version
+            "workspace": id, "lineage": lineage, "serial": serial, "resources": resources, "digest": digest, "version_id": version
         }))?;
     }
-    let resources = state.resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
-    console.note(&format!(
-        "{id} has adopted {resources}, serial {} of lineage {}",
-        state.serial,
-        inert(&state.lineage)
-    ));
+    let resources = resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
+    console.note(&format!("{id} has adopted {resources}, serial {serial} of lineage {}", inert(&lineage)));
     console.note(&format!(
         "next: `plangate propose FOLDER --workspace {id} --plan-only --watch` shows whether anything would change"
     ));
     Ok(Exit::Success)
 }
 
-/// Creates the state object, under the role of the workspace that can do only this. Returns the version of the object.
-fn write(answer: &AdoptAnswer, bytes: Vec<u8>) -> Result<Option<String>, CliError> {
+/// What became of a state.
+#[derive(Debug)]
+pub(crate) enum Written {
+    /// It is the workspace's state, with this version of the object.
+    Created(Option<String>),
+    /// The workspace has a state that no plan has read yet. That one stays.
+    Exists,
+}
+
+/// Records the adoption, and writes the state.
+///
+/// # Errors
+/// The API refuses, or the state cannot be written.
+pub(crate) fn adopt(api: &Api<'_>, id: &WorkspaceId, state: StateFile) -> Result<Written, CliError> {
+    let StateFile { bytes, lineage, serial, resources } = state;
+    // An engine workspace cannot be planned without a state.
+    if resources == Some(0) && !proposed_workspace(api, id.as_str())?.has_engine_workspace {
+        let detail = "it has no resources, so there is nothing to adopt: propose the configuration";
+        return Err(CliError::StateNotWritten(detail.to_owned()));
+    }
+    let request = AdoptRequest { request_id: random_ids::request_id()?, lineage, serial, digest: Digest::of(&bytes) };
+    let path = ["v1", "workspaces", id.as_str(), "adopt"];
+    write(&api.send(&Method::POST, &path, &request, RetryPolicy::Idempotent)?, bytes)
+}
+
+/// Creates the state object, under the role of the workspace that can do only this.
+fn write(answer: &AdoptAnswer, bytes: Vec<u8>) -> Result<Written, CliError> {
     let AdoptAnswer { role, state } = answer;
     let (runtime, config) = credentials::load(Some(&state.region))?;
     runtime.block_on(async {
@@ -78,14 +95,18 @@ fn write(answer: &AdoptAnswer, bytes: Vec<u8>) -> Result<Option<String>, CliErro
         let request = aws_sdk_s3::Client::from_conf(config).put_object().bucket(&state.bucket).key(&state.key);
         // The object is only created, never replaced.
         let request = request.if_none_match("*").content_type("application/json").body(ByteStream::from(bytes));
-        let written = request.send().await.map_err(|error| {
-            let code = error.as_service_error().and_then(|error| error.code()).unwrap_or("no answer");
-            CliError::StateNotWritten(if code == "PreconditionFailed" {
-                "the workspace has a state already, and it was not changed".to_owned()
-            } else {
-                format!("S3 refused it ({})", inert(code))
-            })
-        })?;
-        Ok(written.version_id)
+        let error = match request.send().await {
+            Ok(written) => return Ok(Written::Created(written.version_id)),
+            Err(error) => error,
+        };
+        let detail = match error.as_service_error().and_then(|error| error.code()).unwrap_or("no answer") {
+            "PreconditionFailed" => return Ok(Written::Exists),
+            "AccessDenied" => format!(
+                "S3 refused it (AccessDenied): `make install` sets the parameter StateKey of the workspace's stack, which has to be `{}`",
+                inert(&state.key)
+            ),
+            code => format!("S3 refused it ({})", inert(code)),
+        };
+        Err(CliError::StateNotWritten(detail))
     })
 }

@@ -28,6 +28,17 @@ fn find(configured: Option<PathBuf>, search_path: Option<&OsStr>, workspace: Opt
     names.iter().find_map(|name| folders.iter().map(|folder| folder.join(name)).find(|file| is_executable(file)))
 }
 
+/// The engine of this machine. `workspace` is the preferred one.
+pub(crate) fn local_engine(workspace: Option<EngineName>) -> Option<PathBuf> {
+    let program = find(setting("PLANGATE_ENGINE"), std::env::var_os("PATH").as_deref(), workspace)?;
+    // It is started in other folders.
+    if program.components().count() > 1 { std::path::absolute(program).ok() } else { Some(program) }
+}
+
+fn setting(name: &str) -> Option<PathBuf> {
+    std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
+}
+
 fn is_executable(file: &Path) -> bool {
     use std::os::unix::fs::PermissionsExt as _;
     file.metadata().is_ok_and(|metadata| metadata.is_file() && metadata.permissions().mode() & 0o111 != 0)
@@ -139,10 +150,9 @@ struct Downloads {
 
 fn download(source: &Source, workspace: Option<&ProposedWorkspace>, console: &Console) -> Result<Downloads, CliError> {
     let limits = Limits::default();
-    let setting = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     let name = workspace.and_then(|workspace| workspace.engine);
     let known = name.map(Dialect::from);
-    let Some(engine) = find(setting("PLANGATE_ENGINE"), std::env::var_os("PATH").as_deref(), name) else {
+    let Some(engine) = local_engine(name) else {
         return Ok(Downloads { has_engine: false, modules: CapturedModules::none(), lock_file: None });
     };
     console.status(&format!("packing {}", inert(&source.planned().to_string_lossy())));

@@ -26,11 +26,7 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
     let limits = Limits::default();
     let Some(unit) = Unit::read(&source, &limits)? else { return Ok(source) };
     let workspace = purpose.map(|(_, workspace, _)| workspace);
-    let named = std::env::var_os("PLANGATE_TERRAGRUNT").filter(|name| !name.is_empty());
-    // Terragrunt starts in another folder.
-    let program = named.map_or("terragrunt".into(), PathBuf::from);
-    let program =
-        if program.components().count() > 1 { std::path::absolute(&program).unwrap_or(program) } else { program };
+    let program = local_terragrunt();
     let stand_in =
         std::env::current_exe().map_err(|error| CliError::Machine(format!("cannot find this program: {error}")))?;
     let engine = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
@@ -56,6 +52,14 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
     }
     causes.iter().for_each(|cause| console.note(&format!("note: {cause}")));
     Ok(source)
+}
+
+/// The Terragrunt of this machine.
+pub(crate) fn local_terragrunt() -> PathBuf {
+    let named = std::env::var_os("PLANGATE_TERRAGRUNT").filter(|name| !name.is_empty());
+    // Terragrunt starts in another folder.
+    let program = named.map_or("terragrunt".into(), PathBuf::from);
+    if program.components().count() > 1 { std::path::absolute(&program).unwrap_or(program) } else { program }
 }
 
 /// The outputs of a workspace. They are empty if it has published none.

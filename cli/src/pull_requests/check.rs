@@ -214,7 +214,7 @@ impl Explanation {
 }
 
 /// A folder for people: the top is `.`.
-pub(super) fn shown(folder: &str) -> &str {
+pub(crate) fn shown(folder: &str) -> &str {
     if folder.is_empty() { "." } else { folder }
 }
 
@@ -231,7 +231,7 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     }
     let cell = |_: usize, _: usize, cell: &str| cell.to_owned();
     let mut text = if rows.is_empty() {
-        "No `plangate.yaml` assigns folders to workspaces yet (docs/guides/repositories.md).\n".to_owned()
+        "No `plangate.yaml` assigns folders to workspaces yet: `plangate repo init` writes it.\n".to_owned()
     } else {
         table(&["FOLDER", "WORKSPACE", "RULE"], &rows, cell, |name| paint.tone(Tone::Dim, name))
     };

@@ -160,10 +160,13 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         }
         let is_assigned_anew = change.is_merged && {
             let rule = former.rule(folder).ok().flatten();
-            // The order changes no plan.
-            let after = &workspace.assignment.after;
+            // These change no plan.
+            let Assignment { after, backend_config, .. } = &workspace.assignment;
             let mut former = rule.into_iter().flat_map(|rule| rule.assignments);
-            !former.any(|former| Assignment { after: after.clone(), ..former } == workspace.assignment)
+            !former.any(|former| {
+                Assignment { after: after.clone(), backend_config: backend_config.clone(), ..former }
+                    == workspace.assignment
+            })
         };
         let source = Source::of_repository(top, folder, &limits)?.including(included(&settings));
         let fixed = workspace

@@ -14,7 +14,7 @@ use crate::files::text_file::read_text;
 use crate::files::yaml::{self, Spanned, YamlError};
 
 /// The maximum size of the settings, in bytes.
-const LIMIT: u64 = 1024 * 1024;
+pub(crate) const LIMIT: u64 = 1024 * 1024;
 
 /// A file with settings.
 #[derive(Debug, Clone, PartialEq, Eq)]

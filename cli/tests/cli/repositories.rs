@@ -89,7 +89,13 @@ fn answer(request: &Request, published: Option<bool>) -> Reply {
 }
 
 /// Runs a command in `folder`, with git and without an engine.
-fn repo(gate: Option<&Gate>, repository: &Repository, folder: &Path, arguments: &[&str], job: &[(&str, &str)]) -> Said {
+pub(crate) fn repo(
+    gate: Option<&Gate>,
+    repository: &Repository,
+    folder: &Path,
+    arguments: &[&str],
+    job: &[(&str, &str)],
+) -> Said {
     let home = tempfile::tempdir().unwrap();
     let address = gate.map(|gate| gate.address());
     let variables = [&[("PATH", repository.programs.path().to_str().unwrap())], job].concat();

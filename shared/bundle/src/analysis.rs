@@ -6,3 +6,4 @@ pub(crate) mod pattern;
 pub(crate) mod possible;
 pub(crate) mod reads;
 pub(crate) mod scope;
+pub(crate) mod states;

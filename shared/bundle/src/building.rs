@@ -16,6 +16,7 @@ mod packages;
 pub(crate) mod questions;
 mod read_files;
 pub(crate) mod repository;
+pub(crate) mod root_module;
 pub(crate) mod scan;
 pub(crate) mod source;
 pub(crate) mod terragrunt;

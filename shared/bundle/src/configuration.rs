@@ -1,5 +1,6 @@
 //! Reads a configuration as the engines do.
 
+pub(crate) mod backend;
 pub(crate) mod check;
 pub(crate) mod config;
 mod dynamic_blocks;

@@ -1,6 +1,5 @@
 //! Follows the module calls of a configuration, and finds the paths in all of its modules.
 
-use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -60,8 +59,7 @@ impl Analysis {
         follows_links: bool,
     ) -> Self {
         let mut found = Self::default();
-        let mut modules =
-            Modules { files, given, instances: Vec::new(), known: RefCell::default(), depth: Cell::new(0) };
+        let mut modules = Modules::new(files, given, Vec::new());
         let mut open = vec![(String::new(), files.tree.planned.clone(), None::<(usize, String)>)];
         while let Some((key, folder, caller)) = open.pop() {
             let number = modules.instances.len();

@@ -15,6 +15,9 @@ use crate::hcl::syntax::{Call, Expression, For, Operator};
 /// The most expressions inside each other, including those that they refer to. A deeper one is unknown.
 const DEPTH: usize = 96;
 
+/// Among the values of variables, the name under which the engine workspace can be given. No variable can have it.
+pub(crate) const ENGINE_WORKSPACE: &str = "terraform.workspace";
+
 /// The planned folder, or one call of a module.
 pub(crate) struct Instance {
     pub(crate) folder: String,
@@ -25,7 +28,7 @@ pub(crate) struct Instance {
 }
 
 /// A whole configuration.
-pub(super) struct Modules<'a> {
+pub(crate) struct Modules<'a> {
     pub(super) files: Files<'a>,
     /// The values for the variables of the planned folder.
     pub(super) given: &'a BTreeMap<String, Expression>,
@@ -50,7 +53,11 @@ fn any() -> Possible {
     Possible::text(ANY)
 }
 
-impl Modules<'_> {
+impl<'a> Modules<'a> {
+    pub(crate) fn new(files: Files<'a>, given: &'a BTreeMap<String, Expression>, instances: Vec<Instance>) -> Self {
+        Self { files, given, instances, known: RefCell::default(), depth: Cell::new(0) }
+    }
+
     pub(super) fn scope(&self, number: usize, block: &str) -> Option<Scope<'_>> {
         let instance = self.instances.get(number)?;
         Some(Scope { modules: self, number, instance, block: block.to_owned(), names: BTreeMap::new() })
@@ -80,7 +87,7 @@ impl Modules<'_> {
         block != "locals" && self.argument(number, block, "count").is_some_and(|count| count.exact() == Some("0"))
     }
 
-    fn index(&self, whole: &Possible, keys: &Possible) -> Possible {
+    pub(super) fn index(&self, whole: &Possible, keys: &Possible) -> Possible {
         if keys.texts().count() > KEYS || !keys.texts().all(is_exact) {
             return whole.items();
         }
@@ -245,6 +252,9 @@ impl Scope<'_> {
             ("path", "module") => Possible::text(relative(planned, &instance.folder)),
             ("path", "root") => Possible::text("."),
             ("path", _) => Possible::text(format!("{TOP}/{planned}").trim_end_matches('/')),
+            ("terraform" | "tofu", "workspace") if modules.given.contains_key(ENGINE_WORKSPACE) => {
+                self.value(modules.given.get(ENGINE_WORKSPACE)?)
+            }
             ("terraform" | "tofu" | "count", _) => Possible::text(SOME),
             ("each", name) => {
                 let collection = modules.argument(number, &self.block, "for_each")?;

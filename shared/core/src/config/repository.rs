@@ -20,7 +20,7 @@ pub struct RepositorySettings {
     #[schemars(with = "Option<Vec<String>>")]
     pub include: Vec<String>,
     /// The workspaces of each folder. In a folder, `*` is any name or part of a name, and the same text replaces a `*`
-    /// in the workspace, its `var_files` and `after`. A folder that is named itself wins over patterns, and of these the one
+    /// in the workspace, its `var_files`, `after` and `backend_config`. A folder that is named itself wins over patterns, and of these the one
     /// with the fewest `*`.
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<BTreeMap<String, Workspaces>>")]
@@ -100,6 +100,10 @@ pub struct Assignment {
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_several")]
     #[schemars(with = "Option<Names>")]
     pub after: Vec<String>,
+    /// What the engine needs as `-backend-config` to find the state outside of plangate: files, relative to the folder, or
+    /// `NAME=VALUE`. Only `repo init` and `repo adopt` read it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backend_config: Vec<String>,
 }
 
 // With serde's own code for untagged enums, an error would name neither the field nor its line.
@@ -223,6 +227,7 @@ impl RepositorySettings {
             workspace: fill(&assignment.workspace, &captured),
             var_files: assignment.var_files.iter().map(|file| fill(file, &captured)).collect(),
             variables: assignment.variables,
+            backend_config: assignment.backend_config.iter().map(|entry| fill(entry, &captured)).collect(),
             after: assignment.after.iter().map(|name| fill(name, &captured)).collect(),
         };
         Ok(Some(Rule { pattern, assignments: assignments.into_iter().map(filled).collect() }))

@@ -1,7 +1,7 @@
 //! Starts the proposer's Terragrunt. Nothing that it prints is passed on, because its errors quote values.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::{env, fs, io};
 
 use regex::Regex;
@@ -44,42 +44,56 @@ impl Terragrunt<'_> {
         std::os::unix::fs::symlink(self.stand_in, &stand_in)
             .and_then(|()| fs::write(scratch.join(VERSION_FILE), version))
             .map_err(BundleError::io("write", scratch))?;
-        let mut command = Command::new(self.program);
+        let mut command = command(self.program, unit, mirror)?;
         command.args(["run", "--non-interactive", "--no-color", "--tf-path"]).arg(stand_in);
         command.arg("--download-dir").arg(cache).args(["--", "plan"]);
-        let folder = mirror.path(&unit.disk());
-        command.env("PWD", &folder).current_dir(folder).stdin(Stdio::null()).stdout(Stdio::null());
-        for name in env::vars_os().filter_map(|(name, value)| name.into_string().ok().filter(|_| !value.is_empty())) {
-            let Some(setting) = name.strip_prefix("TG_").or_else(|| name.strip_prefix("TERRAGRUNT_")) else { continue };
-            if REFUSED.contains(&setting) {
-                return Err(BundleError::unit(format!(
-                    "`{name}` changes the unit, and a bundle has only what the repository says: unset it"
-                )));
-            }
-            // Others could create the old backend, or run further units.
-            if !unit.found.environment.contains(&name) || setting.contains("BOOTSTRAP") {
-                command.env_remove(name);
-            }
-        }
+        command.stdout(Stdio::null());
         if !self.may_ask {
             questions::forbid(&mut command);
         }
-        let ended = command.output().map_err(|error| match error.kind() {
+        let ended = output(&mut command)?;
+        let call = fs::read(scratch.join(CALL_FILE)).ok().and_then(|bytes| serde_json::from_slice::<Call>(&bytes).ok());
+        call.filter(|_| ended.status.success()).ok_or_else(|| failure(unit, &ended, "plan"))
+    }
+}
+
+/// Terragrunt in the unit's folder of the mirror.
+pub(super) fn command(program: &Path, unit: &Unit, mirror: &Mirror<'_>) -> Result<Command, BundleError> {
+    let mut command = Command::new(program);
+    let folder = mirror.path(&unit.disk());
+    command.env("PWD", &folder).current_dir(folder).stdin(Stdio::null());
+    for name in env::vars_os().filter_map(|(name, value)| name.into_string().ok().filter(|_| !value.is_empty())) {
+        let Some(setting) = name.strip_prefix("TG_").or_else(|| name.strip_prefix("TERRAGRUNT_")) else { continue };
+        if REFUSED.contains(&setting) {
+            return Err(BundleError::unit(format!(
+                "`{name}` changes the unit, and a bundle has only what the repository says: unset it"
+            )));
+        }
+        // Others could create the old backend, or run further units.
+        if !unit.found.environment.contains(&name) || setting.contains("BOOTSTRAP") {
+            command.env_remove(name);
+        }
+    }
+    Ok(command)
+}
+
+pub(super) fn output(command: &mut Command) -> Result<Output, BundleError> {
+    command.output().map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => BundleError::unit(
                 "the folder is a Terragrunt unit, and `terragrunt` was not found: install 1.0 or later, or set PLANGATE_TERRAGRUNT",
             ),
-            _ => BundleError::io("start", self.program)(error),
-        })?;
-        let call = fs::read(scratch.join(CALL_FILE)).ok().and_then(|bytes| serde_json::from_slice::<Call>(&bytes).ok());
-        call.filter(|_| ended.status.success()).ok_or_else(|| {
-            let cause = cause(unit, &String::from_utf8_lossy(&ended.stderr)).map(|cause| format!(" ({cause})"));
-            BundleError::unit(format!(
-                "Terragrunt has not rendered the unit{}. Its error can quote secrets, so it is not shown: run `terragrunt plan` in `{}` to see it",
-                cause.unwrap_or_default(),
-                if unit.folder().is_empty() { "." } else { unit.folder() }
-            ))
+            _ => BundleError::io("start", command.get_program())(error),
         })
-    }
+}
+
+/// The error for a Terragrunt that has `ended` without a result. `name` is the command that shows more.
+pub(super) fn failure(unit: &Unit, ended: &Output, name: &str) -> BundleError {
+    let cause = cause(unit, &String::from_utf8_lossy(&ended.stderr)).map(|cause| format!(" ({cause})"));
+    BundleError::unit(format!(
+        "Terragrunt has not rendered the unit{}. Its error can quote secrets, so it is not shown: run `terragrunt {name}` in `{}` to see it",
+        cause.unwrap_or_default(),
+        if unit.folder().is_empty() { "." } else { unit.folder() }
+    ))
 }
 
 /// As much of Terragrunt's error as is sure to have no value.

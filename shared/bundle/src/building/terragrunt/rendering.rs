@@ -5,6 +5,8 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
 
+use tempfile::TempDir;
+
 use super::dependencies::Published;
 use super::inputs::Inputs;
 use super::mirror::Mirror;
@@ -34,20 +36,7 @@ impl Unit {
                 refusals.iter().map(|one| format!("{}: {}", one.place, one.message)).chain(self.unset_variables());
             return Err(BundleError::unit(Vec::from_iter(causes).join("; ")));
         }
-        let temporary = std::env::temp_dir();
-        let scratch =
-            tempfile::Builder::new().prefix("plangate-unit-").permissions(Permissions::from_mode(0o700)).tempdir();
-        let scratch = scratch.map_err(BundleError::io("create", &temporary))?;
-        let at = fs::canonicalize(scratch.path()).map_err(BundleError::io("read", &temporary))?;
-        // The search would go on above the mirror, where anybody can write.
-        let mut above = at.ancestors().flat_map(|folder| self.found.not_found.iter().map(|name| folder.join(name)));
-        if let Some(file) = above.find(|file| file.exists()) {
-            return Err(BundleError::unit(format!(
-                "`find_in_parent_folders` would find `{}`: set TMPDIR to another folder",
-                file.display()
-            )));
-        }
-
+        let (scratch, at) = self.scratch()?;
         let mut notes = UnitNotes { prevent_destroy: self.prevents_destroy() != Some(false), ..UnitNotes::default() };
         let replacements = self.replace_dependencies(&at.join("dependencies"), published, allows_mocks, &mut notes)?;
         let mirror = Mirror::make(self, &at.join("mirror"), &replacements)?;
@@ -72,6 +61,24 @@ impl Unit {
         let remarks = remarks.into_iter().map(|one| one.message).collect();
         let rendered = Rendered { _scratch: scratch, notes, originals: staging.originals, read, remarks };
         Ok(self.source.clone().with_rendering(staging.top, staging.folder, rendered))
+    }
+
+    /// A private folder for Terragrunt, with its real path.
+    pub(super) fn scratch(&self) -> Result<(TempDir, PathBuf), BundleError> {
+        let temporary = std::env::temp_dir();
+        let scratch =
+            tempfile::Builder::new().prefix("plangate-unit-").permissions(Permissions::from_mode(0o700)).tempdir();
+        let scratch = scratch.map_err(BundleError::io("create", &temporary))?;
+        let at = fs::canonicalize(scratch.path()).map_err(BundleError::io("read", &temporary))?;
+        // The search would go on above the mirror, where anybody can write.
+        let mut above = at.ancestors().flat_map(|folder| self.found.not_found.iter().map(|name| folder.join(name)));
+        if let Some(file) = above.find(|file| file.exists()) {
+            return Err(BundleError::unit(format!(
+                "`find_in_parent_folders` would find `{}`: set TMPDIR to another folder",
+                file.display()
+            )));
+        }
+        Ok((scratch, at))
     }
 
     /// Refuses what a command has written for Terragrunt to read or to copy, such as a decrypted file.

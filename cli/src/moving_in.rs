@@ -1,0 +1,14 @@
+//! `plangate repo init` and `plangate repo adopt`: a repository with existing infrastructure moves into plangate.
+
+pub(crate) mod adopt;
+mod assignments;
+mod deployment;
+mod discovery;
+pub(crate) mod init;
+mod json_object;
+mod layers;
+mod location;
+mod member;
+mod pull;
+mod readers;
+mod selection;

@@ -1,0 +1,168 @@
+//! The workspaces in `deploy.json`, the settings from which `make install` creates them. Values that are there stay.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use plangate_core::config::workspace::{Engine, EngineName};
+use plangate_core::run::purpose::RepositoryName;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::json_object::JsonObject;
+use super::member::Member;
+use super::readers::Readers;
+use super::selection::Selection;
+use crate::error::CliError;
+use crate::files::text_file::{invalid, read_text};
+use crate::proposals::engine::local_engine;
+
+/// The maximum size of the settings, in bytes.
+const LIMIT: u64 = 4 * 1024 * 1024;
+
+/// The settings of a deployment.
+#[derive(Debug)]
+pub(super) struct Deployment<'p> {
+    path: &'p Path,
+    content: JsonObject,
+    has_crlf: bool,
+    known: Known,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Known {
+    region: Option<String>,
+    image: Image,
+    workspaces: BTreeMap<String, KnownWorkspace>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Image {
+    engines: Vec<ImageEngine>,
+}
+
+#[derive(Debug, Deserialize)]
+struct ImageEngine {
+    name: EngineName,
+    version: String,
+}
+
+#[derive(Debug, Deserialize)]
+struct KnownWorkspace {
+    engine: Engine,
+    engine_workspace: Option<String>,
+}
+
+/// What all workspaces of a repository get.
+#[derive(Debug)]
+pub(super) struct Common<'a> {
+    pub(super) repository: Option<&'a RepositoryName>,
+    /// Parameters for the stacks of those in `selection`.
+    pub(super) parameters: Vec<(&'static str, String)>,
+    pub(super) selection: &'a Selection,
+}
+
+impl<'p> Deployment<'p> {
+    /// Reads the settings. A file that does not exist has none.
+    pub(super) fn read(path: &'p Path) -> Result<Self, CliError> {
+        let text = if path.exists() { read_text(path, LIMIT)? } else { b"{}".to_vec() };
+        let text = String::from_utf8(text).map_err(|_| invalid(path, "it is no text in UTF-8"))?;
+        let (has_crlf, text) = (text.contains("\r\n"), text.replace("\r\n", "\n"));
+        let unreadable = |error| invalid(path, format!("{error}; see docs/operate/deploy.md#settings"));
+        let (content, known) = (serde_json::from_str(&text), serde_json::from_str(&text));
+        Ok(Self { path, content: content.map_err(unreadable)?, has_crlf, known: known.map_err(unreadable)? })
+    }
+
+    /// The engine workspace of a workspace. `None` if the settings do not have the workspace.
+    pub(super) fn engine_workspace(&self, name: &str) -> Option<&str> {
+        let known = self.known.workspaces.get(name)?;
+        Some(known.engine_workspace.as_deref().unwrap_or(plangate_bundle::DEFAULT_WORKSPACE))
+    }
+
+    /// Whether `make install` has asked its questions.
+    pub(super) const fn is_complete(&self) -> bool {
+        self.known.region.is_some()
+    }
+
+    /// The text with the settings of `members`. `None` if nothing is missing.
+    pub(super) fn with(
+        &self,
+        members: &[&Member],
+        readers: &Readers,
+        common: &Common<'_>,
+    ) -> Result<Option<String>, CliError> {
+        let (mut content, mut engines) = (self.content.clone(), self.engines());
+        for member in members {
+            let name = member.name();
+            let is_new = !self.known.workspaces.contains_key(name);
+            let engine = is_new.then(|| engine_for(member.root.engine, &mut engines)).transpose()?;
+            let reads = readers.reads.get(name).into_iter().flatten().map(|read| json!(read)).collect();
+            let own = readers.reads.iter().filter(|(_, reads)| reads.iter().any(|read| read.workspace == name));
+            let change = |settings: &mut JsonObject| {
+                if let Some(engine) = &engine {
+                    settings.add("engine", engine);
+                    settings.add("policy", &"default");
+                    member.engine_workspace.iter().for_each(|name| settings.add("engine_workspace", name));
+                    common
+                        .repository
+                        .iter()
+                        .for_each(|name| settings.add("pull_requests", &json!({ "repository": name })));
+                }
+                settings.change("parameters", |parameters| {
+                    self.plan_policy().filter(|_| is_new).iter().for_each(|arn| parameters.add("PlanPolicyArns", arn));
+                    if common.selection.covers(&member.folder) {
+                        common.parameters.iter().for_each(|(name, value)| parameters.add(name, value));
+                    }
+                    Ok(())
+                })?;
+                // A person can have led a block to another workspace.
+                let key = |read: &Value| read.get("remote_state").unwrap_or(read).clone();
+                settings.extend("reads", reads, key)?;
+                settings.extend("output_readers", own.map(|(reader, _)| json!(reader)).collect(), Value::clone)
+            };
+            let changed = content.change("workspaces", |workspaces| workspaces.change(name, change));
+            changed.map_err(|detail| invalid(self.path, format!("workspace `{name}`: {detail}")))?;
+        }
+        let text = (content != self.content).then(|| content.text() + "\n");
+        Ok(text.map(|text| if self.has_crlf { text.replace('\n', "\r\n") } else { text }))
+    }
+
+    /// The policy that `make install` gives to the plans of its first workspace. Without a region, it adds this itself.
+    fn plan_policy(&self) -> Option<String> {
+        let region = self.known.region.as_deref()?;
+        let partitions = [("cn-", "aws-cn"), ("us-gov-", "aws-us-gov"), ("eusc-", "aws-eusc")];
+        let partition = partitions.iter().find(|(start, _)| region.starts_with(start)).map_or("aws", |(_, name)| name);
+        Some(format!("arn:{partition}:iam::aws:policy/ReadOnlyAccess"))
+    }
+
+    fn engines(&self) -> Vec<Engine> {
+        let image = self.known.image.engines.iter().map(|one| Engine { name: one.name, version: one.version.clone() });
+        image.chain(self.known.workspaces.values().map(|workspace| workspace.engine.clone())).collect()
+    }
+}
+
+/// The engine for a folder: one of `engines`, otherwise that of this machine. The one that its files are written for comes first.
+fn engine_for(wanted: Option<EngineName>, engines: &mut Vec<Engine>) -> Result<Engine, CliError> {
+    let fits = |engine: &&Engine| wanted.is_none_or(|name| engine.name == name);
+    if !engines.iter().any(|engine| fits(&engine)) {
+        engines.extend(local_engine(wanted).and_then(|program| version(&program)));
+    }
+    engines.iter().find(fits).or(engines.first()).cloned().ok_or_else(|| {
+        let next = "install `tofu` or `terraform`, set PLANGATE_ENGINE, or name the settings of your installation with `--settings`";
+        CliError::Usage(format!("no engine is known for the workspaces: {next}"))
+    })
+}
+
+fn version(program: &Path) -> Option<Engine> {
+    let mut command = Command::new(program);
+    let output = command.arg("version").env("CHECKPOINT_DISABLE", "1").stdin(Stdio::null()).output().ok()?;
+    String::from_utf8_lossy(&output.stdout).lines().find_map(|line| {
+        let (name, version) = line.split_once(" v")?;
+        Some(Engine {
+            name: serde_json::from_value(name.to_lowercase().into()).ok()?,
+            version: version.trim().to_owned(),
+        })
+    })
+}

@@ -1,0 +1,120 @@
+//! What `plangate repo init` has found and written.
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use serde::Serialize;
+
+use super::Survey;
+use crate::args::repo::RepoInit;
+use crate::error::CliError;
+use crate::format::{count, inert, shell_word, table};
+use crate::moving_in::member::{Member, listed};
+use crate::moving_in::readers::{Blocks, Readers};
+use crate::output::console::Console;
+use crate::output::style::Tone;
+use crate::pull_requests::check::shown;
+
+/// The output with `--json`.
+#[derive(Debug, Serialize)]
+pub(super) struct Report<'a> {
+    workspaces: Vec<Workspace<'a>>,
+    /// The folders that get no workspace or no settings yet.
+    left_out: Vec<Note<'a>>,
+    /// The folders that nothing calls, and that look like modules.
+    modules: &'a [String],
+    remote_state_blocks: &'a Blocks,
+    notes: Vec<Note<'a>>,
+    written: &'a [PathBuf],
+}
+
+#[derive(Debug, Serialize)]
+struct Workspace<'a> {
+    folder: &'a str,
+    name: &'a str,
+    /// Whether the command has assigned it.
+    new: bool,
+    /// Where its state is now.
+    state: Option<String>,
+    reads: BTreeSet<&'a str>,
+}
+
+#[derive(Debug, Serialize)]
+struct Note<'a> {
+    place: &'a str,
+    message: &'a str,
+}
+
+impl<'a> Report<'a> {
+    pub(super) fn new(survey: &'a Survey, readers: &'a Readers, written: &'a [PathBuf]) -> Self {
+        let workspace = |member: &'a Member, new| Workspace {
+            folder: shown(&member.folder),
+            name: member.name(),
+            new,
+            state: member.location().ok(),
+            reads: readers.reads.get(member.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
+        };
+        let assigned = survey.assigned.iter().map(|member| workspace(member, false));
+        let mut workspaces: Vec<_> = assigned.chain(survey.new.iter().map(|member| workspace(member, true))).collect();
+        workspaces.sort_by_key(|workspace| workspace.folder);
+        Self {
+            workspaces,
+            left_out: survey.left_out.iter().map(|(folder, message)| Note { place: shown(folder), message }).collect(),
+            modules: &survey.modules,
+            remote_state_blocks: &readers.blocks,
+            notes: readers.notes.iter().map(|(place, message)| Note { place, message }).collect(),
+            written,
+        }
+    }
+
+    /// `is_installed` is whether the settings are those of an installation.
+    pub(super) fn print(&self, console: &Console, args: &RepoInit, is_installed: bool) -> Result<(), CliError> {
+        if console.json {
+            return console.out_json(self);
+        }
+        let row = |one: &Workspace<'_>| {
+            let reads = Vec::from_iter(one.reads.iter().copied()).join(", ");
+            [one.folder, one.name, one.state.as_deref().unwrap_or("(not known)"), &reads].map(inert).to_vec()
+        };
+        let rows: Vec<Vec<String>> = self.workspaces.iter().map(row).collect();
+        let (cell, heading) = (|_, _, cell: &str| cell.to_owned(), |name: &str| console.paint.tone(Tone::Dim, name));
+        let mut text = table(&["FOLDER", "WORKSPACE", "STATE", "READS"], &rows, cell, heading);
+        if !self.modules.is_empty() {
+            let modules = inert(&listed(self.modules.iter().map(|folder| shown(folder))));
+            text += &format!(
+                "\nThese have no backend, provider or state, and get a workspace only if you name them: {modules}\n"
+            );
+        }
+        for (title, notes) in [("Not worked out:", &self.notes), ("Left out:", &self.left_out)] {
+            text.extend((!notes.is_empty()).then(|| format!("\n{}\n", console.paint.tone(Tone::Bad, title))));
+            text.extend(notes.iter().map(|note| format!("  {}: {}\n", inert(note.place), inert(note.message))));
+        }
+        let Blocks { mapped, unmapped, .. } = self.remote_state_blocks;
+        text += &format!(
+            "\n{}, {} new. {mapped} of {} mapped. Remote modules were not read.\n",
+            count(self.workspaces.len() as u64, "workspace"),
+            self.workspaces.iter().filter(|workspace| workspace.new).count(),
+            count((mapped + unmapped) as u64, "remote-state block"),
+        );
+        text.extend(self.written.iter().map(|path| format!("Wrote {}.\n", inert(&path.to_string_lossy()))));
+        text.extend(self.written.is_empty().then_some("No file has changed.\n"));
+        text.extend((!self.workspaces.is_empty()).then(|| next_steps(args, is_installed)));
+        console.out(&text)
+    }
+}
+
+fn next_steps(args: &RepoInit, is_installed: bool) -> String {
+    let settings = std::fs::canonicalize(&args.settings).unwrap_or_else(|_| args.settings.clone());
+    let missing = [
+        (args.adopter.is_empty(), "`--adopter ARN` names the role that adopts their states"),
+        // Otherwise `make install` asks for it.
+        (args.apply_policy.is_empty() && is_installed, "`--apply-policy ARN` permits their applies"),
+    ];
+    let missing =
+        missing.iter().filter(|(lacks, _)| *lacks).map(|(_, how)| format!("  If the workspaces lack it: {how}\n"));
+    format!(
+        "\nNext:\n{}  plangate repo check\n  make install SETTINGS={}    # in your clone of plangate\n  plangate repo adopt\n",
+        String::from_iter(missing),
+        inert(&shell_word(&settings.to_string_lossy()))
+    )
+}

@@ -1,0 +1,99 @@
+//! A workspace of the repository, with the state that its folder has outside of plangate.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unit, Unlocated, Value};
+use plangate_core::config::repository::Assignment;
+use plangate_core::config::workspace::WorkspaceSpec;
+
+use super::location::location;
+use crate::error::CliError;
+use crate::repository::assigned_values;
+
+/// The fields of a workspace that decide what its configuration evaluates to.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Setup {
+    engine_workspace: Option<String>,
+    var_files: Vec<String>,
+    variables: BTreeMap<String, serde_json::Value>,
+    /// The program that tells the backend of a unit. Without it, only the unit's files are read.
+    terragrunt: Option<PathBuf>,
+}
+
+impl Setup {
+    pub(super) fn of(spec: &WorkspaceSpec, terragrunt: Option<PathBuf>) -> Self {
+        let WorkspaceSpec { engine_workspace, var_files, variables, .. } = spec.clone();
+        Self { engine_workspace, var_files, variables, terragrunt }
+    }
+
+    /// That of a new workspace.
+    pub(super) fn of_engine_workspace(name: &str) -> Self {
+        Self { engine_workspace: (name != DEFAULT_WORKSPACE).then(|| name.to_owned()), ..Self::default() }
+    }
+}
+
+/// A folder with one of its workspaces.
+#[derive(Debug, Clone)]
+pub(super) struct Member {
+    /// Relative to the top.
+    pub(super) folder: String,
+    pub(super) assignment: Assignment,
+    pub(super) engine_workspace: Option<String>,
+    pub(super) root: RootModule,
+    /// If it is a Terragrunt unit, the folders whose outputs it reads.
+    pub(super) unit_sources: Option<BTreeSet<String>>,
+}
+
+impl Member {
+    /// Evaluates the folder for a workspace.
+    pub(super) fn read(top: &Path, folder: &str, assignment: Assignment, setup: Setup) -> Result<Self, CliError> {
+        let (limits, Setup { engine_workspace, var_files, variables, terragrunt }) = (Limits::default(), setup);
+        let source = Source::of_repository(top, folder, &limits)?;
+        let backend_config = assignment.backend_config.iter().map(|entry| match entry.split_once('=') {
+            Some((name, value)) => Ok(Value::Variable { name: name.trim().to_owned(), value: value.to_owned() }),
+            None => source.value_file(entry, &limits),
+        });
+        let backend_config = backend_config.collect::<Result<Vec<_>, _>>()?;
+        let values = assigned_values(&source, &assignment)?;
+        let source = source.with_values(values).with_variable_files(var_files).with_workspace_values(variables);
+        let workspace = engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
+        let unit = Unit::read(&source, &limits)?;
+        let root = match &unit {
+            Some(unit) => unit.root_module(workspace, terragrunt.as_deref(), &limits)?,
+            None => RootModule::read(&source, workspace, &backend_config, &limits)?,
+        };
+        Ok(Self {
+            folder: folder.to_owned(),
+            assignment,
+            engine_workspace,
+            root,
+            unit_sources: unit.as_ref().map(Unit::sources),
+        })
+    }
+
+    /// The workspace, as `plangate.yaml` names it.
+    pub(super) fn name(&self) -> &str {
+        &self.assignment.workspace
+    }
+
+    /// Where its state is.
+    pub(super) fn location(&self) -> Result<String, Unlocated> {
+        let state = self.root.backend.state(self.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE))?;
+        Ok(location(&state, &self.folder))
+    }
+}
+
+/// The members by the locations of their states. Several at one location would manage the same resources.
+pub(super) fn by_location<'m>(members: impl IntoIterator<Item = &'m Member>) -> BTreeMap<String, Vec<&'m Member>> {
+    let mut found: BTreeMap<String, Vec<&Member>> = BTreeMap::new();
+    for member in members {
+        member.location().into_iter().for_each(|location| found.entry(location).or_default().push(member));
+    }
+    found
+}
+
+/// Names in a message.
+pub(super) fn listed<'n>(names: impl IntoIterator<Item = &'n str>) -> String {
+    format!("`{}`", Vec::from_iter(BTreeSet::from_iter(names)).join("`, `"))
+}

@@ -1,0 +1,114 @@
+//! Compares the states that root modules read with the backends of the others.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_core::config::reads::RemoteState;
+use plangate_core::ordering::Graph;
+use serde::Serialize;
+
+use super::location::location;
+use super::member::{Member, by_location, listed};
+
+/// An entry of `reads` in the settings of a deployment.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub(super) struct Read {
+    /// By name or id.
+    pub(super) workspace: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    remote_state: Option<RemoteState>,
+}
+
+/// What became of the `terraform_remote_state` blocks. A block counts for each workspace that has it.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct Blocks {
+    /// All states of these have a workspace.
+    pub(super) mapped: usize,
+    pub(super) unmapped: usize,
+    /// These have no instance.
+    pub(super) unused: usize,
+}
+
+/// Who reads whom.
+#[derive(Debug, Default)]
+pub(super) struct Readers {
+    /// By the name of the reader.
+    pub(super) reads: BTreeMap<String, Vec<Read>>,
+    pub(super) blocks: Blocks,
+    /// What could not be worked out, each with its place.
+    pub(super) notes: BTreeSet<(String, String)>,
+}
+
+impl Readers {
+    pub(super) fn of(members: &[Member]) -> Self {
+        let (mut found, owners) = (Self::default(), by_location(members));
+        for member in members {
+            let mut reads = Vec::new();
+            for block in &member.root.remote_states {
+                let mut is_mapped = true;
+                for state in &block.states {
+                    let state = state.as_ref().map_err(|cause| {
+                        format!("{cause}: give the values under `var_files` in `plangate.yaml`, or write the entry of `reads` yourself")
+                    });
+                    match state.and_then(|state| read(member, state, &owners)) {
+                        Ok(read) => reads.extend((!reads.contains(&read)).then_some(read)),
+                        Err(note) => {
+                            found.notes.insert((block.place.clone(), note));
+                            is_mapped = false;
+                        }
+                    }
+                }
+                let Blocks { mapped, unmapped, unused } = &mut found.blocks;
+                *match (block.states.is_empty(), is_mapped) {
+                    (true, _) => unused,
+                    (_, true) => mapped,
+                    (_, false) => unmapped,
+                } += 1;
+            }
+            for folder in member.unit_sources.iter().flatten() {
+                match Vec::from_iter(members.iter().filter(|source| source.folder == *folder)).as_slice() {
+                    [source] => reads.push(Read { workspace: source.name().to_owned(), remote_state: None }),
+                    _ => {
+                        let note = format!("its dependency `{folder}` needs exactly one workspace in `plangate.yaml`");
+                        found.notes.insert((member.folder.clone(), note));
+                    }
+                }
+            }
+            found.reads.insert(member.name().to_owned(), reads);
+        }
+        found
+    }
+
+    /// Each workspace with those that it reads.
+    pub(super) fn graph(&self) -> Graph<String> {
+        let sources = |reads: &[Read]| reads.iter().map(|read| read.workspace.clone()).collect();
+        self.reads.iter().map(|(name, reads)| (name.clone(), sources(reads))).collect()
+    }
+}
+
+fn read(reader: &Member, state: &RemoteState, owners: &BTreeMap<String, Vec<&Member>>) -> Result<Read, String> {
+    let place = location(state, &reader.folder);
+    let owner = match owners.get(&place).map(Vec::as_slice).unwrap_or_default() {
+        [] => return Err(format!("no workspace here has the state `{place}`, so the block keeps reading it there")),
+        [owner] if owner.name() == reader.name() => {
+            return Err(format!(
+                "it reads its own state `{place}`, which will become outdated: refer to the resources instead"
+            ));
+        }
+        [owner] => owner,
+        several => {
+            return Err(format!("{} have the same state `{place}`", listed(several.iter().map(|one| one.name()))));
+        }
+    };
+    // An entry fits each block that has at least its settings.
+    let is_caught = |other: &RemoteState| {
+        (&other.backend, &other.workspace) == (&state.backend, &state.workspace)
+            && state.config.iter().all(|(name, value)| other.config.get(name) == Some(value))
+            && location(other, &reader.folder) != place
+    };
+    if reader.root.remote_states.iter().flat_map(|block| block.states.iter().flatten()).any(is_caught) {
+        return Err(
+            "another block has the same settings and further ones: write the default values of these here".to_owned()
+        );
+    }
+    Ok(Read { workspace: owner.name().to_owned(), remote_state: Some(state.clone()) })
+}

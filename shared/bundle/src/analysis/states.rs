@@ -1,0 +1,130 @@
+//! Evaluates the backend of a configuration and its `terraform_remote_state` blocks.
+
+use plangate_core::config::reads::RemoteState;
+use serde_json::Value as Json;
+
+use crate::analysis::possible::{KEYS, Possible, Shape, is_exact};
+use crate::analysis::scope::{Modules, Scope};
+use crate::configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated, naming_settings};
+use crate::hcl::syntax::Body;
+
+/// A `terraform_remote_state` block.
+#[derive(Debug, Clone)]
+pub struct RemoteStateBlock {
+    /// Its file and line.
+    pub place: String,
+    /// The states that its instances can read. None if it has no instance.
+    pub states: Vec<Result<RemoteState, Unlocated>>,
+}
+
+/// The backend of the planned folder, if it or a `generated` file names one. `given` are further settings, the weakest first.
+pub(crate) fn backend(modules: &Modules<'_>, generated: &[Body], given: &[Body]) -> Option<Backend> {
+    let settings =
+        modules.instances.first()?.definition.blocks.get("terraform").into_iter().flatten().map(|(_, block)| block);
+    let settings = settings.chain(generated.iter().flat_map(|file| file.blocks_of("terraform")));
+    let blocks = settings.flat_map(|block| &block.body.blocks);
+    let block = blocks.filter(|block| matches!(block.kind.as_str(), "backend" | "cloud")).last()?;
+    let (mut backend, scope) = (Backend::new(block.label().unwrap_or(&block.kind)), modules.scope(0, "")?);
+    for (name, value) in [&block.body].into_iter().chain(given).flat_map(|body| members(&scope, body)) {
+        backend.set(&name, value);
+    }
+    Some(backend)
+}
+
+/// The arguments and inner blocks of a body, each with its value if that is known.
+fn members(scope: &Scope<'_>, body: &Body) -> Vec<(String, Option<Json>)> {
+    let arguments = body.attributes.iter().map(|one| (one.key.clone(), json(&scope.value(&one.value))));
+    let object = |body| members(scope, body).into_iter().map(|(name, value)| Some((name, value?))).collect();
+    arguments.chain(body.blocks.iter().map(|block| (block.kind.clone(), object(&block.body)))).collect()
+}
+
+/// The only value that is possible. Numbers and booleans are texts, which the engines convert.
+fn json(value: &Possible) -> Option<Json> {
+    match value.only()? {
+        Shape::Null => Some(Json::Null),
+        Shape::Text(text) => is_exact(text).then(|| text.as_str().into()),
+        Shape::Tuple(items) => items.iter().map(json).collect(),
+        Shape::Map(map) => {
+            map.iter().map(|((is_exact, key), value)| is_exact.then_some(key.clone()).zip(json(value))).collect()
+        }
+        Shape::List(_) | Shape::Module(_) | Shape::Resource(..) => None,
+    }
+}
+
+fn alternatives(value: &Possible) -> Vec<Option<Json>> {
+    value.shapes().map(|shape| json(&shape.clone().into())).collect()
+}
+
+/// The blocks of all modules that are at hand.
+pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
+    let mut found = Vec::new();
+    for (number, instance) in modules.instances.iter().enumerate() {
+        for (address, blocks) in &instance.definition.blocks {
+            let Some((file, block)) = blocks.first().filter(|_| address.starts_with("data.terraform_remote_state."))
+            else {
+                continue;
+            };
+            let mut states = Vec::new();
+            for scope in instances(modules, number, address) {
+                let argument = |name: &str| Some(scope.value(instance.definition.argument(address, name)?));
+                for state in read_by(modules, &argument) {
+                    states.extend((!states.contains(&state)).then_some(state));
+                }
+            }
+            found.push(RemoteStateBlock { place: format!("{file}:{}", block.line), states });
+        }
+    }
+    found
+}
+
+/// A scope for each instance of a block. Otherwise the bucket of one instance would be combined with the key of another.
+fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<Scope<'m>> {
+    let caller = |(number, _): &(usize, &str)| {
+        modules.instances.get(*number)?.caller.as_ref().map(|(caller, call)| (*caller, call.as_str()))
+    };
+    let is_off = std::iter::successors(Some((number, address)), caller)
+        .any(|(number, address)| modules.is_switched_off(number, address));
+    let Some(scope) = modules.scope(number, address).filter(|_| !is_off) else { return Vec::new() };
+    let Some(collection) = modules.argument(number, address, "for_each") else { return vec![scope] };
+    let each = |key, value| {
+        let each = Possible::map([(Possible::text("key"), key), (Possible::text("value"), value)]);
+        scope.with([("each".to_owned(), each)])
+    };
+    let mut scopes = Vec::new();
+    for shape in collection.shapes() {
+        let entries = Possible::from(shape.clone()).entries().into_iter();
+        // The keys of a set are its values.
+        let is_map = matches!(shape, Shape::Map(_));
+        scopes.extend(entries.map(|(key, value)| each(if is_map { key } else { value.clone() }, value)));
+    }
+    scopes
+}
+
+/// The states that one instance with these arguments can read.
+fn read_by(modules: &Modules<'_>, argument: &dyn Fn(&str) -> Option<Possible>) -> Vec<Result<RemoteState, Unlocated>> {
+    let unknown = |name: &str| Err(Unlocated::Setting(name.to_owned()));
+    let Some(kind) = argument("backend").and_then(|kind| Some(kind.exact()?.to_owned())) else {
+        return vec![unknown("backend")];
+    };
+    let (config, mut backends) = (argument("config").unwrap_or_default(), vec![Backend::new(&kind)]);
+    for name in naming_settings(&kind).into_iter().flatten().flatten() {
+        let mut values = alternatives(&modules.index(&config, &Possible::text(*name)));
+        if values.len() * backends.len() > KEYS {
+            values = vec![None];
+        }
+        let with = |backend: &Backend, value: &Option<Json>| {
+            let mut backend = backend.clone();
+            backend.set(name, value.clone());
+            backend
+        };
+        if !values.is_empty() {
+            backends = backends.iter().flat_map(|backend| values.iter().map(|value| with(backend, value))).collect();
+        }
+    }
+    let workspaces = alternatives(&argument("workspace").unwrap_or_else(|| Shape::Null.into()));
+    let state = |backend: &Backend, workspace: &Option<Json>| match workspace {
+        Some(name) => backend.state(name.as_str().filter(|name| !name.is_empty()).unwrap_or(DEFAULT_WORKSPACE)),
+        None => unknown("workspace"),
+    };
+    backends.iter().flat_map(|backend| workspaces.iter().map(|workspace| state(backend, workspace))).collect()
+}

@@ -1,0 +1,104 @@
+//! A backend, and the settings by which it names a state.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_core::config::reads::RemoteState;
+use serde_json::Value;
+
+/// The engine workspace that every backend has.
+pub const DEFAULT_WORKSPACE: &str = "default";
+
+/// Where a root module keeps its state.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Backend {
+    /// The type, such as `s3`, or `cloud` for such a block.
+    pub kind: String,
+    /// The known settings. They can be credentials.
+    pub config: BTreeMap<String, Value>,
+    /// The names of the other settings.
+    pub unknown: BTreeSet<String>,
+}
+
+/// Shows no settings: they may be secrets.
+impl std::fmt::Debug for Backend {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_tuple("Backend").field(&self.kind).finish()
+    }
+}
+
+/// Why it is not known which state is meant.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Unlocated {
+    /// A setting has no known value.
+    #[error("its `{0}` is not known")]
+    Setting(String),
+    /// The address of such a state can contain credentials, or plangate does not know the type.
+    #[error("plangate cannot compare states of the backend `{0}`")]
+    Kind(String),
+}
+
+/// The settings that name a state: those that are needed, and the others. None of them is a credential.
+pub(crate) fn naming_settings(kind: &str) -> Option<[&'static [&'static str]; 2]> {
+    Some(match kind {
+        "s3" => [&["bucket", "key"], &["workspace_key_prefix"]],
+        "gcs" => [&["bucket"], &["prefix"]],
+        "azurerm" => [&["storage_account_name", "container_name", "key"], &[]],
+        "consul" => [&["path"], &[]],
+        "remote" | "cloud" => [&["organization", "workspaces"], &["hostname"]],
+        "local" => [&[], &["path", "workspace_dir"]],
+        _ => return None,
+    })
+}
+
+impl Backend {
+    /// A backend without settings.
+    pub(crate) fn new(kind: &str) -> Self {
+        Self { kind: kind.to_owned(), config: BTreeMap::new(), unknown: BTreeSet::new() }
+    }
+
+    /// Whether a setting of any backend with this name may be shown and stored.
+    #[must_use]
+    pub fn is_public(setting: &str) -> bool {
+        let naming = ["s3", "gcs", "azurerm", "consul", "remote"].into_iter().filter_map(naming_settings);
+        let others = ["region", "profile", "dynamodb_table", "encrypt", "use_lockfile", "resource_group_name"];
+        others.contains(&setting) || naming.flatten().any(|names| names.contains(&setting))
+    }
+
+    /// Gives a setting another value, or an unknown one.
+    pub(crate) fn set(&mut self, name: &str, value: Option<Value>) {
+        self.config.remove(name);
+        self.unknown.remove(name);
+        match value {
+            Some(Value::Null) => {}
+            Some(value) => self.config.extend([(name.to_owned(), value)]),
+            None => self.unknown.extend([name.to_owned()]),
+        }
+    }
+
+    /// The same backend with the settings of a later block.
+    pub(crate) fn overridden_by(mut self, later: Self) -> Self {
+        later.config.into_iter().for_each(|(name, value)| self.set(&name, Some(value)));
+        later.unknown.iter().for_each(|name| self.set(name, None));
+        self
+    }
+
+    /// Its state for an engine workspace, without credentials.
+    ///
+    /// # Errors
+    /// The settings do not tell.
+    pub fn state(&self, workspace: &str) -> Result<RemoteState, Unlocated> {
+        let [needed, others] = naming_settings(&self.kind).ok_or_else(|| Unlocated::Kind(self.kind.clone()))?;
+        let mut config = BTreeMap::new();
+        for name in needed.iter().chain(others) {
+            match self.config.get(*name) {
+                Some(value) => config.extend([((*name).to_owned(), value.clone())]),
+                None if needed.contains(name) || self.unknown.contains(*name) => {
+                    return Err(Unlocated::Setting((*name).to_owned()));
+                }
+                None => {}
+            }
+        }
+        let workspace = (workspace != DEFAULT_WORKSPACE).then(|| workspace.to_owned());
+        Ok(RemoteState { backend: self.kind.clone(), config, workspace })
+    }
+}

@@ -1,0 +1,103 @@
+"""A repository whose states are in an S3 bucket of its own, and the administrator who moves it into plangate."""
+
+import contextlib
+import json
+import os
+import pathlib
+import secrets
+import shutil
+import subprocess
+import types
+
+from deploy import dist, settings
+from deploy.account import Account
+from deploy.install import steps, workspaces
+from deploy.journal import Journal
+from deploy.release import Release
+from local import deploy
+from local.stack import ACCOUNT, REGION, ROOT
+from people import Answer
+from runs import ACTIONS
+
+
+class Move:
+    """`top` is the checkout, and `bucket` the old backend, which the administrator could also write."""
+
+    def __init__(self, world, folder: pathlib.Path, monkeypatch) -> None:
+        self.world, self.folder, self.top, self.settings = world, folder, folder / "infra", folder / "deploy.json"
+        self.bucket, self.program = f"old-{secrets.token_hex(6)}", deploy.binary("plangate", "dev")
+        for name in ("infra/.git", "scratch", "release"):
+            (folder / name).mkdir(parents=True)
+        s3, engine = world.stack.client("s3"), world.gate.engine
+        s3.create_bucket(Bucket=self.bucket, CreateBucketConfiguration={"LocationConstraint": REGION})
+        # AWS accepts the trust policy of the adopting role alone. The emulator also asks for this.
+        allowed = [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": f"arn:aws:iam::{ACCOUNT}:role/plangate/adopt/*"},
+                   {"Effect": "Allow", "Action": "s3:*", "Resource": f"arn:aws:s3:::{self.bucket}*"}]
+        policy = json.dumps({"Version": "2012-10-17", "Statement": allowed})
+        world.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="move", PolicyDocument=policy)
+        self.settings.write_text(json.dumps({"region": REGION, "stack": world.gate.name, "parameters": {},
+                                             "image": {"engines": [{"name": engine.name, "version": engine.version}]}}))
+        self.variables = {"PLANGATE_ENGINE": engine.path, "TMPDIR": str(folder / "scratch"), "AWS_EC2_METADATA_DISABLED": "true"}
+        monkeypatch.setattr(dist, "PROGRAM", self.program)
+        for name, value in world.stack.environment().items():
+            monkeypatch.setenv(name, value)
+
+    def write(self, files: dict[str, str]) -> None:
+        for name, text in files.items():
+            (self.top / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.top / name).write_text(text)
+
+    def before(self, folder: str, command: str, **variables: str) -> None:
+        """Runs a command as the team did before plangate, in a copy of the checkout."""
+        with contextlib.suppress(FileExistsError):
+            shutil.copytree(self.top, self.folder / "before")
+        environment = {"PATH": os.defpath, "HOME": str(self.folder), "ENGINE": self.world.gate.engine.path, **self.world.stack.environment(), **variables}
+        done = subprocess.run(command, shell=True, cwd=self.folder / "before" / folder, env=environment, capture_output=True, text=True, timeout=120)
+        assert done.returncode == 0, done.stdout + done.stderr
+
+    def types(self, command: str, by: str = "administrator", expect: int = 0, **variables: str) -> Answer:
+        person = self.world.admin if by == "administrator" else self.world.person(by)
+        environment = {**self.world.stack.environment(person.session), **person.environment, **self.variables, **variables}
+        environment["PATH"] = f"{self.program.parent}:{environment['PATH']}"
+        done = subprocess.run(command, shell=True, cwd=self.top, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=240)
+        self.world.heard(command, done.stdout + done.stderr)
+        assert done.returncode == expect, done.stdout + done.stderr
+        return Answer(done.returncode, done.stdout, done.stderr)
+
+    def installs(self) -> dict[str, str]:
+        """Takes the step of `make install` that creates workspaces, and returns their ids. alice and bob get grants."""
+        shutil.copy(ROOT / "infra/workspace.yaml", self.folder / "release")
+        (self.folder / "release/manifest.json").write_text(self.bucket)
+        account, told, release = Account.of(REGION, 0.1), settings.load(self.settings), Release(self.folder / "release", {"version": "test"})
+        account.code_bucket(told.stack)  # the step before has made it
+        one = steps.Installation(account, told, release, [], Journal(account, told.stack), self.settings)
+        one.workspaces = [each for each in workspaces.find(account, told, release, one.administrator()) if each.name in told.workspaces]
+        one.all_workspaces()
+        ids = {each.name: each.identity for each in one.workspaces}
+        for person in ("alice", "bob"):
+            self.world.grant(person, list(ids.values()), ACTIONS)
+        return ids
+
+    def plant(self, ids: dict[str, str], name: str) -> str:
+        """A secret that belongs into the old backend, and into what the workspace `name` seals, once `ids` has it."""
+        def may_hold(place: str) -> bool:
+            sealed, documents = f"s3://plangate-{ids[name]}-{ACCOUNT}", f"s3://{self.world.outputs['ExchangeBucket']}/documents/{ids[name]}/"
+            return place.startswith((f"s3://{self.bucket}/", f"{sealed}/state/", f"{sealed}/artifacts/", documents))
+
+        return str(self.world.plant(types.SimpleNamespace(id=name, made_by=__name__, may_hold_secrets=may_hold)))
+
+    def untouched(self) -> tuple[object, ...]:
+        """All that an adoption must leave as it is: the checkout, the folder for temporary files, and the old backend."""
+        files = {path: path.is_file() and path.read_bytes() for name in ("infra", "scratch") for path in (self.folder / name).rglob("*")}
+        return files, {key: self.world.object(key, self.bucket) for key in self.world.keys("", self.bucket)}
+
+    def completes(self, steps: str) -> list[str]:
+        """Follows the steps that `repo adopt` has printed, and returns the workspaces in their order."""
+        done = []
+        for layer in steps.split("\nLayer ")[1:]:
+            commands = [line for line in layer.splitlines() if line.startswith("  plangate propose")]
+            for run in [self.types(command, by="alice").out.split()[-1] for command in commands]:
+                self.types(f"plangate watch {run} --interval 0.2", by="bob", expect=8)
+                assert "applied" in self.types(f"plangate approve {run} --yes --watch --interval 0.2", by="bob").out
+            done += [command.split()[4] for command in commands]
+        return done
