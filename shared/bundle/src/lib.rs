@@ -25,7 +25,7 @@ pub use building::root_module::RootModule;
 pub use building::source::{SETTINGS_FILE_NAMES, Source};
 pub use building::terragrunt::program::Terragrunt;
 pub use building::terragrunt::stand_in::stand_in_for_engine;
-pub use building::terragrunt::unit::{RemoteState, Unit, units};
+pub use building::terragrunt::unit::Unit;
 pub use building::usage::{Usage, UsageReader, configuration_folders};
 pub use building::variable_file::VariableFile;
 pub use configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated};

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use plangate_bundle::{Limits, Source, UsageReader, configuration_folders, examine, units};
+use plangate_bundle::{Limits, Source, Unit, UsageReader, examine};
 use serde_json::json;
 
 use super::{folder, write};
@@ -48,15 +48,14 @@ inputs = { policy = "${get_repo_root()}/policies/app.json" }
 }
 
 #[test]
-fn units_are_found_with_their_dependencies_and_states() {
+fn a_unit_tells_its_dependencies_and_its_state() {
     let (top, limits) = (repository(), Limits::default());
-    let found = units(top.path(), &configuration_folders(top.path(), &limits).unwrap(), &limits);
-    assert_eq!(Vec::from_iter(found.keys()), ["live/test/app", "live/test/network"]);
-    let app = found["live/test/app"].as_ref().unwrap();
+    let app =
+        Unit::read(&Source::of_repository(top.path(), "live/test/app", &limits).unwrap(), &limits).unwrap().unwrap();
     assert_eq!(Vec::from_iter(app.dependencies()), ["live/shared", "live/test/network"]);
     let state = app.remote_state().unwrap();
     assert_eq!(json!(state.config), json!({"key": "test/app/terraform.tfstate", "region": "eu-west-1"}));
-    assert_eq!((state.backend.as_str(), json!(state.unknown)), ("s3", json!(["bucket", "token"])));
+    assert_eq!((state.kind.as_str(), json!(state.unknown)), ("s3", json!(["bucket", "token"])));
 }
 
 #[test]

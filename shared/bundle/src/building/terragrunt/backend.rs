@@ -104,16 +104,11 @@ impl Unit {
 
     /// What its files tell.
     fn written(&self) -> Additions {
-        let state = self.remote_state();
         let files = self.generated().into_iter().filter(|(name, ..)| name != "remote_state");
         // An expression that nothing defines is unknown.
         let text = |contents: String| contents.replace(GAP, "${unknown}");
         Additions {
-            remote_state: state.map(|state| Backend {
-                kind: state.backend,
-                config: state.config,
-                unknown: state.unknown,
-            }),
+            remote_state: self.remote_state(),
             generated: files.map(|(_, _, contents)| text(contents.partial())).collect(),
             role: None,
         }

@@ -1,14 +1,12 @@
 //! A unit, as far as its files tell.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-
-use serde_json::Value as Json;
 
 use super::evaluation::{Dependency, Findings, clean, evaluate, unit_folder};
 use super::value::{GAP, Value};
 use crate::content::names::{TERRAGRUNT_FILES, UNIT_FILE};
-use crate::{BundleError, Limits, Source};
+use crate::{Backend, BundleError, Limits, Source};
 
 /// The settings of backends that say where a state is, and that are no secrets.
 const LOCATION: [&str; 6] = ["bucket", "key", "region", "workspace_key_prefix", "prefix", "path"];
@@ -30,37 +28,12 @@ impl std::fmt::Debug for Unit {
     }
 }
 
-/// The `remote_state` of a unit.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RemoteState {
-    /// The type of the backend, such as `s3`.
-    pub backend: String,
-    /// Its known settings. Of those that come from the environment, only the location is here, because others can be secrets.
-    pub config: BTreeMap<String, Json>,
-    /// The names of the other settings, such as a bucket that is named by `get_aws_account_id()`.
-    pub unknown: BTreeSet<String>,
-}
-
 /// Where the configuration for the engine comes from.
 pub(super) enum Code {
     /// A folder of this machine that Terragrunt copies, and the module in it.
     Local(PathBuf, PathBuf),
     Remote,
     Unknown,
-}
-
-/// The units among `folders` of the repository at `top`, by their folders. A `terragrunt.hcl` that others include is no unit.
-#[must_use]
-pub fn units(top: &Path, folders: &[String], limits: &Limits) -> BTreeMap<String, Result<Unit, BundleError>> {
-    let repository = Source::alone(top);
-    let read = |folder: &String| {
-        let source = Source::of_repository(top, folder, limits).map(|source| source.beside(&repository));
-        Some((folder.clone(), source.and_then(|source| Unit::read(&source, limits)).transpose()?))
-    };
-    let mut units: BTreeMap<_, _> = folders.iter().filter_map(read).collect();
-    let included: BTreeSet<String> = units.values().flatten().flat_map(Unit::included_folders).collect();
-    units.retain(|folder, _| !included.contains(folder));
-    units
 }
 
 impl Unit {
@@ -101,12 +74,11 @@ impl Unit {
         named.chain(listed).filter_map(|folder| self.in_repository(&folder)).collect()
     }
 
-    /// Its `remote_state`.
+    /// Its `remote_state`. Of the settings that come from the environment, only the location is known, because others can be secrets.
     #[must_use]
-    pub fn remote_state(&self) -> Option<RemoteState> {
+    pub fn remote_state(&self) -> Option<Backend> {
         let block = self.configuration.get("remote_state");
-        let mut state =
-            RemoteState { backend: block.get("backend").exact()?, config: BTreeMap::new(), unknown: BTreeSet::new() };
+        let mut state = Backend::new(&block.get("backend").exact()?);
         let config = block.get("config");
         for (name, value) in config.fields() {
             match value.json().filter(|_| value.all_origins().is_empty() || LOCATION.contains(&name.as_str())) {
