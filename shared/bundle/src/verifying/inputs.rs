@@ -154,7 +154,7 @@ impl<'a> Binder<'a> {
             ));
         }
         let real = published.values.get(output).and_then(|output| part(&output.value, keys));
-        let mocks = self.allows_mocks().then(|| dependency.with_mocks(&published)).unwrap_or_default();
+        let mocks = if self.allows_mocks() { dependency.with_mocks(&published) } else { BTreeMap::new() };
         let value = mocks.get(output).and_then(|output| part(&output.value, keys)).or(real);
         self.inputs.mocked.extend((value != real).then(|| name.to_owned()));
         value.cloned().ok_or_else(|| match &dependency.workspace {

@@ -32,13 +32,16 @@ pub(super) struct File {
     pub(super) body: Body,
 }
 
+/// A file and bytes in it.
+type Span = (PathBuf, Range<usize>);
+
 /// A dependency, after the merge of its blocks.
 pub(super) struct Dependency {
     pub(super) name: String,
     pub(super) arguments: Value,
     /// The folder of the other unit, if it is known.
     pub(super) folder: Option<PathBuf>,
-    pub(super) blocks: Vec<(PathBuf, Range<usize>)>,
+    pub(super) blocks: Vec<Span>,
     /// The outputs that Terragrunt computes with.
     pub(super) computed: BTreeSet<String>,
     /// Whether that can be any of them.
@@ -262,7 +265,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The blocks of a kind in all files of a configuration, merged by their names.
-    fn blocks(&self, frame: &Frame, kind: &str) -> BTreeMap<String, (Value, Vec<(PathBuf, Range<usize>)>)> {
+    fn blocks(&self, frame: &Frame, kind: &str) -> BTreeMap<String, (Value, Vec<Span>)> {
         let mut merged: BTreeMap<String, (Value, Vec<_>)> = BTreeMap::new();
         let strategies = frame.includes.iter().map(|include| (&include.frame, include.strategy == "deep"));
         for (one, is_deep) in [(frame, false)].into_iter().chain(strategies.rev()) {
