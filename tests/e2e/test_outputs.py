@@ -1,10 +1,12 @@
 """Published outputs: who gets them, what is withheld, and what happens when they change or are forged."""
 
 import json
+import subprocess
 
 import pytest
 
 from attackers import refused, role_of, stolen
+from local import deploy
 from local.slack import CHANNEL
 from mischief import exit_code, order_key, receipt_key, replace, task_held
 from patience import moment, wait_until
@@ -32,6 +34,9 @@ output "subnets" {
 output "password" {
   value     = var.database_password
   sensitive = true
+}
+output "typed" {
+  value = slice(tolist([{ (nonsensitive(var.database_password)) = 1 }]), 0, 0)
 }
 output "connection" {
   value = { url = "postgres://shop:${nonsensitive(var.database_password)}@db" }
@@ -79,13 +84,14 @@ def test_outputs_and_addresses_are_read_under_a_grant_and_without_secrets(world,
     alice = world.person("alice")
     outputs = alice.cli("output", network.name).json
     assert {name: one.get("value") for name, one in outputs.items()} == {
-        "vpc": "vpc-one", "subnets": {"a": [1, 2.5], "b": ["x"], "large": 12345678901234567890123}, "password": None, "connection": None}
+        "vpc": "vpc-one", "subnets": {"a": [1, 2.5], "b": ["x"], "large": 12345678901234567890123}, "password": None, "connection": None,
+        "typed": None}
     assert alice.cli("output", network.name, "vpc").json == "vpc-one"
     assert "withheld" in str(alice.cli("output", network.name, "connection", expect=2))
     addresses = alice.cli("state", "list", network.name).json
     assert len(addresses) == 3 and {"terraform_data.vpc", 'terraform_data.subnet["a"]'} < set(addresses)
     for command in (("output",), ("state", "list")):
-        assert world.person("bob").cli(*command, network.name, expect=3).reason == "not-permitted"
+        assert "read-outputs" in world.person("bob").cli(*command, network.name, expect=3).json["error"]["message"]
         assert "--make-current" in str(alice.cli(*command, workspace(grants=OWNERS).name, expect=3))
     world.scan_for_secrets()
 
@@ -128,13 +134,24 @@ def test_a_block_with_one_instance_that_keeps_its_backend_keeps_its_finding(work
     assert all(vpc in json.dumps(run.projection()) for vpc in ("vpc-one", "vpc-own"))
 
 
+def test_a_block_that_only_the_apply_reads_gets_the_outputs_and_needs_a_person(reader):
+    block = BLOCK.replace("  backend", "  depends_on = [terraform_data.first]\n  backend") + 'resource "terraform_data" "first" {}\n'
+    reader.configure(using(f"{OUTPUTS}.vpc", block) + 'output "vpc" {\n  value = terraform_data.cluster.output\n}\n')
+    run = reader.applied().settled()
+    assert "program-execution" in findings(run) and "touches-gate" not in findings(run)
+    assert reader.world.person("alice").cli("output", reader.name, "vpc").json == "vpc-one"
+
+
 def test_using_what_is_withheld_or_not_permitted_fails_the_plan(network, reader):
     for expression, name in ((f"{OUTPUTS}.password", "password"), (f'try({OUTPUTS}["connection"], "none")', "connection"),
-                             (f'lookup({OUTPUTS}, "password", "")', "password"), (f"jsonencode({OUTPUTS})", "connection")):
+                             (f'lookup({OUTPUTS}, "password", "")', "password"), (f"jsonencode({OUTPUTS})", "connection"),
+                             (f'{OUTPUTS}[lower("PASSWORD")]', "connection")):
         reader.configure(using(expression))
         fails(reader.propose("--plan-only"), "output-withheld", f"`{name}`", network.name, "main.tf")
     reader.configure(using(f"{OUTPUTS}.gateway"))
-    fails(reader.propose("--plan-only"), "outputs-unavailable", "`gateway`")
+    fails(reader.propose("--plan-only"), "outputs-unavailable", "`gateway`", network.name)
+    reader.configure(using(f"{OUTPUTS}.vpc", 'data "terraform_remote_state" "network" {\n  backend = "local"\n}\n'))
+    fails(reader.propose("--plan-only"), "plan-errored", "fits no entry of `reads`")
     reader.configure(using(f"{OUTPUTS}.vpc"))
     network.change(output_readers=[])
     fails(reader.propose("--plan-only"), "output-withheld", "output_readers")
@@ -216,3 +233,20 @@ def test_a_run_after_another_one_waits_without_a_lock_and_stops_with_it(workspac
     second.wait("awaiting_approval").reject()
     third.ended_well("failed", "earlier-run-failed")
     assert all(part in third.record["failure"]["detail"] for part in (production.name, second.id, "rejected"))
+
+
+def test_repo_propose_follows_the_runs_until_one_needs_a_person(world, workspace, tmp_path):
+    def git(*arguments):
+        subprocess.run(["git", "-c", "user.name=alice", "-c", "user.email=alice@example.com", *arguments], cwd=top, check=True, capture_output=True)
+
+    top = tmp_path / "repository"
+    first, second = (world.workspace(top / name, spec={"secrets": []}) for name in ("first", "second"))
+    (top / "plangate.yaml").write_text(f"folders:\n  first: {first.name}\n  second: {{workspace: {second.name}, after: {first.name}}}\n")
+    for command in (("init", "-b", "main"), ("add", "."), ("commit", "-m", "Begin"), ("checkout", "-b", "change")):
+        git(*command)
+    first.configure("terraform {}\n")
+    second.configure('resource "terraform_data" "new" {}\n')
+    git("commit", "-am", "Change both")
+    command = [str(deploy.binary("plangate", "dev")), "--json", "repo", "propose", "--target", "main"]
+    done = subprocess.run(command, cwd=top, env=world.person("alice").environment, capture_output=True, text=True, timeout=120)
+    assert (done.returncode, [one["status"] for one in json.loads(done.stdout)["workspaces"]]) == (8, ["no_changes", "awaiting_approval"]), done

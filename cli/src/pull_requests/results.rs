@@ -1,6 +1,6 @@
 //! The results of `plangate repo plan`: follows the runs, and prints what they would change.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
@@ -101,6 +101,20 @@ pub(super) fn awaited<'a>(
     read(api, planned)
 }
 
+/// Whether a run is about to change. One that comes after others rests only while one of them is open.
+fn any_moves(planned: &[PlannedWorkspace<'_>]) -> bool {
+    let runs = || planned.iter().filter_map(|planned| Some(&planned.run.as_ref().ok()?.run));
+    let ended: BTreeMap<&RunId, bool> =
+        runs().filter(|run| run.status.is_terminal()).map(|run| (&run.id, run.has_succeeded())).collect();
+    runs().any(|run| match run.awaited() {
+        [] => !Until::Queued.is_reached(run),
+        earlier => {
+            let ends = || earlier.iter().map(|earlier| ended.get(&earlier.run));
+            ends().all(|end| end.is_some()) || ends().any(|end| end == Some(&false))
+        }
+    })
+}
+
 /// Reads the runs until each has ended, or waits for people or for another run. Prints each end, and once what a run waits for.
 fn follow(
     api: &Api<'_>,
@@ -108,9 +122,9 @@ fn follow(
     planned: &mut [PlannedWorkspace<'_>],
     interval: f64,
 ) -> Result<(), CliError> {
-    let is_open = |view: &&RunView| !Until::Queued.is_reached(&view.run);
+    let is_open = |view: &&RunView| !view.run.status.is_terminal();
     let mut explained: BTreeSet<RunId> = BTreeSet::new();
-    while planned.iter().filter_map(|planned| planned.run.as_ref().ok()).any(|view| is_open(&view)) {
+    while any_moves(planned) {
         std::thread::sleep(Duration::from_secs_f64(interval));
         let read = in_parallel(planned, |planned| {
             planned.run.as_ref().ok().filter(is_open).map(|view| api.run(&view.run.id)).transpose()

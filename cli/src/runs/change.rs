@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use plangate_core::digest::Digest;
-use plangate_core::overview::{Content, Marks, Overview, TextStyle};
+use plangate_core::overview::{Content, Mark, Marks, Overview, TextStyle};
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::time::Timestamp;
@@ -64,6 +64,7 @@ pub(crate) fn applied(api: &Api<'_>, view: &RunView) -> Option<String> {
     let overview = Overview::of(&projection.view().ok()?);
     let outputs = overview.outputs.iter().map(|output| {
         let value = match &output.content {
+            _ if output.mark == Mark::Remove => "(removed)",
             Content::Value(value) | Content::Change(_, value) => value.as_str(),
             Content::Rows(_) => "(several lines)",
         };

@@ -20,7 +20,10 @@ pub(crate) async fn get(context: &RequestContext<'_>, caller: &Caller, id: &str)
     let RequestContext { store, objects, presigner, .. } = *context;
     let workspace: WorkspaceId =
         id.parse().map_err(|_| Refusal::new(Reason::NoSuchRoute, "this is no id of a workspace"))?;
-    caller.require(Action::ReadOutputs, Some(&workspace))?;
+    if !caller.may(Action::ReadOutputs, Some(&workspace)) {
+        let message = "you lack the action `read-outputs`, or the workspace does not exist";
+        return Err(Refusal::new(Reason::NotPermitted, message).into());
+    }
     known_workspace(store, &workspace).await?;
     let Some(Head { current, changing }) = outputs::head(objects, &workspace).await? else {
         let message = "the workspace has published nothing yet. Each apply publishes, also that of a run without changes after \

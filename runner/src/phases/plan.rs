@@ -128,6 +128,8 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
     let exit_code = u8::try_from(ended.code).ok().and_then(|code| PlanExit::try_from(code).ok()).ok_or_else(|| {
         let hint = if ended.remote_state_denied {
             REMOTE_STATE_DENIED.to_owned()
+        } else if ended.missing.state && !context.order.sources.is_empty() {
+            "; a `terraform_remote_state` block fits no entry of `reads` (docs/guides/layers.md#readers)".to_owned()
         } else if ended.provider_denied {
             // The secrets of the state are known only now.
             let action = ended.denied_action.as_deref().unwrap_or("a request");

@@ -104,7 +104,7 @@ impl Reads {
                 self.replaced.extend((sources.len() == instances.len()).then(|| address.clone()));
             }
             for source in sources {
-                refuse_withheld(source, |name| uses.place_of(name))?;
+                refuse_withheld(source, |name| uses.named.get(name).map(String::as_str), uses.all.as_deref())?;
                 self.used.insert(source.workspace.clone());
             }
         }
@@ -121,7 +121,8 @@ impl Reads {
             let uses = self.blocks.values().filter(|_| ended.missing.fields.contains(name));
             uses.filter_map(|uses| uses.named.get(name)).map(String::as_str).next()
         };
-        mapped().try_for_each(|source| refuse_withheld(source, missed))?;
+        let all = self.blocks.values().find_map(|uses| uses.all.as_deref()).filter(|_| ended.missing.key);
+        mapped().try_for_each(|source| refuse_withheld(source, missed, all))?;
         if ended.missing.state {
             // The engine does not name the source. One that no apply can mend comes first.
             let mut causes: Vec<RunnerError> = mapped().filter_map(|source| outputs_of(source).err()).collect();
@@ -130,7 +131,8 @@ impl Reads {
         }
         match ended.missing.fields.iter().find_map(|name| Some((name, missed(name)?))) {
             Some((name, place)) => {
-                let detail = format!("{place} uses the output `{name}`, which the other workspace has not published");
+                let sources = Vec::from_iter(mapped().take(5).map(|source| format!("`{}`", source.name))).join(" or ");
+                let detail = format!("{place} uses the output `{name}`, which is not among those of {sources}");
                 Err(RunnerError::failed(FailureReason::OutputsUnavailable, detail))
             }
             None => Ok(()),
@@ -169,17 +171,17 @@ impl Reads {
     }
 }
 
-/// Refuses the first withheld output of `source` for which `place_of` gives a use.
-fn refuse_withheld<'p>(source: &Source, place_of: impl Fn(&str) -> Option<&'p str>) -> Result<()> {
-    let mut withheld = source.outputs.get().into_iter().flat_map(|outputs| &outputs.withheld);
-    match withheld.find_map(|(name, why)| Some((name, why, place_of(name)?))) {
-        Some((name, why, place)) => {
-            let detail =
-                format!("{place} uses the output `{name}` of `{}`, which is withheld because {why}", source.name);
-            Err(RunnerError::failed(FailureReason::OutputWithheld, detail))
-        }
-        None => Ok(()),
-    }
+/// Refuses a withheld output of `source` for which `place_of` gives a use, or any if there is a place that uses `all`.
+fn refuse_withheld<'p>(source: &Source, place_of: impl Fn(&str) -> Option<&'p str>, all: Option<&str>) -> Result<()> {
+    let (withheld, workspace) =
+        (|| source.outputs.get().into_iter().flat_map(|outputs| &outputs.withheld), &source.name);
+    let named = withheld().find_map(|(name, why)| {
+        Some(format!("{} uses the output `{name}` of `{workspace}`, which is withheld because {why}", place_of(name)?))
+    });
+    let any = all.zip(withheld().next()).map(|(place, (name, why))| {
+        format!("{place} can use any output of `{workspace}`, and `{name}` is withheld because {why}: name those that it needs")
+    });
+    named.or(any).map_or(Ok(()), |detail| Err(RunnerError::failed(FailureReason::OutputWithheld, detail)))
 }
 
 /// The part of a plan document with what data sources have read.

@@ -38,9 +38,9 @@ coded_enum! {
         /// The state changed while the plan was made.
         StateMovedDuringPlan = "state-moved-during-plan" => "propose again when nothing else changes this state",
         /// The configuration reads outputs that another workspace has not published.
-        OutputsUnavailable = "outputs-unavailable" => "apply the other workspace, and propose again",
+        OutputsUnavailable = "outputs-unavailable" => "correct the name of the output or apply the other workspace, and propose again",
         /// The configuration uses an output that is withheld, or of a workspace that it may not read.
-        OutputWithheld = "output-withheld" => "read the detail; pass a secret through `secrets` of the workspace, or a data source of its store",
+        OutputWithheld = "output-withheld" => "read the detail; the other workspace has to name its readers, and secrets belong in Parameter Store",
         /// The outputs of another workspace differ from those that the plan got, or an apply is changing them.
         OutputsChanged = "outputs-changed" => "propose again when the apply of the other workspace has ended",
         /// A run that had to be applied before this one has ended otherwise.

@@ -77,7 +77,7 @@ plangate_core::coded_enum! {
         /// The run has the maximum number of annotations.
         TooManyAnnotations = "too-many-annotations" => (409, "keep further notes elsewhere, together with the run's id"),
         /// The projection, the log or the outputs do not exist yet.
-        NotThereYet = "not-there-yet" => (409, "wait until the phase has ended"),
+        NotThereYet = "not-there-yet" => (409, "wait until the run has come so far"),
         /// Another request is changing the same item, or AWS does not respond.
         Unavailable = "unavailable" => (503, "send the same request again"),
         /// The control plane failed.

@@ -40,7 +40,7 @@ const ROLE: Kind = (
 const REMOTE_STATE: Kind = (
     "remote-state",
     false,
-    "once the other state has moved into plangate, name its workspace under `reads` (docs/guides/layers.md#readers)",
+    "it gets the outputs of a workspace if `reads` maps its location. Otherwise it reads the whole state, without a `profile` (docs/guides/layers.md#readers)",
 );
 const PROGRAM: Kind =
     ("program", false, "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
@@ -133,10 +133,7 @@ fn of_block(block: &Block) -> [Option<(Kind, usize)>; 2] {
             has("assume_role", ROLE),
         ],
         ("provider", _) => [has("exec", PROGRAM), None],
-        ("data", "terraform_remote_state") => [
-            Some((REMOTE_STATE, block.line)),
-            profile(block.body.value("config").and_then(|config| config.field("profile")), block.line),
-        ],
+        ("data", "terraform_remote_state") => [Some((REMOTE_STATE, block.line)), None],
         ("data", "external") => [Some((PROGRAM, block.line)), None],
         ("data", "aws_eks_cluster_auth") => [Some((EKS_TOKEN, block.line)), None],
         ("module", _) if text("source").is_some_and(|source| source.contains("terraform-aws-modules/")) => {

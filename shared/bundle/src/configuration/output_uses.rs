@@ -26,14 +26,6 @@ pub struct OutputUses {
     pub(crate) are_handed_on: bool,
 }
 
-impl OutputUses {
-    /// Where the output `name` is used, if it is.
-    #[must_use]
-    pub fn place_of(&self, name: &str) -> Option<&str> {
-        self.named.get(name).or(self.all.as_ref()).map(String::as_str)
-    }
-}
-
 /// The uses in one module.
 #[derive(Debug, Default)]
 pub(crate) struct ModuleUses {
@@ -213,7 +205,7 @@ mod tests {
         let body = parse(text.replace('N', "data.terraform_remote_state.n").as_bytes()).unwrap();
         let found = ModuleUses::of(&[("main.tf".to_owned(), &body)], true);
         let uses = &found.blocks["n"];
-        uses.place_of("key").is_some() || uses.are_handed_on && found.fields.contains_key("key")
+        uses.named.contains_key("key") || uses.all.is_some() || uses.are_handed_on && found.fields.contains_key("key")
     }
 
     #[test]

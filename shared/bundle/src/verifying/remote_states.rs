@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
+use plangate_core::digest::Digest;
 use plangate_core::protocol::order::Source;
 use serde_json::json;
 
@@ -29,7 +30,8 @@ pub const LOCATIONS_FILE: &str = "locations.json";
 #[must_use]
 pub fn output_file_name(source: &Source) -> String {
     let version = source.outputs.get().map_or("missing".to_owned(), |outputs| outputs.digest().hex());
-    format!("{}-{version}.tfstate", source.workspace)
+    // With the id of a workspace in it, the path would be taken for a resource of plangate.
+    Digest::of(format!("{}-{version}", source.workspace).as_bytes()).hex() + ".tfstate"
 }
 
 /// The files that the engine has to find in `folder`, by name. A source without outputs has none, so a block that reads it fails.

@@ -57,7 +57,7 @@ pub fn published(state: &[u8], secrets: &Secrets) -> Option<(Outputs, Vec<String
     for (size, name, StoredOutput { value, kind, sensitive }) in stored {
         if sensitive {
             outputs.withheld.insert(name, Withheld::Sensitive);
-        } else if has_secret(&value, secrets) {
+        } else if has_secret(&value, secrets) || type_has_secret(&kind, secrets) {
             outputs.withheld.insert(name, Withheld::ContainsSecret);
         } else if let Some(left) = room.checked_sub(size) {
             room = left;
@@ -76,6 +76,15 @@ fn has_secret(value: &Value, secrets: &Secrets) -> bool {
         Value::String(text) => secrets.is_in(text),
         Value::Array(items) => items.iter().any(|item| has_secret(item, secrets)),
         Value::Object(fields) => fields.iter().any(|(key, field)| secrets.is_in(key) || has_secret(field, secrets)),
+    }
+}
+
+/// The type of an empty list still has the keys of the objects that it was made of.
+fn type_has_secret(kind: &Value, secrets: &Secrets) -> bool {
+    match kind {
+        Value::Array(parts) => parts.iter().any(|part| type_has_secret(part, secrets)),
+        Value::Object(fields) => fields.iter().any(|(key, kind)| secrets.is_in(key) || type_has_secret(kind, secrets)),
+        _ => false,
     }
 }
 
