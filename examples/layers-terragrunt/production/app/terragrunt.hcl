@@ -4,9 +4,6 @@ include "root" {
 
 dependency "cluster" {
   config_path = "../cluster"
-
-  # A pull request shows a plan with this value until the cluster exists. No apply gets it.
-  mock_outputs = { endpoint = "mock.example.com" }
 }
 
 inputs = {

@@ -4,6 +4,9 @@ include "root" {
 
 dependency "network" {
   config_path = "../network"
+
+  # A pull request shows a plan with this value until the network exists. No apply gets it.
+  mock_outputs = { vpc_id = "vpc-mock" }
 }
 
 inputs = {
