@@ -24,4 +24,8 @@ jobs:
         with:
           terraform_version: 1.11.4
           terraform_wrapper: false # the tests start the engine itself
+      - name: Install Terragrunt # this machine has conda, and no micromamba
+        run: |
+          conda create --yes --quiet --override-channels --channel conda-forge --no-deps --prefix "$RUNNER_TEMP/terragrunt" terragrunt=1.0.6
+          echo "PLANGATE_TERRAGRUNT=$RUNNER_TEMP/terragrunt/bin/terragrunt" >>"$GITHUB_ENV"
       - run: .ci/run
