@@ -213,6 +213,7 @@ UNITS = {
         f'{{ text = upper({OUTPUTS}.vpc), anything = {{ for key, zone in {OUTPUTS}.zones : key => zone }}, untyped = null,\n'
         f'tags = {{ owners = {OUTPUTS}.config.hosts }}, zones = [try({OUTPUTS}.none, "none")] }}', include='merge_strategy = "deep"',
         more=f'generate "more" {{\npath = "more.tf"\nif_exists = "overwrite"\ncontents = "resource \\"terraform_data\\" \\"${{{OUTPUTS}.vpc}}\\" {{}}"\n}}')},
+    "only an output that does not exist": {"live/app/terragrunt.hcl": unit(f'{{ text = lookup({OUTPUTS}, "none", "fallback") }}')},
     "arguments, files and paths": {
         "live/app/terragrunt.hcl": unit(
             '{ text = "input", zones = ["input"], untyped = "input", policy = "${get_repo_root()}/policies/app.json" }',
@@ -329,6 +330,8 @@ def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):
         (unit("{}", terraform=extra('arguments = ["-var=text=${get_env("SHOP_TOKEN")}"]')), "secret for `text`", {"public_env": ["SHOP_TOKEN"]}),
         (unit("{}", terraform=extra('required_var_files = ["own.local.tfvars"]')), "public_files", {"public_files": ["live/app/own.local.tfvars"]}),
         (unit("{}", more=generated), "the file that `token` generates", {"public_env": ["SHOP_TOKEN"]}),
+        (unit("{}", more=generated.replace("contents", 'contents = "#"\ncomment_prefix')), "the file that `token` generates", {"public_env": ["SHOP_TOKEN"]}),
+        (unit('{ text = "${get_terragrunt_dir()}/own.local.tfvars" }'), "`live/app/own.local.tfvars` to `terragrunt.public_files`", None),
         (unit("{}", terraform=hook % ('"plan"', hidden)), "public_hooks", {"public_hooks": ["note"]}),
         (unit("{}", more='locals { a = run_cmd("sh", "-c", "printenv SHOP_TOKEN > new.txt") }'), "has written `live/app/new.txt`", {"public_commands": ["sh"]}),
         (unit("{}", terraform=hook % ('"plan", "apply"', hidden)), "the hook `note` would not run for `apply`", None),
@@ -344,6 +347,17 @@ def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):
             (checkout.top / "live/app/own.yaml").rename(aside := checkout.top / "own.yaml")
             assert hidden in checkout.bundle()[1], text
             aside.rename(checkout.top / "live/app/own.yaml")
+
+    # Ignored files: one that an input may have read, and one that the engine would load.
+    checkout.declare({})
+    (checkout.top / "live/app/own.yaml").rename(aside := checkout.top / "own.yaml")
+    checkout.write({".git/info/exclude": "*.secret.*\n", "live/app/own.secret.txt": hidden})
+    checkout.write({"live/app/terragrunt.hcl": unit('{ text = join(",", [for one in fileset(get_terragrunt_dir(), "*.txt") : file(one)]) }')})
+    assert hidden not in checkout.bundle()[1]
+    (checkout.top / "live/app/own.secret.txt").rename(loaded := checkout.top / "live/app/own.secret.auto.tfvars")
+    assert "the engine would load a variable file" in checkout.refusal()
+    loaded.unlink()
+    aside.rename(checkout.top / "live/app/own.yaml")
 
     # A sensitive variable takes no input, whatever the repository declares. The environment wins over an input.
     checkout.declare({"public_inputs": ["database_password"]})

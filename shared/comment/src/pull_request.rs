@@ -64,7 +64,7 @@ pub enum SectionContent<'a> {
     Waiting,
     /// The pipeline could not propose it, for this reason.
     Failed(&'a str),
-    /// It can be planned only when these workspaces are applied. Their names stand in backticks.
+    /// It can be planned only when these workspaces are applied. Their names are in backticks.
     Deferred(&'a str),
     /// The workspace runs a later commit: that of this run.
     AppliedWith(&'a Run),

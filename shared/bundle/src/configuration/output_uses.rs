@@ -9,7 +9,7 @@ use crate::hcl::syntax::{Body, Expression};
 
 pub(crate) const REMOTE_STATE: &str = "terraform_remote_state";
 
-/// The most local values that stand for each other.
+/// The longest chain of local values that is followed.
 const ALIASES: usize = 16;
 
 /// Functions whose result is one of their arguments, or has their fields.
@@ -174,7 +174,7 @@ impl<'m> Walk<'m> {
 
     fn record(&mut self, (block, keys): Reference<'m>, fate: Fate, is_guarded: bool) {
         let uses = self.found.blocks.entry(block.to_owned()).or_default();
-        // The key of an instance can stand before `outputs`.
+        // The key of an instance can come before `outputs`.
         let outputs = keys.iter().take(2).position(|key| key.and_then(Expression::as_str) == Some("outputs"));
         let is_all = match (outputs.map(|at| keys.get(at + 1)), fate) {
             (Some(Some(Some(Expression::String(name)))), _) => {
@@ -200,7 +200,7 @@ mod tests {
     use super::*;
     use crate::hcl::parser::parse;
 
-    /// Whether a configuration counts as using the output `key` of the block `n`, which `N` stands for.
+    /// Whether a configuration counts as using the output `key` of the block `n`, for which `N` is short.
     fn uses_key(text: &str) -> bool {
         let body = parse(text.replace('N', "data.terraform_remote_state.n").as_bytes()).unwrap();
         let found = ModuleUses::of(&[("main.tf".to_owned(), &body)], true);

@@ -1,4 +1,4 @@
-//! What the bundle of a Terragrunt unit tells the runner.
+//! The notes for the runner in the bundle of a Terragrunt unit.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -91,7 +91,7 @@ impl RenderedWith {
     }
 }
 
-/// Whether an output is one of `names`. `None` stands for all.
+/// Whether an output is one of `names`. `None` means all.
 pub(crate) fn is_among(name: &str, names: Option<&BTreeSet<String>>) -> bool {
     names.is_none_or(|names| names.contains(name))
 }

@@ -8,7 +8,7 @@ pub(crate) const MODULES: &str = ".terraform/modules";
 /// A link in a bundle to the folder that the engine plans. Without it, the engine plans the top.
 pub(crate) const PLANNED: &str = ".terraform/planned";
 
-/// What the bundle of a Terragrunt unit tells the runner. Older runners refuse any file there, so none plans a unit without it.
+/// The notes for the runner in the bundle of a Terragrunt unit. Older runners refuse any file there, so none plans a unit without it.
 pub(crate) const UNIT_NOTES: &str = ".terraform/terragrunt.json";
 
 /// The endings of the engines' own tests.

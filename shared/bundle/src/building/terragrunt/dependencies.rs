@@ -60,10 +60,12 @@ impl Unit {
     ) -> Result<Replacements, BundleError> {
         let mut replacements = Replacements::new();
         for (number, dependency) in self.found.dependencies.iter().enumerate().filter(|(_, one)| one.is_computed()) {
-            let outputs = self.outputs(dependency, published, allows_mocks, notes)?;
-            // Terragrunt would fail for a unit without outputs, even where `try` expects that.
-            if outputs.is_empty() {
+            let mut outputs = self.outputs(dependency, published, allows_mocks, notes)?;
+            // Terragrunt would fail for a unit without outputs, even where `try` or `lookup` expects that one is missing.
+            if outputs.is_empty() && (dependency.computes_all || !dependency.has_outputs()) {
                 continue;
+            } else if outputs.is_empty() {
+                outputs.insert("plangate-unused".to_owned(), Output { value: true.into(), kind: "bool".into() });
             }
             let folder = into.join(number.to_string());
             fs::create_dir_all(&folder).map_err(BundleError::io("create", &folder))?;
@@ -105,7 +107,10 @@ impl Unit {
         let is_mocked = allows_mocks && given != with_mocks;
         match &noted.workspace {
             Some(workspace) => {
-                withheld(workspace, &real, names.as_ref()).map_or(Ok(()), |detail| Err(BundleError::unit(detail)))?;
+                if let Some(detail) = withheld(workspace, &real, names.as_ref()) {
+                    let next = "pass it to an input as it is, and give that variable a secret of the workspace";
+                    return Err(BundleError::unit(format!("{detail}: {next}")));
+                }
                 if real.values.is_empty() && real.withheld.is_empty() && !is_mocked {
                     return Err(refused(&format!(
                         "and `{workspace}` has published none: apply it, then propose this unit"

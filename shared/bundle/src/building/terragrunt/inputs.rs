@@ -140,6 +140,11 @@ impl<'u> Inputs<'u> {
         Ok(())
     }
 
+    /// Whether a value can be that of any file.
+    pub(super) fn has_unclear_value(&self) -> bool {
+        self.given.values().flat_map(|(_, origins)| origins).any(|origin| matches!(origin, Origin::Unclear(_)))
+    }
+
     /// Writes the values into a variable file, and tells the runner of the others.
     pub(super) fn write(self, staging: &mut Staging<'_>, notes: &mut UnitNotes) -> Result<(), BundleError> {
         let (unit, mut values) = (self.unit, BTreeMap::new());

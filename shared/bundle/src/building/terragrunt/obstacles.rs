@@ -175,7 +175,8 @@ impl Unit {
             Path::new(path).components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir))
         };
         let file = |(name, block): (String, Value)| {
-            (name, block.get("path").exact().filter(is_inside), block.get("contents").with(block.get("path").origins))
+            let origins = ["path", "comment_prefix"].into_iter().flat_map(|name| block.get(name).all_origins());
+            (name, block.get("path").exact().filter(is_inside), block.get("contents").with(origins))
         };
         blocks.into_iter().map(file).collect()
     }

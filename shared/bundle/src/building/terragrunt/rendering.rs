@@ -48,6 +48,7 @@ impl Unit {
         let mut staging = Staging::new(self, &mirror, (&cache, &call.folder), top, limits)?;
         let inputs = Inputs::of(self, call, &staging, terragrunt.engine, limits)?;
         let mut read: BTreeSet<PathBuf> = self.found.files.keys().chain(&inputs.files).cloned().collect();
+        let is_unclear = inputs.has_unclear_value();
         inputs.write(&mut staging, &mut notes)?;
         self.source.included().try_for_each(|path| staging.add(&self.source.top().join(path)))?;
         // Any file that the unit reads can have the value of an input that is left out.
@@ -55,7 +56,10 @@ impl Unit {
         let is_secret = |file: &&PathBuf| {
             !notes.secrets.is_empty() || self.found.private.get(*file).is_some_and(|origin| !origin.is_public(public))
         };
-        let staging = staging.exclude(read.iter().chain(self.found.read.iter().filter(is_secret)).cloned())?;
+        let private = staging.originals.values().filter(|file| is_unclear && staging.doubt(file).is_some());
+        let excluded =
+            Vec::from_iter(read.iter().chain(self.found.read.iter().filter(is_secret)).chain(private).cloned());
+        let staging = staging.exclude(excluded.into_iter())?;
 
         read.extend(self.found.read.iter().filter(|file| file.is_file()).cloned());
         let remarks = remarks.into_iter().map(|one| one.message).collect();

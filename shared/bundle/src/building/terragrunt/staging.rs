@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use super::evaluation::clean;
 use super::mirror::Mirror;
 use super::obstacles::is_backend;
+use super::origin::{Origin, doubt};
 use super::unit::{Code, Unit};
 use super::usage::leading_path;
 use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
@@ -120,9 +121,22 @@ impl<'u> Staging<'u> {
                 return Ok(false);
             }
             self.excluded.insert(path.clone());
+        } else if is_found(name) && file.parent() == Some(&self.planned()) {
+            self.refuse_private(&real, "the engine would load a variable file, and so the unit")?;
         }
         self.originals.insert(path, real);
         Ok(true)
+    }
+
+    /// Why the real file of the checkout can be a secret, unless the repository declares it public.
+    pub(super) fn doubt(&self, real: &Path) -> Option<String> {
+        let path = self.unit.in_repository(real).filter(|_| self.unit.source.is_private(real))?;
+        doubt(&[Origin::File(path)].into(), None, &self.unit.source.settings().terragrunt)
+    }
+
+    fn refuse_private(&self, real: &Path, what: &str) -> Result<(), BundleError> {
+        let next = "A secret needs a variable, and `secrets` of the workspace";
+        self.doubt(real).map_or(Ok(()), |doubt| Err(BundleError::unit(format!("{what} {doubt}. {next}"))))
     }
 
     /// Leaves out a backend, and gives any other generated file the paths of the bundle.
@@ -145,6 +159,9 @@ impl<'u> Staging<'u> {
         for rest in text.split(&*top).skip(1) {
             let named = clean(&self.unit.source.top().join(leading_path(rest).trim_start_matches('/')));
             let existing = named.ancestors().find(|path| path.exists()).unwrap_or(&named);
+            if let Some(real) = fs::canonicalize(existing).ok().filter(|real| real.is_file()) {
+                self.refuse_private(&real, what)?;
+            }
             self.add(existing)?;
         }
         let text =
