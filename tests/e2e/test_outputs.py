@@ -145,7 +145,7 @@ def test_a_block_that_only_the_apply_reads_gets_the_outputs_and_needs_a_person(r
 def test_using_what_is_withheld_or_not_permitted_fails_the_plan(network, reader):
     for expression, name in ((f"{OUTPUTS}.password", "password"), (f'try({OUTPUTS}["connection"], "none")', "connection"),
                              (f'lookup({OUTPUTS}, "password", "")', "password"), (f"jsonencode({OUTPUTS})", "connection"),
-                             (f'{OUTPUTS}[lower("PASSWORD")]', "connection")):
+                             (f'try({OUTPUTS}[lower("PASSWORD")], "")', "connection")):
         reader.configure(using(expression))
         fails(reader.propose("--plan-only"), "output-withheld", f"`{name}`", network.name, "main.tf")
     reader.configure(using(f"{OUTPUTS}.gateway"))

@@ -12,8 +12,6 @@ const FIELDS: usize = 100;
 pub struct Missing {
     /// Whether `terraform_remote_state` has found no state.
     pub state: bool,
-    /// Whether an object lacks a key in brackets.
-    pub key: bool,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
     pub fields: BTreeSet<String>,
 }
@@ -39,7 +37,6 @@ impl Missing {
             }
             // Only the marked code has the key.
             "Invalid index" => {
-                self.key = true;
                 let offset = |pointer| usize::try_from(message.pointer(pointer)?.as_u64()?).ok();
                 let range = offset("/diagnostic/snippet/highlight_start_offset")
                     .zip(offset("/diagnostic/snippet/highlight_end_offset"));

@@ -121,8 +121,7 @@ impl Reads {
             let uses = self.blocks.values().filter(|_| ended.missing.fields.contains(name));
             uses.filter_map(|uses| uses.named.get(name)).map(String::as_str).next()
         };
-        let all = self.blocks.values().find_map(|uses| uses.all.as_deref()).filter(|_| ended.missing.key);
-        mapped().try_for_each(|source| refuse_withheld(source, missed, all))?;
+        mapped().try_for_each(|source| refuse_withheld(source, missed, None))?;
         if ended.missing.state {
             // The engine does not name the source. One that no apply can mend comes first.
             let mut causes: Vec<RunnerError> = mapped().filter_map(|source| outputs_of(source).err()).collect();
