@@ -186,8 +186,8 @@ install: setup ## install plangate in an AWS account, or upgrade it; asks for SE
 		$(if $(call on,UNCHECKED),--unchecked) $(if $(PAUSE),--pause $(PAUSE))
 
 .PHONY: secret
-secret: setup ## store the value of VARIABLE for the workspace NAME, from the terminal or standard input
-	@$(PYTHON) -m deploy.secret $(SETTINGS) "$(NAME)" "$(VARIABLE)"
+secret: setup ## store the value of VARIABLE for the workspace NAME, from the terminal or standard input; with PHASE (plan, apply or both), as an environment variable
+	@$(PYTHON) -m deploy.secret $(SETTINGS) "$(NAME)" "$(VARIABLE)" $(if $(PHASE),--phase "$(PHASE)")
 
 .PHONY: uninstall
 uninstall: setup ## remove a trial with all its data

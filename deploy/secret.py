@@ -10,6 +10,7 @@ import shutil
 import sys
 import termios
 import tty
+from typing import Any
 
 from . import DeployError, changes, dist, errors, onboard, package
 from .account import Account, say
@@ -66,12 +67,29 @@ def store(account: Account, name: str, value: str, key: str) -> None:
     account.client("ssm").put_parameter(Name=name, Value=value, Type="SecureString", KeyId=key, Overwrite=True, Tier="Intelligent-Tiering")
 
 
+def environment_entry(spec: dict[str, Any], stack: dict[str, str], name: str, phase: str) -> dict[str, str]:
+    """The entry of `environment` that takes the variable `name` from a parameter in `phase`, or a new one."""
+    if not re.fullmatch("[A-Z][A-Z0-9_]*", name):
+        raise DeployError("with PHASE, VARIABLE is an environment variable in capital letters, such as GITHUB_TOKEN")
+    if phase == "apply" and "ApplySecretPrefix" not in stack:
+        raise DeployError("the workspace's roles cannot keep a secret from plans yet: make install")
+    prefix = stack["ApplySecretPrefix" if phase == "apply" else "SecretPrefix"]
+    new = {"name": name, **({} if phase == "both" else {"phase": phase}), "parameter": f"{prefix}environment/{name}"}
+    for entry in spec.get("environment", []):
+        if entry["name"] == name and (phase == "both" or entry.get("phase", phase) == phase):
+            if entry.get("phase", "both") != phase or "parameter" not in entry:
+                raise DeployError(f"`environment` of the workspace has another entry for {name}: remove it with `plangate workspace edit`")
+            return dict(entry)
+    return new
+
+
 def main() -> None:
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m deploy.secret", description="Stores a secret of a workspace, from the terminal or standard input.")
     parser.add_argument("settings", type=pathlib.Path)
     parser.add_argument("workspace")
     parser.add_argument("variable")
+    parser.add_argument("--phase", choices=("plan", "apply", "both"), help="store an environment variable of the providers in this phase")
     arguments = parser.parse_args()
     settings, variable = load(arguments.settings), arguments.variable
     if not arguments.workspace or not re.fullmatch("[A-Za-z_][A-Za-z0-9_-]*", variable):
@@ -86,12 +104,25 @@ def main() -> None:
     stack = changes.outputs(changes.describe(account.client("cloudformation"), f"{settings.stack}-{workspace['id']}") or {})
     if not stack:
         raise DeployError(f"the workspace `{arguments.workspace}` has no complete stack: make install")
+
+    def read_and_store(parameter: str) -> None:
+        store(account, parameter, typed(f"Value of {variable}") if sys.stdin.isatty() else text(sys.stdin.buffer.read()), stack["SealedKeyArn"])
+        say(f"stored {parameter}")
+
+    environment = workspace["spec"].get("environment", [])
+    if arguments.phase:
+        entry = environment_entry(workspace["spec"], stack, variable, arguments.phase)
+        read_and_store(entry["parameter"])
+        if entry not in environment and administrator.set_fields(workspace["id"], {"environment": [*environment, entry]}):
+            say(f"providers of `{workspace['spec']['name']}` now get {variable}")
+        return
+    if any(each["name"] == variable for each in environment):
+        raise DeployError(f"{variable} is an environment variable of the workspace: add PHASE=plan, PHASE=apply or PHASE=both")
     secrets = workspace["spec"].get("secrets", [])
     entry = next((each for each in secrets if each["variable"] == variable), {"variable": variable, "parameter": stack["SecretPrefix"] + variable})
     if not entry["parameter"].startswith(stack["SecretPrefix"]):
         raise DeployError(f"the workspace reads `{variable}` from {entry['parameter']}, which is not below {stack['SecretPrefix']}: correct its document")
-    store(account, entry["parameter"], typed(f"Value of {variable}") if sys.stdin.isatty() else text(sys.stdin.buffer.read()), stack["SealedKeyArn"])
-    say(f"stored {entry['parameter']}")
+    read_and_store(entry["parameter"])
     if entry not in secrets and administrator.set_fields(workspace["id"], {"secrets": [*secrets, entry]}):
         listed = settings.workspaces.get(workspace["spec"]["name"], {}).setdefault("secrets", [])
         if all(each["variable"] != variable for each in listed):

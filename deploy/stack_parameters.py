@@ -4,11 +4,14 @@ import pathlib
 import re
 from typing import Any
 
+from . import DeployError
 from .account import Account
 from .release import Release
 
 # The reviewers that run in a function of the workspace.
 OWN_FUNCTION = ("anthropic", "openai-compatible")
+# CloudFormation takes no longer parameter.
+LONGEST = 4096
 
 
 def secret_arns(gate: dict[str, str], prefix: str) -> str:
@@ -26,6 +29,19 @@ def state_key(spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
     return {"StateKey": f"state/{told['engine_workspace']}/terraform.tfstate"} if "engine_workspace" in told else {}
 
 
+def credentials(spec: dict[str, Any]) -> dict[str, str]:
+    """The parameters that let the roles of a workspace get what its `aws_roles` and `environment` name."""
+    def roles(field: str) -> str:
+        arns = {entry[field] for entry in spec.get("aws_roles", []) if field in entry}
+        if len(",".join(arns)) > LONGEST:  # roles in many accounts mostly have one name
+            arns = {re.sub(r"::\d{12}:", "::*:", arn) for arn in arns}
+        # A comma would end the entry.
+        return ",".join(sorted(arn.replace(",", "?") for arn in arns))
+
+    audiences = {entry[field] for entry in spec.get("environment", []) for field in ("identity_token", "identity_token_file") if field in entry}
+    return {"MappedPlanRoleArns": roles("plan_role"), "MappedApplyRoleArns": roles("apply_role"), "IdentityTokenAudiences": ",".join(sorted(audiences))}
+
+
 def derived(account: Account, release: Release, gate: dict[str, str], spec: dict[str, Any], told: dict[str, Any]) -> dict[str, str]:
     """The parameters in `told`, the settings of a workspace, with those that nobody should have to copy. `spec` is empty for a new workspace."""
     given, template = told.get("parameters", {}), (release.folder / "workspace.yaml").read_text()
@@ -36,6 +52,10 @@ def derived(account: Account, release: Release, gate: dict[str, str], spec: dict
     if "\n  GateSecretArns:" in template:
         found["GateSecretArns"] = secret_arns(gate, f"arn:{account.partition}:ssm:{account.region}:{account.number}:parameter")
         found.setdefault("ManagesGate", "ENABLED" if spec.get("manages_gate") else "DISABLED")
+    if "\n  MappedPlanRoleArns:" in template:
+        for name, value in credentials(spec).items():
+            if len(found.setdefault(name, value)) > LONGEST:
+                raise DeployError(f"{name} would have more than {LONGEST} characters: write a shorter list with `*` into the workspace's `parameters`")
     if given.get("ReviewerCodePrefix") or spec.get("reviewer", {}).get("binding") in OWN_FUNCTION:
         found.update(ReviewerCodeBucket=gate["CodeBucket"], ReviewerCodePrefix=gate["CodePrefix"], ReviewerArchitecture=gate["Architecture"])
     return found

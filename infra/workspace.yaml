@@ -10,6 +10,7 @@ Description: plangate, one workspace - its state, its sealed key, its roles.
 
 Metadata:
   Reasons: # for each statement with Resource "*", by its Sid
+    GetIdentityTokens: The action has no resource. The condition names the audiences.
     ConnectToTheSubnets: Lambda creates the network interfaces, whose names nobody knows before, and ec2:Describe* knows no resource. The function's own code is refused.
 
 Parameters:
@@ -65,6 +66,19 @@ Parameters:
     Type: String
     Default: none
     Description: Bucket in the target account with the state, created by estate.yaml. With `none`, the state is in this account.
+  # For `aws_roles` and `environment` of the workspace (docs/guides/credentials.md).
+  MappedPlanRoleArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: Roles that only read, which both roles of the workspace can assume. `make onboard` takes them from `aws_roles`.
+  MappedApplyRoleArns:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: Roles that the apply role and the break-glass role can assume, and the plan role cannot. `make onboard` takes them from `aws_roles`.
+  IdentityTokenAudiences:
+    Type: CommaDelimitedList
+    Default: ""
+    Description: Audiences for which the workspace's roles get identity tokens. `make onboard` takes them from `environment`.
   BreakGlassPrincipalArns:
     Type: CommaDelimitedList
     Default: ""
@@ -124,6 +138,9 @@ Conditions:
   HasStateReaders: !Not [!Equals [!Join ["", !Ref StateReaderArns], ""]]
   HasEstatePlan: !Not [!Equals [!Ref EstatePlanRoleArn, ""]]
   HasEstateApply: !Not [!Equals [!Ref EstateApplyRoleArn, ""]]
+  HasMappedPlanRoles: !Not [!Equals [!Join ["", !Ref MappedPlanRoleArns], ""]]
+  HasMappedApplyRoles: !Not [!Equals [!Join ["", !Ref MappedApplyRoleArns], ""]]
+  HasAudiences: !Not [!Equals [!Join ["", !Ref IdentityTokenAudiences], ""]]
   KeepsStateInEstate: !Not [!Equals [!Ref EstateStateBucket, none]]
   SignsReceipts: !Equals [!Ref SignReceipts, ENABLED]
   HasReviewer: !Not [!Equals [!Ref ReviewerCodePrefix, ""]]
@@ -164,6 +181,14 @@ Resources:
               - !If [HasGateName, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${GateName}/${GateName}-${WorkspaceId}-apply", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/${WorkspaceId}-apply"]
               - !If [HasBreakGlass, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/${WorkspaceId}-break-glass", !Ref AWS::NoValue]
               - !If [HasAdopters, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/adopt/${WorkspaceId}-adopt", !Ref AWS::NoValue]
+        - Sid: PlansDoNotOpenSecretsOfApplies
+          Effect: Deny
+          Principal: {AWS: "*"}
+          Action: kms:Decrypt
+          Resource: "*"
+          Condition:
+            ArnLike: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*"}
+            StringLike: {kms:EncryptionContext:PARAMETER_ARN: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/${WorkspaceId}-apply/*"}
         - Sid: ReviewerOpensItsModelsKey # and neither state nor artifact nor another secret
           Effect: Allow
           Principal: {AWS: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:root"}
@@ -503,6 +528,10 @@ Resources:
             Effect: Deny
             Action: [ssm:PutParameter, ssm:DeleteParameter, ssm:DeleteParameters, ssm:LabelParameterVersion, ssm:UnlabelParameterVersion]
             Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-*/approvers/*
+          - Sid: NeverSecretsOfApplies # of any workspace, also encrypted
+            Effect: Deny
+            Action: ssm:*
+            Resource: !Sub arn:${AWS::Partition}:ssm:*:${AWS::AccountId}:parameter/plangate/ws-????????????????-apply/*
 
   ApplyRole:
     Type: AWS::IAM::Role
@@ -618,7 +647,7 @@ Resources:
               kms:EncryptionContext:PARAMETER_ARN:
               - !Sub arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/ws-*
               - !Sub arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/reviewer/*
-            StringNotLike: {kms:EncryptionContext:PARAMETER_ARN: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/${WorkspaceId}/*"}
+            StringNotLike: {kms:EncryptionContext:PARAMETER_ARN: !Sub "arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/${WorkspaceId}*"}
         - !If
           - ManagesTheGate
           - !Ref AWS::NoValue
@@ -688,6 +717,69 @@ Resources:
           Resource: !Sub
           - arn:${AWS::Partition}:iam::${EstateAccount}:role/plangate/estate/break-glass/${WorkspaceId}-break-glass
           - {EstateAccount: !Select [4, !Split [":", !Ref EstateApplyRoleArn]]}
+
+  # One policy for each list, because a parameter can be as long as two thirds of a policy.
+  MappedPlanRolesPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: HasMappedPlanRoles
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-mapped-plan-roles
+      Path: /plangate/plan/
+      Roles: [!Ref PlanRole, !Ref ApplyRole, !If [HasBreakGlass, !Ref BreakGlassRole, !Ref AWS::NoValue]]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: AssumeRolesThatRead
+          Effect: Allow
+          Action: [sts:AssumeRole, sts:SetSourceIdentity]
+          Resource: !Ref MappedPlanRoleArns
+  MappedApplyRolesPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: HasMappedApplyRoles
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-mapped-apply-roles
+      Path: /plangate/apply/
+      Roles: [!Ref ApplyRole, !If [HasBreakGlass, !Ref BreakGlassRole, !Ref AWS::NoValue]]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: AssumeRolesThatWrite
+          Effect: Allow
+          Action: [sts:AssumeRole, sts:SetSourceIdentity]
+          Resource: !Ref MappedApplyRoleArns
+        - Sid: AssumeTheirCounterpartsByHand # they trust the break-glass role alone
+          Effect: Allow
+          Action: sts:AssumeRole
+          Resource: !Sub arn:${AWS::Partition}:iam::*:role/plangate/estate/break-glass/${WorkspaceId}-break-glass
+  NoApplyRolesPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: HasMappedApplyRoles
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-no-apply-roles
+      Path: /plangate/plan/
+      Roles: [!Ref PlanRole]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: NeverRolesThatWrite # even if one trusts the whole account
+          Effect: Deny
+          Action: sts:AssumeRole
+          Resource: !Ref MappedApplyRoleArns
+  IdentityTokensPolicy:
+    Type: AWS::IAM::ManagedPolicy
+    Condition: HasAudiences
+    Properties:
+      ManagedPolicyName: !Sub ${WorkspaceId}-identity-tokens
+      Path: /plangate/plan/
+      Roles: [!Ref PlanRole, !Ref ApplyRole, !If [HasBreakGlass, !Ref BreakGlassRole, !Ref AWS::NoValue]]
+      PolicyDocument:
+        Version: "2012-10-17"
+        Statement:
+        - Sid: GetIdentityTokens
+          Effect: Allow
+          Action: sts:GetWebIdentityToken
+          Resource: "*"
+          Condition: {ForAllValues:StringEquals: {sts:IdentityTokenAudience: !Ref IdentityTokenAudiences}}
 
   # A state that is kept in the estate's account: the bucket's policy there says the same.
   EstateStatePlanPolicy:
@@ -849,7 +941,9 @@ Resources:
         - Sid: ReadSecrets
           Effect: Allow
           Action: ssm:GetParameters
-          Resource: !Sub arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/${WorkspaceId}/*
+          Resource:
+          - !Sub arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/${WorkspaceId}/*
+          - !Sub arn:${AWS::Partition}:ssm:${AWS::Region}:${AWS::AccountId}:parameter/plangate/${WorkspaceId}-apply/*
         - Sid: TakeOrderAndBundle
           Effect: Allow
           Action: s3:GetObject
@@ -958,4 +1052,5 @@ Outputs:
   PlanReceiptKeyArn: {Condition: SignsReceipts, Value: !GetAtt PlanReceiptKey.Arn}
   ApplyReceiptKeyArn: {Condition: SignsReceipts, Value: !GetAtt ApplyReceiptKey.Arn}
   SecretPrefix: {Value: !Sub "/plangate/${WorkspaceId}/"}
+  ApplySecretPrefix: {Value: !Sub "/plangate/${WorkspaceId}-apply/"}
   ReviewerKeyPrefix: {Value: !Sub "/plangate/reviewer/${WorkspaceId}/"}

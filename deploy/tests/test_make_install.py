@@ -52,6 +52,9 @@ def test_five_commands_lead_from_the_clone_to_a_change_approved_in_slack(clone):
         slack.press(gate["ApiUrl"], message, "plangate.approve", slack.user("bob"))
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"
         assert not any(each in screen + (clone.folder / "deploy.json").read_text() for each in (slack.secret, slack.token, "open-sesame-42"))
+    assert "another administrator" not in clone.types("make secret NAME=shop VARIABLE=GITHUB_TOKEN PHASE=apply", [("Value of", "writes-42")])
+    entry, = clone.plangate("workspace get shop")["document"]["spec"]["environment"]
+    assert stack.client("ssm").get_parameter(Name=entry["parameter"], WithDecryption=True)["Parameter"]["Value"] == "writes-42"
     assert clone.types("git status --porcelain") == ""
     assert "changes\nnothing\n" in clone.types(install)
     assert "=> Use the identity that deploys" in clone.types("make onboard NAME=shop", by="bob", expect=2)

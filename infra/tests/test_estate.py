@@ -40,6 +40,8 @@ def hubs_lead_to_their_phase(found):
     """A workspace's role leads to the estate's role of its own phase, and no other role of the template assumes anything."""
     for owner, statement in statements(found):
         assumes = {action for action in listed(statement["Action"]) if action.startswith("sts:")}
+        if owner.startswith(("Mapped", "IdentityTokens")):  # tried in test_credentials.py
+            continue
         phase = owner.removeprefix("Estate").removesuffix("Policy")
         if phase == "BreakGlass":
             there = "arn:${AWS::Partition}:iam::${EstateAccount}:role/plangate/estate/break-glass/${WorkspaceId}-break-glass"

@@ -4,15 +4,18 @@ AWS: a request that sets a source identity needs sts:SetSourceIdentity besides s
 sts:SourceIdentity, sts:ExternalId and sts:RoleSessionName are condition keys of both. A session keeps its source identity, passes it on to every
 session that is made of it, and can make none with another. A session that another session has made lasts an hour at most. The emulator knows external
 id and session name, in trust policies alone.
+
+For tests, sessions of a role with the tag `local-session-seconds` last only that long.
 """
 
 import dataclasses
 import os
+import re
 import time
 import urllib.parse
 
 from ministack.core import iam_evaluator
-from ministack.services import sts
+from ministack.services import iam, sts
 
 from . import request
 
@@ -80,5 +83,10 @@ async def handle_request(method, path, headers, body, query):
     text = answer.decode() if isinstance(answer, bytes) else answer
     key = text.partition("<AccessKeyId>")[2].partition("<")[0]
     sts._sessions[key]["SourceIdentity"] = identity
+    role = iam._roles.get_scoped(parameters["RoleArn"].split(":")[4], None, parameters["RoleArn"].rsplit("/", 1)[-1]) or {}
+    for tag in role.get("Tags", []):
+        if tag["Key"] == "local-session-seconds":
+            end = sts._sessions[key]["Expiration"] = int(time.time()) + int(tag["Value"])
+            text = re.sub("(?<=<Expiration>)[^<]*", time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(end)), text)
     text = text.replace("</AssumeRoleResult>", f"<SourceIdentity>{identity}</SourceIdentity></AssumeRoleResult>")
     return status, told, text.encode() if isinstance(answer, bytes) else text

@@ -14,7 +14,7 @@ import re
 from ministack.core import iam_evaluator
 from ministack.services import dynamodb, iam, s3
 
-from . import assume_role, resources
+from . import assume_role, identity_tokens, resources
 
 _ITEM_ACTIONS = {
     "dynamodb:PutItem": "Put", "dynamodb:UpdateItem": "Update", "dynamodb:DeleteItem": "Delete", "dynamodb:GetItem": "Get",
@@ -47,6 +47,8 @@ def keys(action, resource, request):
         return write_keys(request)
     if action == "sts:AssumeRole":
         return assume_role.keys(request.body)
+    if action == "sts:GetWebIdentityToken":
+        return identity_tokens.keys(request.body)
     if action.startswith("dynamodb:"):
         found = leading_keys(action, resource, request.json())
         return {"dynamodb:LeadingKeys": found} if found else {}

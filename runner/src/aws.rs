@@ -4,7 +4,7 @@ mod large_objects;
 
 use std::collections::BTreeMap;
 use std::future::Future;
-use std::time::Duration;
+use std::time::{Duration, SystemTime};
 
 use aws_config::ecs::EcsCredentialsProvider;
 use aws_config::provider_config::ProviderConfig;
@@ -25,11 +25,10 @@ use plangate_core::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
 use plangate_core::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
 
-use crate::cloud::{Cloud, Fetched, Place, Protection, Put, Secret, Session};
+use crate::cloud::{Cloud, Fetched, Place, Protection, Put, Secret, Session, Token};
 use crate::config::Config;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
-use crate::estate::SESSION;
 
 /// Requests of one call, the first included.
 const ATTEMPTS: u32 = 5;
@@ -49,6 +48,15 @@ const WRITER: &str = "plangate-writer";
 /// How long a request for a signature may take, and how often it is sent. The receipt waits for it.
 const SIGN_TIMEOUT: Duration = Duration::from_secs(5);
 const SIGN_ATTEMPTS: u32 = 3;
+
+/// How long a request to STS may take. The runner renews sessions while it has to watch the engine.
+const STS_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How long a session lasts. AWS gives no more to a role that another role assumes.
+const SESSION_SECONDS: i32 = 3600;
+
+/// The lifetimes of an identity token that are tried. A token cannot outlast the session of the task, whose end the SDK does not tell.
+const TOKEN_SECONDS: [i32; 5] = [3600, 3000, 900, 300, 60];
 
 /// The longest task token that is stored with a receipt, because S3 takes 2 KB of such data with an object, and the signature needs some of it.
 /// Without the token, the sweeper asks ECS.
@@ -109,13 +117,15 @@ impl Aws {
         let hurried = TimeoutConfig::builder().connect_timeout(SIGN_TIMEOUT).operation_attempt_timeout(SIGN_TIMEOUT);
         let retries = RetryConfig::standard().with_max_attempts(SIGN_ATTEMPTS);
         let signing = shared.clone().into_builder().timeout_config(hurried.build()).retry_config(retries).build();
+        let brief = TimeoutConfig::builder().connect_timeout(SIGN_TIMEOUT).operation_attempt_timeout(STS_TIMEOUT);
+        let sts = aws_sdk_sts::config::Builder::from(&shared).timeout_config(brief.build()).build();
         // An address of one's own has no names for buckets under it.
         let s3 = aws_sdk_s3::config::Builder::from(&shared).force_path_style(config.endpoint_url.is_some()).build();
         Ok(Self {
             runtime: handle,
             s3: aws_sdk_s3::Client::from_conf(s3),
             ssm: aws_sdk_ssm::Client::new(&shared),
-            sts: aws_sdk_sts::Client::new(&shared),
+            sts: aws_sdk_sts::Client::from_conf(sts),
             kms: Service::new(&signing, KMS),
             writer,
             task_token: invocation.task_token.clone().filter(|token| token.len() <= LONGEST_TOKEN),
@@ -264,8 +274,7 @@ impl Cloud for Aws {
     }
 
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session> {
-        let seconds = i32::try_from(SESSION.as_secs()).unwrap_or(i32::MAX);
-        let request = self.sts.assume_role().role_arn(role).external_id(external_id).duration_seconds(seconds);
+        let request = self.sts.assume_role().role_arn(role).external_id(external_id).duration_seconds(SESSION_SECONDS);
         let request = request.role_session_name(run).source_identity(run);
         let answer = self.wait(request.send()).map_err(|error| failed("AssumeRole", &role, &error))?;
         if answer.source_identity.as_deref() != Some(run) {
@@ -281,7 +290,35 @@ impl Cloud for Aws {
             access_key_id: keys.access_key_id,
             secret_access_key: Secret::new(keys.secret_access_key),
             session_token: Secret::new(keys.session_token),
+            expires: SystemTime::try_from(keys.expiration).unwrap_or_else(|_| SystemTime::now()),
         })
+    }
+
+    fn identity_token(&self, audience: &str) -> Result<Token> {
+        let mut refusal = RunnerError::gate("GetWebIdentityToken returned no token");
+        for seconds in TOKEN_SECONDS {
+            // Azure accepts no other algorithm.
+            let request = self.sts.get_web_identity_token().audience(audience).signing_algorithm("RS256");
+            let error = match self.wait(request.duration_seconds(seconds).send()) {
+                Ok(answer) => {
+                    let expires = answer.expiration.and_then(|end| SystemTime::try_from(end).ok());
+                    let token = answer.web_identity_token.map(Secret::new).zip(expires);
+                    return token.map(|(value, expires)| Token { value, expires }).ok_or(refusal);
+                }
+                Err(error) => error,
+            };
+            refusal = failed("GetWebIdentityToken", &audience, &error);
+            // The documentation has these codes with and without `Exception`.
+            let code = error.code().unwrap_or_default();
+            if code.starts_with("OutboundWebIdentityFederationDisabled") {
+                let advice = "run `aws iam enable-outbound-web-identity-federation` once in the account of plangate";
+                return Err(RunnerError::gate(format!("identity tokens are switched off: {advice}")));
+            }
+            if !code.starts_with("SessionDurationEscalation") {
+                break;
+            }
+        }
+        Err(refusal)
     }
 
     fn parameters(&self, names: &[String]) -> Result<BTreeMap<String, Secret>> {

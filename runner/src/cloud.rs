@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::io::Read;
 use std::path::Path;
+use std::time::SystemTime;
 
 use plangate_core::digest::Digest;
 use plangate_core::types::StoredObject;
@@ -93,6 +94,17 @@ pub struct Session {
     pub secret_access_key: Secret,
     /// What makes it a session.
     pub session_token: Secret,
+    /// Its end.
+    pub expires: SystemTime,
+}
+
+/// An OIDC token whose subject is the task's role.
+#[derive(Debug, Clone)]
+pub struct Token {
+    /// The JSON Web Token.
+    pub value: Secret,
+    /// Its end.
+    pub expires: SystemTime,
 }
 
 /// An object in a list.
@@ -155,12 +167,18 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// The service cannot be reached or refuses.
     fn caller(&self) -> Result<String>;
 
-    /// A session of an estate's role, of [`crate::estate::SESSION`], for the workspace `external_id`: `run` is its name
+    /// A session of another role, for the workspace `external_id`: `run` is its name
     /// and its source identity (`sts:AssumeRole`).
     ///
     /// # Errors
     /// The service cannot be reached or refuses.
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session>;
+
+    /// A token for `audience` that lasts as long as possible (`sts:GetWebIdentityToken`).
+    ///
+    /// # Errors
+    /// The service cannot be reached or refuses.
+    fn identity_token(&self, audience: &str) -> Result<Token>;
 
     /// The decrypted values of those of the named parameters that exist and may be read.
     ///

@@ -26,6 +26,9 @@ use crate::error::{Result, RunnerError, io};
 use crate::log::Log;
 use crate::stop::Stop;
 
+/// Nothing of the image but the ordinary tools that a provisioner expects.
+pub(crate) const PATH: &str = "/usr/bin:/bin:/usr/local/bin";
+
 /// How often the engine, the clock and the signal are looked at.
 const TICK: Duration = Duration::from_millis(25);
 
@@ -121,6 +124,17 @@ impl Engine {
     /// # Errors
     /// It cannot be started or watched. An exit code is no error here.
     pub fn run<A: AsRef<OsStr>>(&self, arguments: &[A], output: Output, log: &mut Log) -> Result<Ended> {
+        self.run_while(arguments, output, log, &|_| {})
+    }
+
+    /// The same, and calls `meanwhile` again and again until the engine has ended.
+    pub(crate) fn run_while<A: AsRef<OsStr>>(
+        &self,
+        arguments: &[A],
+        output: Output,
+        log: &mut Log,
+        meanwhile: &dyn Fn(&mut Log),
+    ) -> Result<Ended> {
         let mut command = Command::new(&self.binary);
         command.args(arguments).env_clear().envs(self.environment.iter().map(|(name, value)| (name, value)));
         command.current_dir(&self.directory).process_group(0);
@@ -141,16 +155,23 @@ impl Engine {
         if let Some(err) = child.stderr.take() {
             drop(std::thread::spawn(move || read_lines(Stream::Err, err, &send)));
         }
-        self.watch(child, &receive, log)
+        self.watch(child, &receive, log, meanwhile)
     }
 
-    fn watch(&self, mut child: Child, receive: &Receiver<Message>, log: &mut Log) -> Result<Ended> {
+    fn watch(
+        &self,
+        mut child: Child,
+        receive: &Receiver<Message>,
+        log: &mut Log,
+        meanwhile: &dyn Fn(&mut Log),
+    ) -> Result<Ended> {
         let pid = Pid::from_child(&child);
         let mut heard = CapturedOutput::default();
         let mut stopped = None;
         let mut kill_at: Option<Instant> = None;
         let mut killed = false;
         while !has_ended(pid)? {
+            meanwhile(log);
             heard.listen(receive, Instant::now() + TICK, log);
             let now = Instant::now();
             if stopped.is_none() {

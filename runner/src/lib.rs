@@ -7,12 +7,12 @@ pub mod config;
 pub mod engine;
 pub mod environment;
 pub mod error;
-pub mod estate;
 pub mod log;
 pub mod phases;
 pub mod stop;
 pub mod task;
 
+mod credentials;
 mod folder;
 mod image;
 mod order;
@@ -41,6 +41,9 @@ use crate::task::{Task, run};
 /// of the task. `--check`, which is for the image's build, looks at the image and does no more.
 #[must_use]
 pub fn main() -> ExitCode {
+    if let Some(code) = credentials::process::serve(&Vec::from_iter(std::env::args_os())) {
+        return code;
+    }
     let done = if std::env::args_os().skip(1).eq(["--check"]) { look() } else { task() };
     match done {
         Ok(code) => code,

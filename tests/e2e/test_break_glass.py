@@ -6,8 +6,10 @@ import time
 
 import pytest
 from gate import PATIENCE, gate_of_its_own, wait_until
+from test_environment import claims, consul, with_consul
 from test_estates import Estate
 
+from deploy import stack_parameters
 from local import deploy, otp
 from local.stack import ACCOUNT, REGION, ROOT
 
@@ -119,6 +121,27 @@ def test_infrastructure_in_another_account_is_changed_by_hand_under_the_break_gl
     iam.delete_role(**role)
     code, said = named.runs(script, named.code())
     assert code != 0 and "update both" in said and "docs/operate/accounts.md" in said, said
+
+
+def test_providers_get_the_profiles_and_the_environment_of_an_apply_by_hand(world, tmp_path):
+    named = Engineer(world, "uma")
+    template = {"BreakGlassPrincipalArns": named.arn, "IdentityTokenAudiences": "consul"}
+    workspace = world.workspace(tmp_path / "folder", template=template)
+    estate = Estate(workspace, template=template)
+    roles = {"profile": "network", **estate.roles}
+    world.gate.workspace(workspace.id, **stack_parameters.credentials({"aws_roles": [roles]}) | template)
+    workspace.change(estate=None, aws_roles=[roles])
+    workspace.edit('key = "network.tfstate",', 'key = "network.tfstate", profile = "network",')
+    with consul() as (address, seen):
+        passwords = with_consul(workspace, address)
+        workspace.applied().settled()
+        seen.clear()
+        script = named.prints(workspace.id, "--account", ACCOUNT, "--region", REGION, "--mfa-serial", named.device.serial)
+        code, said = named.runs(script, named.code(), "", workspace.id)
+    assert code == 0 and f"The profile network gets the role {estate.outputs['BreakGlassRoleArn']}" in said, said
+    password, token = seen["apply"]
+    assert (password, claims(token)["sub"].rpartition("/")[2]) == (passwords["apply"], f"{workspace.id}-break-glass")
+    assert password not in said and token not in said and list(named.home.glob("plangate-by-hand.*/token-*")) == []
 
 
 def test_with_the_gate_gone_a_named_person_with_a_second_factor_plans_and_applies_by_hand(world, tmp_path):

@@ -108,6 +108,10 @@ pub(crate) enum Field {
     Variables,
     /// Variable files that the workspace names
     VarFiles,
+    /// AWS profiles of the providers, each with the role to assume
+    AwsProfiles,
+    /// Commands of the script that set the environment of the providers
+    Environment,
 }
 
 /// `break-glass secrets`

@@ -3,6 +3,7 @@
 //! `print` prints a script that a person runs. The other commands are steps of that script. None of them uses the
 //! network.
 
+mod credentials;
 mod script;
 mod target;
 
@@ -12,6 +13,7 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use plangate_bundle::{Dialect, Limits, output_files, typed, unpack_verified};
+use plangate_core::config::aws_roles::GATE_PROFILE;
 use plangate_core::config::plain;
 use plangate_core::config::workspace::EngineName;
 use plangate_core::ids::WorkspaceId;
@@ -28,9 +30,6 @@ use crate::exit::Exit;
 use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, invalid, read_file};
 use crate::format::inert;
 use crate::output::console::Console;
-
-/// The profile of the backend if the infrastructure is in another account. The runner uses the same name.
-const GATE_PROFILE: &str = "plangate-gate";
 
 /// The maximum size of a variable file, in bytes.
 const VARIABLES_LIMIT: u64 = 4 * 1024 * 1024;
@@ -133,6 +132,8 @@ impl ApplyOrder {
             Field::Variables if order.variables.is_empty() => Vec::new(),
             Field::Variables => serde_json::to_string(&order.variables).into_iter().collect(),
             Field::VarFiles => order.var_files.clone(),
+            Field::AwsProfiles => credentials::aws_profiles(order),
+            Field::Environment => credentials::environment(order),
         }
     }
 }
@@ -176,6 +177,7 @@ fn unpack(console: &Console, args: &Unpack) -> Result<Exit, CliError> {
     make(&data)?;
     let made = unpack_verified(archive, &order.order.bundle.digest, &source, &Limits::default()).and_then(|bundle| {
         let configuration = bundle.make_ready(order.dialect(), &data)?;
+        bundle.map_assumed_roles(&configuration, &order.order)?;
         bundle.bind_inputs(&configuration, &order.order)?;
         Ok((configuration, bundle))
     });

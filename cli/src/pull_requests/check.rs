@@ -34,9 +34,15 @@ struct Explanation {
 struct Root {
     folder: String,
     obstacles: Vec<Obstacle>,
+    /// Whether settings are not enough, and a file of the configuration has to change.
+    needs_edit: bool,
 }
 
 impl Root {
+    fn new(folder: &str, obstacles: Vec<Obstacle>) -> Self {
+        Self { folder: shown(folder).to_owned(), needs_edit: obstacles.iter().any(Obstacle::needs_edit), obstacles }
+    }
+
     fn is_blocked(&self) -> bool {
         self.obstacles.iter().any(|obstacle| obstacle.blocks)
     }
@@ -113,9 +119,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
                 for obstacle in obstacles.iter().filter(|obstacle| obstacle.blocks) {
                     explanation.problem(&obstacle.place, inert(&obstacle.message));
                 }
-                explanation.roots.extend(
-                    (!rule.assignments.is_empty()).then(|| Root { folder: shown(folder).to_owned(), obstacles }),
-                );
+                explanation.roots.extend((!rule.assignments.is_empty()).then(|| Root::new(folder, obstacles)));
                 explanation.folders.push(AssignedFolder::new(folder, rule, file));
             }
             Ok(None) => without_rule.push(folder),
@@ -125,9 +129,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     let (used, unassigned): (Vec<_>, Vec<_>) = without_rule.into_iter().partition(|folder| modules.contains(*folder));
     explanation.modules = used.len();
     for folder in &unassigned {
-        explanation
-            .roots
-            .push(Root { folder: shown(folder).to_owned(), obstacles: examine(&source_of(folder)?, &limits) });
+        explanation.roots.push(Root::new(folder, examine(&source_of(folder)?, &limits)));
     }
     explanation.unassigned = unassigned.into_iter().map(|folder| shown(folder).to_owned()).collect();
     explanation.find_idle_rules(file, &folders);
@@ -244,15 +246,20 @@ fn text(explanation: &Explanation, console: &Console) -> String {
     }
     for root in explanation.roots.iter().filter(|root| !root.obstacles.is_empty()) {
         text += &format!("\n{}\n", inert(&root.folder));
-        for Obstacle { blocks, place, message, .. } in &root.obstacles {
-            let kind = if *blocks { paint.tone(Tone::Bad, "error") } else { paint.tone(Tone::Dim, "note ") };
+        for obstacle @ Obstacle { blocks, place, message, .. } in &root.obstacles {
+            let kind = match (blocks, obstacle.needs_edit()) {
+                (true, _) => paint.tone(Tone::Bad, "error"),
+                (false, true) => "edit ".to_owned(),
+                (false, false) => paint.tone(Tone::Dim, "note "),
+            };
             let place = if *place == root.folder { String::new() } else { format!("{place}: ") };
             text += &format!("  {kind} {}\n", inert(&(place + message)));
         }
     }
     let blocked = explanation.roots.iter().filter(|root| root.is_blocked()).count();
+    let ready = explanation.roots.iter().filter(|root| !root.needs_edit).count();
     text += &format!(
-        "\n{}, {blocked} with errors. Remote modules were not read.\n",
+        "\n{}, {blocked} with errors. Settings are enough for {ready}. Remote modules were not read.\n",
         count(explanation.roots.len() as u64, "root module")
     );
     if !explanation.problems.is_empty() {

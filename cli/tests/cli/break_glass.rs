@@ -246,6 +246,25 @@ fn infrastructure_in_another_account_is_changed_under_the_break_glass_role_there
 }
 
 #[test]
+fn a_value_of_the_environment_stays_text_in_the_script() {
+    let at = tempfile::tempdir().unwrap();
+    let environment = serde_json::json!([
+        {"name": "CONFIG", "value": "it's $(id) `id`\n\"${FILE}\""},
+        {"name": "FILE", "identity_token_file": "a'b"},
+        {"name": "READS", "phase": "plan", "value": "a"},
+    ]);
+    let digest = bundled(at.path());
+    write(at.path(), "order.json", &order(digest, |o| o["environment"] = environment.clone()));
+    let lines =
+        said(&["read", at.path().join("order.json").to_str().unwrap(), "environment", "--workspace", WORKSPACE]).out;
+    let script = format!(
+        "work='/a b'; give_value() {{ printf '[%s]' \"$@\"; }}; give_token_file() {{ give_value \"$@\"; }}\n{lines}"
+    );
+    let printed = std::process::Command::new("bash").args(["-c", &script]).output().unwrap().stdout;
+    assert_eq!(String::from_utf8(printed).unwrap(), "[CONFIG][it's $(id) `id`\n\"/a b/token-FILE\"][FILE][a'b]");
+}
+
+#[test]
 fn values_of_the_workspace_and_secrets_that_are_lists_are_given_as_the_runner_gives_them() {
     let at = tempfile::tempdir().unwrap();
     let place = |name: &str| at.path().join(name).to_str().unwrap().to_owned();

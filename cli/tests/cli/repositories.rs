@@ -375,7 +375,7 @@ environments/test        shop-test     plangate.yaml:2 environments/*
 
 2 modules of other folders
 
-3 root modules, 0 with errors. Remote modules were not read.
+3 root modules, 0 with errors. Settings are enough for 3. Remote modules were not read.
 ";
     assert_eq!((good.code, good.out.as_str()), (0, expected), "{good:?}");
 
@@ -425,14 +425,15 @@ fn check_needs_no_settings_and_one_bad_folder_hides_no_other() {
     std::fs::remove_file(top.join("plangate.yaml")).unwrap();
     assert_eq!(check().code, 0);
     write(top, "a/main.tf", "locals {");
-    write(top, "b/main.tf", "provider \"aws\" {\n  profile = \"b\"\n}\n");
+    write(top, "b/main.tf", "provider \"aws\" {\n  profile = \"b\"\n  shared_config_files = []\n}\n");
     write(top, "c/terragrunt.hcl", "terraform {\n  after_hook \"tell\" { commands = [\"apply\"] }\n}\n");
     let bad = check();
     for part in [
         "`a/main.tf` cannot be read",
-        "b/main.tf:2: the runner has no AWS profiles",
+        "note  b/main.tf:2: `b`: map this profile in `aws_roles`",
+        "edit  b/main.tf:3: this hides the profiles",
         "c/terragrunt.hcl: the hook `tell` would not run",
-        "6 root modules, 3 with errors",
+        "6 root modules, 2 with errors. Settings are enough for 3.",
     ] {
         assert!(bad.code == 3 && bad.out.contains(part), "{part}: {bad:?}");
     }

@@ -12,6 +12,8 @@ const FIELDS: usize = 100;
 pub struct Missing {
     /// Whether `terraform_remote_state` has found no state.
     pub state: bool,
+    /// Whether an AWS provider has not found its profile.
+    pub profile: bool,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
     pub fields: BTreeSet<String>,
 }
@@ -27,6 +29,7 @@ impl Missing {
     pub(super) fn learn(&mut self, line: &str) {
         let Ok(message) = serde_json::from_str::<Value>(line) else { return };
         let part = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
+        self.profile |= line.contains("failed to get shared config profile");
         let named = match part("/diagnostic/summary") {
             "Unable to find remote state" => {
                 self.state = true;

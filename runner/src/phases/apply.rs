@@ -107,7 +107,6 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
         return Err(RunnerError::failed(FailureReason::StateIdentityMismatch, detail));
     }
     prepared.reads.verify(context)?;
-    prepared.enter_again(context)?;
     context.check_stop()?;
     Ok(Ready { prepared, plan, variables, before: now, publisher: Publisher { document, redactions: withhold } })
 }
@@ -175,7 +174,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     context.evidence.engine_ran = true;
     context.log.hold_diagnostics();
     // No early return from here on, because the result must be recorded after any failure.
-    let ended = prepared.engine.run(&arguments, Output::Log, context.log);
+    let ended = prepared.run_engine(context, &arguments, Output::Log);
     if let Ok(ended) = &ended {
         context.log.text(&format!("plangate: apply ended with exit code {}", ended.code));
     }

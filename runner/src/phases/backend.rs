@@ -1,13 +1,13 @@
 //! The workspace's backend (`R1`): set by an override file and by arguments, and held here against what the engine then says
 //! it has initialised.
 
+use plangate_core::config::aws_roles::GATE_PROFILE;
 use plangate_core::failure::FailureReason;
 use plangate_core::protocol::order::WorkOrder;
 use serde::Deserialize;
 use serde_json::Value;
 
 use crate::error::{Result, RunnerError};
-use crate::estate::GATE_PROFILE;
 
 /// What the engine keeps in its data folder about the backend that it has initialised.
 #[derive(Deserialize)]

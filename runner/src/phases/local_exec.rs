@@ -6,9 +6,9 @@ use std::path::Path;
 use plangate_bundle::{LocalExec, without_keys};
 use plangate_core::failure::FailureReason;
 
+use crate::engine::PATH;
 use crate::error::{Result, RunnerError};
 use crate::phases::plan_document::{self, ResourceChanges};
-use crate::phases::prepare::PATH;
 
 /// Checks that the image has the programs that the apply of the plan in `document` would start.
 ///

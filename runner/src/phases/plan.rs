@@ -52,8 +52,6 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
 
 /// Plans in an initialised folder.
 fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> Result<Planned> {
-    prepared.enter_again(context)?;
-
     let limits = &context.config.limits;
     let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
@@ -84,6 +82,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
     let document = sections::add(document, context.order, prepared, &context.config.region)?;
+    prepared.credentials.check_not_shown(&document)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);
@@ -130,6 +129,9 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
             REMOTE_STATE_DENIED.to_owned()
         } else if ended.missing.state && !context.order.sources.is_empty() {
             "; a `terraform_remote_state` block fits no entry of `reads` (docs/guides/layers.md#readers)".to_owned()
+        } else if ended.missing.profile {
+            "; a provider names a profile that the workspace lacks: add it to `aws_roles` (docs/guides/credentials.md)"
+                .to_owned()
         } else if ended.provider_denied {
             // The secrets of the state are known only now.
             let action = ended.denied_action.as_deref().unwrap_or("a request");

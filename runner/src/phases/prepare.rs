@@ -13,9 +13,9 @@ use serde::Deserialize;
 
 use crate::cloud::Place;
 use crate::config::{self, EngineBinary};
-use crate::engine::{Ended, Engine, Output, Stopped};
+use crate::credentials::Credentials;
+use crate::engine::{Ended, Engine, Output, PATH, Stopped};
 use crate::error::{Result, RunnerError};
-use crate::estate::{self, EstateSession};
 use crate::folder::{Folder, read_plain};
 use crate::phase_context::PhaseContext;
 use crate::phases::inputs::Inputs;
@@ -28,9 +28,6 @@ use crate::providers::Installed;
 use crate::providers::kept_packages::KeptPackages;
 use crate::providers::package_hash::file_digest;
 
-/// Nothing of the image but the ordinary tools that a provisioner expects.
-pub(crate) const PATH: &str = "/usr/bin:/bin:/usr/local/bin";
-
 /// The name of the engine's own configuration file.
 const CLI_CONFIG: &str = "engine.tfrc";
 
@@ -42,6 +39,8 @@ pub(crate) struct Prepared {
     pub(crate) engine: Engine,
     /// Which engine it is.
     pub(crate) dialect: Dialect,
+    /// What its providers get.
+    pub(crate) credentials: Credentials,
     /// The variable files that the engine gets.
     pub(crate) variables: Variables,
     /// The outputs of other workspaces that it can read.
@@ -86,6 +85,7 @@ impl Prepared {
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
+        source.map_assumed_roles(&configuration, order)?;
         let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
         let inputs = Inputs::bind(context, &source, &configuration, &mut reads)?;
         let lock_file = source.lock_file_digest().map_or(LockFile::None, LockFile::Present);
@@ -102,14 +102,14 @@ impl Prepared {
         let cli_config = |kept: &KeptPackages| cli_config::content(image, sources, &tokens, kept);
         let kept = KeptPackages::default();
         let cli_config_file = folder.give(CLI_CONFIG, cli_config(&kept).as_bytes())?;
-        let estate = estate::enter(context, &folder)?;
+        let credentials = Credentials::obtain(context, &folder)?;
         let engine = Engine {
             binary: binary.path.clone(),
-            environment: environment(context, &folder, &cli_config_file, estate.as_ref()),
+            environment: environment(context, &folder, &cli_config_file, &credentials),
             directory: source.planned(),
             user: context.user,
             grace: Duration::from_secs(limits.grace_seconds),
-            deadline: estate.map_or(context.deadline, |estate| estate.until.min(context.deadline)),
+            deadline: context.deadline,
             stop: context.stop.clone(),
             end_leftovers: context.end_leftovers,
         };
@@ -118,6 +118,7 @@ impl Prepared {
             folder,
             engine,
             dialect,
+            credentials,
             variables,
             reads,
             inputs,
@@ -161,14 +162,6 @@ impl Prepared {
         }
         context.log.text(&format!("plangate: {} on {}", context.order.engine, version.platform));
         Ok(version.platform)
-    }
-
-    /// Gives the engine a fresh session of the estate's role, where the estate is in another account: what follows may take long.
-    pub(crate) fn enter_again(&mut self, context: &mut PhaseContext<'_>) -> Result<()> {
-        if let Some(entered) = estate::enter(context, &self.folder)? {
-            self.engine.deadline = entered.until.min(context.deadline);
-        }
-        Ok(())
     }
 
     /// `init`, then the lock file and the backend as the engine really has them. Gives the providers that the engine got from elsewhere than
@@ -234,9 +227,21 @@ impl Prepared {
         context.check_stop()?;
         context.log.text(&format!("plangate: {name}"));
         context.evidence.engine_ran = true;
-        let ended = self.engine.run(arguments, output, context.log)?;
+        let ended = self.run_engine(context, arguments, output)?;
         context.log.text(&format!("plangate: {name} ended with exit code {}", ended.code));
         Ok(ended)
+    }
+
+    /// Runs the engine, and keeps its credentials valid.
+    pub(crate) fn run_engine(
+        &self,
+        context: &mut PhaseContext<'_>,
+        arguments: &[OsString],
+        output: Output,
+    ) -> Result<Ended> {
+        let (cloud, order) = (context.cloud, context.order);
+        self.engine
+            .run_while(arguments, output, context.log, &|log| self.credentials.renew(cloud, order, &self.folder, log))
     }
 
     /// OpenTofu reads variables before it plans too, for instance for the encryption of plans and states.
@@ -298,14 +303,11 @@ fn environment(
     context: &PhaseContext<'_>,
     folder: &Folder,
     cli_config: &Path,
-    estate: Option<&EstateSession>,
+    credentials: &Credentials,
 ) -> Vec<(OsString, OsString)> {
     let home = folder.home();
-    // No configuration of the AWS SDK but what stands here: without an estate elsewhere these files never exist.
-    let (aws_config, aws_credentials) = match estate {
-        Some(entered) => (entered.configuration.clone(), entered.credentials.clone()),
-        None => (home.join("no-aws-config"), home.join("no-aws-credentials")),
-    };
+    // No configuration of the AWS SDK but what stands here: these files never exist.
+    let (aws_config, aws_credentials) = (home.join("no-aws-config"), home.join("no-aws-credentials"));
     let data = folder.data();
     let mut all: Vec<(OsString, OsString)> = [
         ("PATH", Path::new(PATH)),
@@ -329,9 +331,10 @@ fn environment(
     if let Some(endpoint) = &context.config.endpoint_url {
         all.push(("AWS_ENDPOINT_URL".into(), endpoint.into()));
     }
-    // In an estate elsewhere a session in variables would go before the estate's: it stands in the file.
-    let passed = |name: &str| estate.is_none() || name.starts_with("AWS_CONTAINER_");
-    let credentials = context.invocation.credentials().iter().filter(|(name, _)| passed(name));
-    all.extend(credentials.map(|(name, value)| (name.into(), value.into())));
+    // A session in variables would win over the default profile.
+    let passed = |name: &str| !credentials.has_profiles || name.starts_with("AWS_CONTAINER_");
+    let own = context.invocation.credentials().iter().filter(|(name, _)| passed(name));
+    all.extend(own.map(|(name, value)| (name.into(), value.into())));
+    all.extend(credentials.environment.iter().cloned());
     all
 }

@@ -16,7 +16,10 @@ use crate::phases::prepare::Prepared;
 /// The document is not a JSON object.
 pub(crate) fn add(document: Vec<u8>, order: &WorkOrder, prepared: &Prepared, region: &str) -> Result<Vec<u8>> {
     let configuration = &prepared.configuration;
-    let variables = prepared.variables.recorded(configuration, &document)?;
+    let mut variables = prepared.variables.recorded(configuration, &document)?;
+    // They can lead a provider elsewhere, so approvers see and sign them.
+    variables.extend(order.provider_settings());
+    variables.sort_by(|one, other| one.name.cmp(&other.name));
     let origin = PlanOrigin { projection: Rules::NEWEST as u32, options: order.options.clone(), variables };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
     let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
@@ -26,7 +29,11 @@ pub(crate) fn add(document: Vec<u8>, order: &WorkOrder, prepared: &Prepared, reg
     }
     if configuration.providers().iter().any(|address| is_aws_provider(address)) {
         let variables = prepared.variables.without_secrets(configuration, &document)?;
-        let blocks = configuration.aws_blocks(&variables, order.engine_workspace.as_deref().unwrap_or("default"));
+        let blocks = configuration.aws_blocks(
+            &variables,
+            order.engine_workspace.as_deref().unwrap_or("default"),
+            &order.aws_roles,
+        );
         sections.extend(section(PROVIDERS_SECTION, &serde_json::json!({ "region": region, "blocks": blocks }))?);
     }
     let rest = document.trim_ascii_start().strip_prefix(b"{");

@@ -290,3 +290,14 @@ fn a_plan_of_something_else_than_the_signed_configuration_is_not_applied() {
         assert!(failure.detail.contains(expected), "{}", failure.detail);
     }
 }
+
+#[test]
+fn a_signed_plan_file_is_applied_only_with_the_settings_that_it_was_made_with() {
+    let mut stage = applying();
+    require(&stage, 1, 1);
+    sign(&stage, &statement(&stage), &[&keys()[0]]);
+    stage.order["environment"] = json!([{"name": "VAULT_ADDR", "value": "https://elsewhere.example"}]);
+    let (reason, detail) = stage.fails();
+    assert_eq!(reason, FailureReason::ApprovalNotSigned);
+    assert!(detail.contains("~plangate_roles_override.tf") && !stage.calls().contains("apply"), "{detail}");
+}

@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::io::{Cursor, Read};
 use std::sync::Mutex;
+use std::time::{Duration, SystemTime};
 
 use plangate_core::digest::Digest;
 use plangate_runner::cloud::{
-    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, Place, Protection, Put, Secret, Session,
+    Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, Place, Protection, Put, Secret, Session, Token,
 };
 use plangate_runner::error::{Result, RunnerError};
 use plangate_runner::stop::Stop;
@@ -41,6 +42,12 @@ pub(crate) struct Memory {
     pub(crate) parameters: Mutex<BTreeMap<String, String>>,
     /// The roles that were assumed, each with the external id and the source identity.
     pub(crate) assumed: Mutex<Vec<[String; 3]>>,
+    /// The audiences of the identity tokens that were issued.
+    pub(crate) audiences: Mutex<Vec<String>>,
+    /// How long sessions and tokens last, if not an hour.
+    pub(crate) lifetime: Mutex<Option<Duration>>,
+    /// The number of the one call of `assume` that fails, counted from 1.
+    pub(crate) failing_assume: Mutex<usize>,
     /// When all objects were written, as lists tell it, in seconds since 1970.
     pub(crate) written: Mutex<i64>,
     /// The signatures that receipts were written with, by their keys.
@@ -50,6 +57,10 @@ pub(crate) struct Memory {
 }
 
 impl Memory {
+    fn expiry(&self) -> SystemTime {
+        SystemTime::now() + self.lifetime.lock().unwrap().unwrap_or(Duration::from_secs(3600))
+    }
+
     /// Writes an object, whatever stands there.
     pub(crate) fn put(&self, bucket: &str, key: &str, bytes: &[u8], key_arn: Option<&str>) -> String {
         self.put_by(bucket, key, bytes, key_arn, None)
@@ -175,15 +186,27 @@ impl Cloud for Memory {
 
     fn assume(&self, role: &str, external_id: &str, run: &str) -> Result<Session> {
         self.check("assume", role)?;
-        self.assumed.lock().unwrap().push([role, external_id, run].map(str::to_owned));
+        let mut assumed = self.assumed.lock().unwrap();
+        assumed.push([role, external_id, run].map(str::to_owned));
+        if assumed.len() == *self.failing_assume.lock().unwrap() {
+            return Err(RunnerError::gate(format!("AssumeRole of `{role}`: Throttling (400)")));
+        }
         let (account, name) = (role.split(':').nth(4).unwrap(), role.rsplit('/').next().unwrap());
-        let secret = |what: &str| Secret::new(format!("estate-{what}-{run}"));
+        let secret = |what: &str| Secret::new(format!("{what}-{}-of-{name}", assumed.len()));
         Ok(Session {
             caller: format!("arn:aws:sts::{account}:assumed-role/{name}/{run}"),
             access_key_id: "ASIAESTATE".to_owned(),
             secret_access_key: secret("key"),
             session_token: secret("token"),
+            expires: self.expiry(),
         })
+    }
+
+    fn identity_token(&self, audience: &str) -> Result<Token> {
+        self.check("identity_token", audience)?;
+        let mut audiences = self.audiences.lock().unwrap();
+        audiences.push(audience.to_owned());
+        Ok(Token { value: Secret::new(format!("jwt-{}-for-{audience}", audiences.len())), expires: self.expiry() })
     }
 
     fn parameters(&self, names: &[String]) -> Result<BTreeMap<String, Secret>> {

@@ -1,6 +1,8 @@
 //! The runner's side: a bundle becomes a folder that an engine may see.
 
+mod assumed_roles;
 pub(crate) mod inputs;
+mod overrides;
 pub(crate) mod planned;
 pub(crate) mod ready;
 pub(crate) mod remote_states;

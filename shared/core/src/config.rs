@@ -3,8 +3,10 @@
 //! [`guardrails::policy`](crate::guardrails::policy).
 
 pub mod approval_budget;
+pub mod aws_roles;
 pub mod changed_fields;
 pub mod effect;
+pub mod environment;
 pub mod folder_plan;
 pub mod grant;
 pub mod group;

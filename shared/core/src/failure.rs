@@ -25,10 +25,10 @@ coded_enum! {
         OrderInvalid = "order-invalid" => "propose again; if it recurs, compare the runner's verification key with the signing key of the control plane",
         /// The work order was signed with a key of plangate that has been retired since.
         OrderKeyRetired = "order-key-retired" => "propose again, because orders are now signed with another key",
-        /// The workspace's role cannot read a secret parameter (`R21`).
-        SecretUnavailable = "secret-unavailable" => "check the parameter's name and that the workspace's role may read it",
+        /// The workspace's role cannot read a secret parameter (`R21`), or gets no identity token.
+        SecretUnavailable = "secret-unavailable" => "check the parameter's name, and update the workspace's roles with `make onboard`",
         /// The workspace's role cannot assume the role of the same phase in the target account (`R16`).
-        EstateUnavailable = "estate-unavailable" => "deploy infra/estate.yaml in the target account with the id and the roles of this workspace, and check the target account's roles in the workspace document",
+        EstateUnavailable = "estate-unavailable" => "check `estate` and `aws_roles` in the workspace document, run `make onboard`, and let each role trust the workspace, as infra/estate.yaml does",
         /// `init` failed.
         InitFailed = "init-failed" => "read the plan log",
         /// The engine failed to plan, or the plan document reports an error.

@@ -51,7 +51,7 @@ tidy() {
   fi
   if [ ! -d "$work/run/source" ]; then rm -rf "$work"; return; fi
   # Delete the files with secrets. Keep the configuration, because it has the only copy of your changes.
-  rm -rf "$work/run/data" "$work/secrets.json" "$work"/*.tfvars.json "$work"/plan.* "$work"/aws-*
+  rm -rf "$work/run/data" "$work/secrets.json" "$work"/*.tfvars.json "$work"/plan.* "$work"/aws-* "$work"/token-*
   printf '\nThe configuration is in %s; delete it after your change is in the repository.\n' "$work/run/source" >&2
 }
 trap tidy EXIT
@@ -78,28 +78,61 @@ aws s3api get-object --bucket "$exchange" --key "$place" "$work/order.json" > /d
 field() { plangate break-glass read "$work/order.json" "$1" --workspace "$workspace"; }
 field summary >&2
 
-# If the infrastructure is in another account, the engine gets the break-glass role there. The state stays with the role above, as the
-# profile plangate-gate.
+# The providers get the profiles of an apply. For a role of infra/estate.yaml, they get the break-glass role beside it. The state stays with
+# the role above.
 identity=()
-estate=$(field estate-role)
-if [ -n "$estate" ]; then
-  printf 'The infrastructure is in another account. The providers get the role %s.\n' "$estate" >&2
-  given=$(aws sts assume-role --role-arn "$estate" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
-    --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $estate.
-If release 0.1 created the stacks of this workspace, update both: the workspace's stack (make onboard), and infra/estate.yaml in
-the target account. Until then, use your own access to that account. See docs/operate/accounts.md"
-  profile() { printf '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\naws_session_token = %s\n' "$@"; }
-  {
-    IFS=$'\t' read -r -a keys <<< "$given"
-    profile default "${keys[@]}"
-    profile plangate-gate "$AWS_ACCESS_KEY_ID" "$AWS_SECRET_ACCESS_KEY" "$AWS_SESSION_TOKEN"
-  } > "$work/aws-credentials"
-  printf '[default]\nregion = %s\n[profile plangate-gate]\nregion = %s\n' "$region" "$region" > "$work/aws-config"
+profiles=$(field aws-profiles)
+if [ -n "$profiles" ]; then
+  while IFS=$'\t' read -r profile assumed; do
+    keys=("$AWS_ACCESS_KEY_ID" "$AWS_SECRET_ACCESS_KEY" "$AWS_SESSION_TOKEN")
+    if [ -n "$assumed" ]; then
+      printf 'The profile %s gets the role %s.\n' "$profile" "$assumed" >&2
+      given=$(aws sts assume-role --role-arn "$assumed" --role-session-name "$session" --external-id "$workspace" --duration-seconds 3600 \
+        --query 'Credentials.[AccessKeyId,SecretAccessKey,SessionToken]' --output text) || stop "$role cannot assume $assumed.
+A role of your own has to trust it (docs/guides/credentials.md). If release 0.1 created the stacks of this workspace, update both: the
+workspace's stack (make onboard), and infra/estate.yaml in the target account. Until then, use your own access to that account.
+See docs/operate/accounts.md"
+      IFS=$'\t' read -r -a keys <<< "$given"
+    fi
+    printf '[%s]\naws_access_key_id = %s\naws_secret_access_key = %s\naws_session_token = %s\n' "$profile" "${keys[@]}" >> "$work/aws-credentials"
+  done <<< "$profiles"
+  printf '[default]\nregion = %s\n' "$region" > "$work/aws-config"
   identity=(env -u AWS_ACCESS_KEY_ID -u AWS_SECRET_ACCESS_KEY -u AWS_SESSION_TOKEN
     "AWS_SHARED_CREDENTIALS_FILE=$work/aws-credentials" "AWS_CONFIG_FILE=$work/aws-config")
   unset given keys
 fi
-run_engine() { ${identity[@]+"${identity[@]}"} "$engine" "$@"; }
+
+# They also get the environment of an apply. The subject of an identity token is the role above. Only the engine gets these variables, and
+# no value is an argument of a program.
+environment=()
+give_value() { environment+=("$1=$2"); }
+give_parameter() {
+  local value
+  # The dot keeps the last line end of a key file, and tells a missing parameter from an empty answer.
+  value=$(aws ssm get-parameters --names "$2" --with-decryption --query "join('', [Parameters[0].Value, '.'])" --output text 2> /dev/null) ||
+    stop "the parameter $2 does not exist, or $role may not read it"
+  value=${value%.}
+  case ${value%$'\n'} in *$'\n'*) ;; *) value=${value%$'\n'}; value=${value%$'\r'} ;; esac
+  give_value "$1" "$value"
+}
+token() { aws sts get-web-identity-token --audience "$1" --signing-algorithm RS256 --duration-seconds 3000 --query WebIdentityToken --output text; }
+give_token() {
+  local value
+  value=$(token "$2") || stop "$role gets no identity token for $2"
+  give_value "$1" "$value"
+}
+give_token_file() {
+  give_token "$@"
+  local last=$((${#environment[@]} - 1))
+  printf '%s' "${environment[last]#*=}" > "$work/token-$1"
+  environment[last]="$1=$work/token-$1"
+}
+commands=$(field environment)
+eval "$commands"
+run_engine() (
+  for variable in ${environment[@]+"${environment[@]}"}; do export "${variable?}"; done
+  ${identity[@]+"${identity[@]}"} "$engine" "$@"
+)
 
 step "3. Download its bundle, verify the digest, unpack the bundle"
 place=$(field bundle)

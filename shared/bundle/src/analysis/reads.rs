@@ -45,6 +45,8 @@ pub(crate) struct Analysis {
     pub(crate) outside: BTreeMap<(String, Access), Place>,
     /// Whether a path leads through the folder above the planned one.
     pub(crate) leaves_folder: bool,
+    /// The known values of `profile` and `role_arn` in provider blocks, by the places of these arguments.
+    pub(crate) identities: BTreeMap<Place, BTreeSet<String>>,
     /// Why a module could not be read. It counts as empty.
     pub(crate) error: Option<BundleError>,
 }
@@ -109,6 +111,15 @@ impl Analysis {
                 let Some(scope) = modules.scope(number, address) else { continue };
                 let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
                 for (file, block) in blocks {
+                    if block.kind == "provider" {
+                        let roles = block.body.blocks_of("assume_role").map(|role| role.body.attribute("role_arn"));
+                        for named in roles.chain([block.body.attribute("profile")]).flatten() {
+                            let known = scope.value(&named.value).exact().map(str::to_owned);
+                            let known =
+                                known.filter(|name| !sensitive_texts(&modules).any(|secret| name.contains(&secret)));
+                            found.identities.entry((file.clone(), named.line)).or_default().extend(known);
+                        }
+                    }
                     let arguments = match block.kind.as_str() {
                         "module" if is_absent => Some(Access::Passed),
                         "module" | "locals" | "variable" | "output" | "terraform" => None,
@@ -122,6 +133,20 @@ impl Analysis {
         }
         Self { modules: modules.instances, ..found }
     }
+}
+
+/// The texts in the sensitive variables of the root.
+fn sensitive_texts<'m>(modules: &'m Modules<'m>) -> impl Iterator<Item = String> + 'm {
+    let blocks = modules
+        .instances
+        .first()
+        .into_iter()
+        .flat_map(|root| root.definition.blocks.keys().map(move |key| (root, key)));
+    let values = blocks.filter_map(|(root, address)| {
+        root.definition.argument(address, "sensitive").filter(|flag| **flag != Expression::Bool(false))?;
+        modules.scope(0, "")?.variable(address.strip_prefix("variable.")?)
+    });
+    values.flat_map(|value| value.all_texts()).filter(|text| !text.is_empty())
 }
 
 /// Finds the paths in one block.

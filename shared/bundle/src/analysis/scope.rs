@@ -288,7 +288,7 @@ impl Scope<'_> {
         }
     }
 
-    fn variable(&self, name: &str) -> Option<Possible> {
+    pub(super) fn variable(&self, name: &str) -> Option<Possible> {
         let setting = |setting: &str| self.instance.definition.argument(&format!("variable.{name}"), setting);
         let is_set = |name: &str| setting(name).is_some_and(|flag| *flag != Expression::Bool(false));
         let given = match &self.instance.caller {

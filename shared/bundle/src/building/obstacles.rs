@@ -19,28 +19,51 @@ pub struct Obstacle {
     pub message: String,
 }
 
+impl Obstacle {
+    /// Whether settings are not enough, and a file of the configuration has to change.
+    #[must_use]
+    pub fn needs_edit(&self) -> bool {
+        self.blocks
+            || [EKS_TOKEN, LAMBDA_SOURCE, ACCESS_KEY, CONFIG_FILES, WEB_IDENTITY]
+                .iter()
+                .any(|(_, _, message)| *message == self.message)
+    }
+}
+
 /// A code, whether it blocks, and the message.
 type Kind = (&'static str, bool, &'static str);
 
 const PROFILE: Kind = (
     "aws-profile",
-    true,
-    "the runner has no AWS profiles: remove `profile`, and the role of the workspace is used (docs/operate/accounts.md)",
-);
-const VARIABLE_PROFILE: Kind = (
-    "aws-profile",
     false,
-    "the runner has no AWS profiles: remove `profile`, or let its value be null (docs/operate/accounts.md)",
+    "map this profile in `aws_roles` of the workspace (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
 const ROLE: Kind = (
     "assume-role",
     false,
-    "both roles of the workspace must be allowed to assume this role; choose one that only reads for plans (docs/operate/accounts.md)",
+    "map this role in `aws_roles` of the workspace, so that plans only read (docs/guides/credentials.md#aws-profiles-and-roles)",
+);
+const NO_REGION: Kind =
+    ("aws-region", false, "without `region`, this provider acts in the region of plangate, not in that of its profile");
+const ACCESS_KEY: Kind = (
+    "aws-credentials",
+    false,
+    "`aws_roles` cannot replace keys, and plans would get them too: remove `access_key`, `secret_key` and `token`. By hand, export them",
+);
+const CONFIG_FILES: Kind = (
+    "aws-credentials",
+    false,
+    "this hides the profiles of `aws_roles`: remove `shared_config_files`. By hand, set `AWS_CONFIG_FILE`",
+);
+const WEB_IDENTITY: Kind = (
+    "aws-credentials",
+    false,
+    "`aws_roles` cannot map this role: replace `assume_role_with_web_identity` by `assume_role` with the same `role_arn`",
 );
 const REMOTE_STATE: Kind = (
     "remote-state",
     false,
-    "it gets the outputs of a workspace if `reads` maps its location. Otherwise it reads the whole state, without a `profile` (docs/guides/layers.md#readers)",
+    "it gets the outputs of a workspace if `reads` maps its location. Otherwise it reads the whole state (docs/guides/layers.md#readers)",
 );
 const PROGRAM: Kind =
     ("program", false, "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
@@ -52,7 +75,7 @@ const EKS_TOKEN: Kind = (
 const CREDENTIALS: Kind = (
     "provider-credentials",
     false,
-    "the runner has only AWS credentials and none of your environment: if this provider needs others, pass them in its block, from `secrets` of the workspace",
+    "if this provider needs credentials, give them in `environment` of the workspace (docs/guides/credentials.md#environment-variables)",
 );
 const LAMBDA_SOURCE: Kind = (
     "program",
@@ -101,12 +124,22 @@ pub(crate) fn obstacles(analyses: &[Analysis]) -> Vec<Obstacle> {
             found.push(Obstacle { code, blocks, place: format!("{file}:{line}"), message });
         }
     };
-    for module in analyses.iter().flat_map(|analysis| &analysis.modules).map(|module| &module.definition) {
+    for (analysis, module) in analyses.iter().flat_map(|all| all.modules.iter().map(move |one| (all, &one.definition)))
+    {
         let is_workspace = |part: &Expression| matches!(part.reference(), Some(("terraform" | "tofu", "workspace")));
         module.find(is_workspace).into_iter().for_each(|place| add(WORKSPACE, "", place));
         module.find(reads_own_path).into_iter().for_each(|place| add(OWN_PATH, "", place));
         for (file, block) in module.blocks.values().flatten() {
-            of_block(block).into_iter().flatten().for_each(|(kind, line)| add(kind, "", (file, line)));
+            for (kind, line) in of_block(block).into_iter().flatten() {
+                let names = analysis.identities.get(&(file.clone(), line)).filter(|_| [PROFILE, ROLE].contains(&kind));
+                match names.filter(|names| !names.is_empty()) {
+                    Some(names) => names
+                        .iter()
+                        .filter(|name| !name.is_empty())
+                        .for_each(|name| add(kind, &format!("`{name}`: "), (file, line))),
+                    None => add(kind, "", (file, line)),
+                }
+            }
             let provider = block.label().filter(|_| matches!(block.kind.as_str(), "provider" | "resource" | "data"));
             if let Some(name) =
                 provider.and_then(|label| label.split('_').next()).filter(|name| !SELF_SUFFICIENT.contains(name))
@@ -119,31 +152,37 @@ pub(crate) fn obstacles(analyses: &[Analysis]) -> Vec<Obstacle> {
     found
 }
 
-fn of_block(block: &Block) -> [Option<(Kind, usize)>; 2] {
+fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
     let has = |name: &str, kind: Kind| line_of(block, name).map(|line| (kind, line));
     let text = |name: &str| block.body.value(name).and_then(Expression::as_str);
-    let profile = |value: Option<&Expression>, line| match value? {
-        Expression::Null => None,
-        Expression::String(name) => (!name.is_empty()).then_some((PROFILE, line)),
-        _ => Some((VARIABLE_PROFILE, line)),
-    };
     match (block.kind.as_str(), block.label().unwrap_or_default()) {
-        ("provider", "aws" | "awscc") => [
-            line_of(block, "profile").and_then(|line| profile(block.body.value("profile"), line)),
-            has("assume_role", ROLE),
-        ],
-        ("provider", _) => [has("exec", PROGRAM), None],
-        ("data", "terraform_remote_state") => [Some((REMOTE_STATE, block.line)), None],
-        ("data", "external") => [Some((PROGRAM, block.line)), None],
-        ("data", "aws_eks_cluster_auth") => [Some((EKS_TOKEN, block.line)), None],
-        ("module", _) if text("source").is_some_and(|source| source.contains("terraform-aws-modules/")) => {
-            [has("source_path", LAMBDA_SOURCE), None]
+        ("provider", "aws" | "awscc") => {
+            let is_set = |name: &str| {
+                block.body.value(name).is_some_and(|value| *value != Expression::Null && value.as_str() != Some(""))
+            };
+            let role = block.body.blocks_of("assume_role").last().and_then(|last| line_of(last, "role_arn"));
+            let profile = has("profile", PROFILE).filter(|_| is_set("profile"));
+            vec![
+                profile,
+                role.or_else(|| line_of(block, "assume_role")).map(|line| (ROLE, line)),
+                profile.filter(|_| !is_set("region")).map(|(_, line)| (NO_REGION, line)),
+                has("access_key", ACCESS_KEY),
+                has("shared_config_files", CONFIG_FILES),
+                has("assume_role_with_web_identity", WEB_IDENTITY),
+            ]
         }
-        ("terraform", _) => [
+        ("provider", _) => vec![has("exec", PROGRAM)],
+        ("data", "terraform_remote_state") => vec![Some((REMOTE_STATE, block.line))],
+        ("data", "external") => vec![Some((PROGRAM, block.line))],
+        ("data", "aws_eks_cluster_auth") => vec![Some((EKS_TOKEN, block.line))],
+        ("module", _) if text("source").is_some_and(|source| source.contains("terraform-aws-modules/")) => {
+            vec![has("source_path", LAMBDA_SOURCE)]
+        }
+        ("terraform", _) => vec![
             has("required_version", OLD_ENGINE).filter(|_| text("required_version").is_some_and(is_too_old)),
             block.body.blocks_of("encryption").find_map(|inner| Some((PLAN_ENCRYPTION, line_of(inner, "plan")?))),
         ],
-        _ => [has("local-exec", PROGRAM), None],
+        _ => vec![has("local-exec", PROGRAM)],
     }
 }
 

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use plangate_core::config::aws_roles::AwsRole;
 use plangate_core::plan::document::{Program, is_aws_provider};
 use plangate_core::plan::setup::{PlanSetup, ProviderVersion};
 use plangate_core::types::VariableSource;
@@ -90,15 +91,25 @@ impl CheckedConfiguration {
     /// The roles and regions that AWS providers have during an apply, by the keys of a plan's `provider_config`. `variables` are
     /// those of the top that may be shown; the variables of called modules are unknown.
     #[must_use]
-    pub fn aws_blocks(&self, variables: &BTreeMap<String, Value>, workspace: &str) -> BTreeMap<String, Value> {
+    pub fn aws_blocks(
+        &self,
+        variables: &BTreeMap<String, Value>,
+        workspace: &str,
+        mapped: &[AwsRole],
+    ) -> BTreeMap<String, Value> {
         let engine = json!({ "applying": true, "workspace": workspace });
         let mut all = BTreeMap::new();
         for (module, blocks) in &self.aws_blocks {
             let names = json!({ "var": module.is_empty().then_some(variables), "terraform": engine, "tofu": engine });
             let colon = if module.is_empty() { "" } else { ":" };
-            all.extend(blocks.evaluated(&names).map(|(key, block)| (format!("{module}{colon}{key}"), block)));
+            all.extend(blocks.evaluated(&names, mapped).map(|(key, block)| (format!("{module}{colon}{key}"), block)));
         }
         all
+    }
+
+    /// The AWS providers in the module with this address whose `assume_role` a workspace can map.
+    pub(crate) fn assuming_providers(&self, module: &str) -> Vec<&str> {
+        self.aws_blocks.get(module).into_iter().flat_map(ProviderBlocks::assuming).collect()
     }
 
     /// Programs that an apply can start and that the engine's plan document does not mention.

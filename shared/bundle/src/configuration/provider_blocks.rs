@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::plan::document::{CREDENTIAL_ARGUMENTS, ROLE_BLOCKS};
+use plangate_core::config::aws_roles::AwsRole;
+use plangate_core::plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
+use plangate_core::types::Phase;
 use serde_json::{Map, Value, json};
 
 use crate::configuration::evaluate::Scope;
@@ -97,8 +99,19 @@ impl ProviderBlocks {
         (!self.blocks.is_empty()).then_some(self)
     }
 
-    /// Each block in the form of the engine's `expressions`. Of credentials it has only that they are set.
-    pub(crate) fn evaluated<'s>(&'s self, names: &'s Value) -> impl Iterator<Item = (&'s str, Value)> {
+    /// The blocks whose `assume_role` a workspace can map.
+    pub(crate) fn assuming(&self) -> impl Iterator<Item = &str> {
+        let assumes = |arguments: &Arguments| arguments.can_be_mapped() && arguments.roles.contains_key("assume_role");
+        self.blocks.iter().filter(move |(_, arguments)| assumes(arguments)).map(|(key, _)| key.as_str())
+    }
+
+    /// Each block in the form of the engine's `expressions`, with the roles that an apply gets by `mapped`. Of credentials it has only
+    /// that they are set.
+    pub(crate) fn evaluated<'s>(
+        &'s self,
+        names: &'s Value,
+        mapped: &'s [AwsRole],
+    ) -> impl Iterator<Item = (&'s str, Value)> {
         let constant = |value: Option<Value>| value.map_or(json!({}), |value| json!({ "constant_value": value }));
         self.blocks.iter().map(move |(key, arguments)| {
             let mut scope = Scope::new(names.clone(), &self.locals);
@@ -111,8 +124,33 @@ impl ProviderBlocks {
                 let roles = roles.iter().map(|role| json!({ "role_arn": constant(role.arn(name, &mut scope)) }));
                 written.insert((*name).to_owned(), roles.collect());
             }
+            if let Some(entry) = arguments.entry(mapped, &mut Scope::new(names.clone(), &self.locals)) {
+                written.remove("profile");
+                written.insert(
+                    "assume_role".to_owned(),
+                    json!([{ "role_arn": constant(Some(json!(entry.assumed(Phase::Apply)))) }]),
+                );
+            }
             (key.as_str(), Value::Object(written))
         })
+    }
+}
+
+impl Arguments {
+    fn can_be_mapped(&self) -> bool {
+        !OWN_CREDENTIALS.iter().any(|name| self.values.contains_key(name) || self.roles.contains_key(name))
+    }
+
+    /// The entry that is certain to decide the provider's role: that of its last role, or without one that of its profile.
+    fn entry<'m>(&self, mapped: &'m [AwsRole], scope: &mut Scope<'_>) -> Option<&'m AwsRole> {
+        let blocks = self.roles.get("assume_role").into_iter().flatten();
+        let roles: Vec<_> = blocks.map(|role| (role.for_each.is_some(), role.arn("assume_role", scope))).collect();
+        let last = roles.into_iter().rfind(|(is_dynamic, arn)| !(*is_dynamic && *arn == Some(Value::Null)));
+        let (profile, role) = match last {
+            Some((_, arn)) => (None, Some(arn?.as_str()?.to_owned())),
+            None => (Some(scope.value(self.values.get("profile")?)?.as_str()?.to_owned()), None),
+        };
+        mapped.iter().find(|entry| self.can_be_mapped() && entry.profile == profile && entry.role == role)
     }
 }
 
@@ -184,7 +222,10 @@ mod tests {
     fn evaluated(blocks: &ProviderBlocks) -> Value {
         let variables = json!({"stage": "prod", "none": null, "count": "1", "roles": {"prod": "p", "test": null}});
         let names = json!({"var": variables, "terraform": {"applying": true}});
-        blocks.evaluated(&names).collect()
+        let mapped = json!([{"profile": "prod", "plan_role": "reader", "apply_role": "deploy"}, {"profile": "own"},
+                            {"role": "admin", "plan_role": "viewer", "apply_role": "changer"}]);
+        let mapped: Vec<AwsRole> = serde_json::from_value(mapped).unwrap();
+        blocks.evaluated(&names, &mapped).collect()
     }
 
     fn of_hcl(text: &str) -> ProviderBlocks {
@@ -226,6 +267,21 @@ mod tests {
         ] {
             let content = "content {\n role_arn = assume_role.value\n}";
             assert_eq!(role(&format!("dynamic \"assume_role\" {{\n for_each = {for_each}\n{content}\n}}")), expected);
+        }
+    }
+
+    #[test]
+    fn a_mapped_profile_or_role_is_shown_as_the_role_of_the_apply() {
+        let assume = |role: &str| format!("assume_role {{\n role_arn = {role}\n}}\n");
+        for (block, expected) in [
+            ("profile = var.stage".to_owned(), Some(json!("deploy"))),
+            ("profile = \"own\"".to_owned(), Some(Value::Null)),
+            (assume("\"hub\"") + &assume("\"admin\""), Some(json!("changer"))),
+            (assume("\"other\"") + "profile = \"prod\"", Some(json!("other"))),
+            (assume("\"admin\"") + "access_key = \"a\"", Some(json!("admin"))),
+            (assume("data.a.b.arn") + "profile = \"prod\"", None),
+        ] {
+            assert_eq!(role(&block), expected, "{block}");
         }
     }
 

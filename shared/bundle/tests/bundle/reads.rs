@@ -307,7 +307,7 @@ fn a_folder_that_is_no_root_module_is_told_why() {
 #[test]
 fn each_obstacle_is_named() {
     for (text, expected) in [
-        ("provider \"aws\" {\n profile = \"a\"\n assume_role {}\n}", "aws-profile assume-role no-lock-file"),
+        ("provider \"aws\" {\n profile = \"a\"\n assume_role {}\n}", "aws-profile assume-role aws-region no-lock-file"),
         ("data \"terraform_remote_state\" \"a\" {}", "remote-state"),
         ("data \"tfe_outputs\" \"a\" {}", "provider-credentials no-lock-file"),
         ("data \"aws_eks_cluster_auth\" \"a\" {}", "eks-token no-lock-file"),
@@ -322,6 +322,26 @@ fn each_obstacle_is_named() {
     ] {
         let found = examine(&Source::alone(folder(&[("main.tf", text)]).path()), &Limits::default());
         assert_eq!(Vec::from_iter(found.iter().map(|obstacle| obstacle.code)).join(" "), expected);
+    }
+}
+
+#[test]
+fn profiles_and_roles_are_named_and_need_an_edit_only_where_they_cannot_be_mapped() {
+    let variables =
+        "variable \"team\" { default = \"shop\" }\nvariable \"hidden\" {\n default = \"sesame\"\n sensitive = true\n}";
+    for (arguments, said, needs_edit) in [
+        ("profile = \"${var.team}-prod\"", "`shop-prod`: map this profile", false),
+        ("assume_role {\n role_arn = \"role/${var.team}\"\n}", "`role/shop`: map this role", false),
+        ("assume_role {\n role_arn = \"role/${var.hidden}\"\n}", "map this role", false),
+        ("assume_role {\n role_arn = data.a.b.arn\n}", "map this role", false),
+        ("shared_config_files = [\"a\"]", "this hides the profiles of `aws_roles`: remove `shared_config_files`", true),
+        ("access_key = var.hidden", "`aws_roles` cannot replace keys", true),
+        ("assume_role_with_web_identity {}", "`aws_roles` cannot map this role", true),
+    ] {
+        let text = format!("{variables}\nprovider \"aws\" {{\n region = \"r\"\n{arguments}\n}}");
+        let found = examine(&Source::alone(folder(&[("main.tf", &text)]).path()), &Limits::default());
+        assert!(found[0].message.starts_with(said) && !found[0].blocks, "{found:?}");
+        assert_eq!(found.iter().any(|obstacle| obstacle.needs_edit()), needs_edit, "{arguments}");
     }
 }
 

@@ -109,6 +109,8 @@ fn without_outputs(
         expires_at,
         roles: Roles { plan: spec.plan_role.clone(), apply: spec.apply_role.clone() },
         estate: spec.estate.clone(),
+        aws_roles: spec.aws_roles.clone(),
+        environment: spec.environment.clone(),
         bundle: run.bundle.clone(),
         engine: spec.engine.clone(),
         state: spec.state.clone(),

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::config::approval_budget::ApprovalBudget;
+use crate::config::aws_roles::{self, AwsRole, MOST_ROLES};
+use crate::config::environment::{self, EnvironmentVariable, MOST_VARIABLES};
 use crate::config::providers::ProviderSources;
 use crate::config::pull_requests::PullRequestRules;
 use crate::config::reads::{self, MOST_READERS, MOST_READS, Read};
@@ -209,6 +211,15 @@ pub struct WorkspaceSpec {
     /// these. See docs/operate/accounts.md.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
+    /// The roles that each phase gets in place of the profiles and `assume_role` blocks of the configuration. See
+    /// docs/guides/credentials.md#aws-profiles-and-roles.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_ROLES))]
+    pub aws_roles: Vec<AwsRole>,
+    /// The environment variables of providers. See docs/guides/credentials.md#environment-variables.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_VARIABLES))]
+    pub environment: Vec<EnvironmentVariable>,
     /// The bucket of the plan artifacts, which are encrypted with the sealed key (`R15`).
     #[schemars(length(max = 63), pattern(schema::LINE))]
     pub sealed_bucket: String,
@@ -254,8 +265,7 @@ pub struct WorkspaceSpec {
     pub output_readers: Vec<WorkspaceId>,
     /// The id of the guardrail policy.
     pub policy: DocumentId,
-    /// How long a plan may take, in minutes. Without it, the limit of the runner's image applies: 50 minutes. In
-    /// another account, a phase can take 57 minutes at most: see docs/operate/accounts.md#credentials-of-the-engine.
+    /// How long a plan may take, in minutes. Without it, the limit of the runner's image applies: 50 minutes.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub plan_minutes: Option<u16>,
@@ -439,6 +449,8 @@ impl WorkspaceSpec {
         if let Some(estate) = &self.estate {
             estate.validate(id, account(&self.plan_role))?;
         }
+        aws_roles::validate(&self.aws_roles, id)?;
+        environment::validate(&self.environment, id)?;
         require("sealed_bucket", plain(&self.sealed_bucket, 63), "is a bucket's name")?;
         require(
             "sealed_key",

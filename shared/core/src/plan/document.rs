@@ -27,7 +27,7 @@ pub(crate) use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub(crate) use origin::ReadOrigin;
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
-pub use providers::{CREDENTIAL_ARGUMENTS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
+pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
 pub(crate) use rows::{OutputRow, PlannedChanges, Row, RowChange};
 use sources::Sources;
 

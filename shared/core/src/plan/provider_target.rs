@@ -45,6 +45,17 @@ pub fn account_of(arn: &str) -> Option<&str> {
     arn.split(':').nth(4).filter(|id| id.len() == 12 && id.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
+/// Whether a text has the form of a role's ARN.
+#[must_use]
+pub fn is_role(text: &str) -> bool {
+    let is_plain =
+        text.len() <= 256 && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/+=,.@_-".contains(&byte));
+    let parts: Vec<&str> = text.splitn(7, ':').collect();
+    is_plain
+        && account_of(text).is_some()
+        && matches!(parts.as_slice(), ["arn", _, "iam", "", _, name] if name.starts_with("role/"))
+}
+
 /// The account in which all `targets` act, or that of the workspace without any. Empty if there are several or it is not
 /// known: then every account counts as another one.
 #[must_use]

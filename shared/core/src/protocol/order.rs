@@ -6,6 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::config::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
+use crate::config::environment::{self, EnvironmentVariable};
 use crate::config::providers::ProviderSources;
 use crate::config::reads::RemoteState;
 use crate::config::workspace::{Engine, Estate, SecretReference, StateLocation};
@@ -14,7 +16,7 @@ use crate::ids::{RunId, WorkspaceId};
 use crate::outputs::{Offered, Outputs, SOURCES_LIMIT};
 use crate::state::StateIdentity;
 use crate::time::Timestamp;
-use crate::types::{Kind, LockFile, Phase, PlanOptions, RedactionRule, StoredObject};
+use crate::types::{Kind, LockFile, Phase, PlanOptions, PlanVariable, RedactionRule, StoredObject, VariableSource};
 use crate::untrusted::{self, UntrustedError};
 
 /// The maximum size of an order, in bytes.
@@ -86,6 +88,12 @@ pub struct WorkOrder {
     /// The roles in the target account, if that is another account. The engine gets the role of the phase.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub estate: Option<Estate>,
+    /// The roles in place of the profiles and `assume_role` blocks of the configuration. Both orders of a run have the same.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub aws_roles: Vec<AwsRole>,
+    /// The environment variables of providers. Both orders of a run have the same.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub environment: Vec<EnvironmentVariable>,
     /// The configuration bundle (`R4`).
     pub bundle: StoredObject,
     /// The engine and its exact version (`R10`).
@@ -184,6 +192,36 @@ impl WorkOrder {
         })
     }
 
+    /// The AWS profiles of the engine in this phase, each with the role that is assumed for it. `None` is the workspace's own role.
+    /// Empty if the engine needs no profiles.
+    #[must_use]
+    pub fn aws_profiles(&self) -> BTreeMap<String, Option<&str>> {
+        if self.estate.is_none() && self.aws_roles.is_empty() {
+            return BTreeMap::new();
+        }
+        let usual = self.estate.as_ref().map(|estate| estate.role(self.phase));
+        let mapped = self.aws_roles.iter().enumerate();
+        let mapped = mapped.map(|(index, one)| (one.profile_name(index), one.assumed(self.phase).or(usual)));
+        mapped.chain([(DEFAULT_PROFILE.to_owned(), usual), (GATE_PROFILE.to_owned(), None)]).collect()
+    }
+
+    /// The entries of `aws_roles` and `environment`, as a projection shows them among the variables. No variable has such a name.
+    #[must_use]
+    pub fn provider_settings(&self) -> Vec<PlanVariable> {
+        let roles = self.aws_roles.iter().enumerate();
+        let roles = roles.map(|(index, one)| (format!("aws_roles[{index}]"), serde_json::json!(one)));
+        let variables = self.environment.iter().map(|one| {
+            let mut entry = serde_json::json!(one);
+            if let Some(fields) = entry.as_object_mut() {
+                fields.retain(|field, _| field != "name" && field != "phase");
+            }
+            let phase = one.phase.map_or(String::new(), |phase| format!(".{phase}"));
+            (format!("environment.{}{phase}", one.name), entry)
+        });
+        let shown = |(name, value)| PlanVariable { name, source: VariableSource::Workspace, value: Some(value) };
+        roles.chain(variables).map(shown).collect()
+    }
+
     /// Reads an order. The caller must check whether the order is meant for it.
     ///
     /// # Errors
@@ -201,6 +239,12 @@ impl WorkOrder {
         }
         if order.engine_workspace.as_ref().is_some_and(|name| order.state.in_engine_workspace(name).is_none()) {
             return malformed("the state's key does not contain `engine_workspace`");
+        }
+        // The runner does not rely on the control plane for what steers its engine.
+        let settings = aws_roles::validate(&order.aws_roles, &order.workspace)
+            .and_then(|()| environment::validate(&order.environment, &order.workspace));
+        if let Err(error) = settings {
+            return malformed(&error.to_string());
         }
         if let Err(detail) = order.options.check() {
             return malformed(detail);

@@ -15,8 +15,10 @@ pub const API: &str = "openapi.json";
 const NATURAL: &str = "common.v1.natural";
 
 /// Parts of the configuration that records copy. Their limits hold only where people write them.
-const COPIED: [&str; 5] = [
+const COPIED: [&str; 7] = [
+    "common.v1.aws_role",
     "common.v1.engine",
+    "common.v1.environment_variable",
     "common.v1.estate",
     "common.v1.secret_reference",
     "common.v1.state_location",

@@ -268,6 +268,8 @@ fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
         (json!({}), json!({"plan_role": "arn:other"}), WeakerWorkspace),
         (json!({}), json!({"apply_role": "arn:other"}), WeakerWorkspace),
         (json!({}), json!({"estate": {"plan_role": "a", "apply_role": "b"}}), WeakerWorkspace),
+        (json!({}), json!({"aws_roles": [{"profile": "a"}]}), WeakerWorkspace),
+        (json!({}), json!({"environment": [{"name": "A", "value": "a"}]}), WeakerWorkspace),
         (json!({}), json!({"sealed_bucket": "c"}), WeakerWorkspace),
         (json!({}), json!({"sealed_key": "arn:other"}), WeakerWorkspace),
         (json!({}), json!({"providers": {"network_mirror": "https://mirror.example/"}}), WeakerWorkspace),

@@ -83,6 +83,8 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         plan_role,
         apply_role,
         estate,
+        aws_roles,
+        environment,
         sealed_bucket,
         sealed_key,
         providers,
@@ -132,6 +134,9 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         ("plan_role", after.plan_role != *plan_role),
         ("apply_role", after.apply_role != *apply_role),
         ("estate", after.estate != *estate),
+        // Without an entry, a provider acts as what the configuration names. So a removal counts, too.
+        ("aws_roles", after.aws_roles != *aws_roles),
+        ("environment", after.environment != *environment),
         ("sealed_bucket", after.sealed_bucket != *sealed_bucket),
         ("sealed_key", after.sealed_key != *sealed_key),
         ("providers.network_mirror", mirror(after) != before_mirror),

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::plan::json::{ReadResult, Reader};
-use crate::plan::provider_target::{Setting, account_of};
+use crate::plan::provider_target::{Setting, is_role};
 use crate::plan::value::Value;
 
 /// The section in which the runner completes `configuration.provider_config`, where the engine writes only constants and leaves out
@@ -16,6 +16,9 @@ pub const ROLE_BLOCKS: [&str; 2] = ["assume_role_with_web_identity", "assume_rol
 /// The arguments that give a provider other credentials than those of the workspace.
 pub const CREDENTIAL_ARGUMENTS: [&str; 5] =
     ["access_key", "profile", "shared_config_files", "shared_credentials_file", "shared_credentials_files"];
+
+/// The arguments and blocks that win over the profiles of the runner. `aws_roles` has no effect on a provider with one of them.
+pub const OWN_CREDENTIALS: [&str; 3] = ["access_key", "shared_config_files", "assume_role_with_web_identity"];
 
 /// Whether the provider with this address has these blocks and arguments.
 #[must_use]
@@ -79,15 +82,6 @@ fn of_value(value: &Value<'_>, has_form: fn(&str) -> bool) -> Setting {
         Value::String(text) if has_form(text) => Setting::Known(text.to_string()),
         _ => Setting::Unknown,
     }
-}
-
-fn is_role(text: &str) -> bool {
-    let is_plain =
-        text.len() <= 256 && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/+=,.@_-".contains(&byte));
-    let parts: Vec<&str> = text.splitn(7, ':').collect();
-    is_plain
-        && account_of(text).is_some()
-        && matches!(parts.as_slice(), ["arn", _, "iam", "", _, name] if name.starts_with("role/"))
 }
 
 fn is_region(text: &str) -> bool {

@@ -1,0 +1,249 @@
+//! What the providers of a phase get (`R16`, `R18`, `R19`): sessions of roles as AWS profiles, environment variables, and identity tokens.
+//!
+//! An AWS configuration file could have the engine assume roles by itself. But it cannot give a session a source identity, which names the
+//! run in everything that the session does. So the runner assumes each role, and renews its session in a file while the engine runs.
+
+pub(crate) mod process;
+mod profiles;
+
+use std::cell::Cell;
+use std::collections::BTreeSet;
+use std::ffi::OsString;
+use std::time::{Duration, Instant, SystemTime};
+
+use plangate_core::config::environment::{self, Origin};
+use plangate_core::failure::FailureReason;
+use plangate_core::plan::document::PlanDocument;
+use plangate_core::projection::{Projection, Redactions};
+use plangate_core::protocol::identity::is_session_of;
+use plangate_core::protocol::order::WorkOrder;
+
+use crate::cloud::{Cloud, Secret, Session, Token};
+use crate::error::{Result, RunnerError};
+use crate::folder::Folder;
+use crate::log::Log;
+use crate::log::mask::Masker;
+use crate::phase_context::PhaseContext;
+
+/// The pause after a renewal has failed, unless the first pause was shorter.
+const RETRY: Duration = Duration::from_secs(30);
+
+/// No further renewal begins after this time, because the engine is not watched meanwhile.
+const RENEWING: Duration = Duration::from_secs(2);
+
+/// The credentials of a phase.
+#[derive(Default)]
+pub(crate) struct Credentials {
+    /// The engine's variables, which win over its usual ones.
+    pub(crate) environment: Vec<(OsString, OsString)>,
+    /// Whether the engine finds all AWS credentials by profiles.
+    pub(crate) has_profiles: bool,
+    leases: Vec<Lease>,
+    /// The secrets that the plan begins with, by the names of their variables.
+    secrets: Vec<(String, Secret)>,
+}
+
+/// A file whose content expires.
+struct Lease {
+    grant: Grant,
+    file: String,
+    due: Cell<Instant>,
+    retry: Duration,
+}
+
+enum Grant {
+    /// A session of this role.
+    Session(String),
+    /// An identity token for this audience.
+    Token(String),
+}
+
+/// A new content for the file of a lease.
+struct Issued {
+    content: Vec<u8>,
+    secrets: Vec<Secret>,
+    expires: SystemTime,
+}
+
+impl Issued {
+    fn of_session(session: Session) -> Self {
+        let content = process::answer(&session);
+        Self { content, secrets: vec![session.secret_access_key, session.session_token], expires: session.expires }
+    }
+
+    fn of_token(Token { value, expires }: Token) -> Self {
+        Self { content: value.expose().into(), secrets: vec![value], expires }
+    }
+
+    /// Half of its time, so that a renewal can fail for a while.
+    fn usable(&self) -> Duration {
+        self.expires.duration_since(SystemTime::now()).unwrap_or(RETRY * 2) / 2
+    }
+}
+
+impl Credentials {
+    /// Gets all that the order names for its phase, and hides it in the log.
+    ///
+    /// # Errors
+    /// `estate-unavailable` for a role, `secret-unavailable` for a parameter or a token.
+    pub(crate) fn obtain(context: &mut PhaseContext<'_>, folder: &Folder) -> Result<Self> {
+        let (mut credentials, mut issued) = (Self::default(), Vec::new());
+        credentials.assume_roles(context, folder, &mut issued)?;
+        credentials.read_environment(context, folder, &mut issued)?;
+        let secrets = issued.iter().flat_map(|(_, _, one)| &one.secrets);
+        context.log.learn(secrets.chain(credentials.secrets.iter().map(|(_, secret)| secret)))?;
+        for (grant, file, one) in issued {
+            folder.give(&file, &one.content)?;
+            let usable = one.usable();
+            credentials.leases.push(Lease {
+                grant,
+                file,
+                due: Cell::new(Instant::now() + usable),
+                retry: RETRY.min(usable / 4),
+            });
+        }
+        Ok(credentials)
+    }
+
+    fn assume_roles(
+        &mut self,
+        context: &mut PhaseContext<'_>,
+        folder: &Folder,
+        issued: &mut Vec<(Grant, String, Issued)>,
+    ) -> Result<()> {
+        let order = context.order;
+        let profiles = order.aws_profiles();
+        if profiles.is_empty() {
+            return Ok(());
+        }
+        let roles = Vec::from_iter(profiles.values().flatten().copied().collect::<BTreeSet<_>>());
+        for (number, role) in roles.iter().enumerate() {
+            context.check_stop()?;
+            let session = assume(context.cloud, order, role)?;
+            context.log.text(&format!("plangate: identity in the target account: {}", session.caller));
+            if order.estate.as_ref().is_some_and(|estate| estate.role(order.phase) == *role) {
+                context.evidence.estate_caller = Some(session.caller.clone());
+            }
+            issued.push((
+                Grant::Session((*role).to_owned()),
+                process::session_file(number),
+                Issued::of_session(session),
+            ));
+        }
+        let session = |role: &str| roles.iter().position(|one| *one == role);
+        let profiles = Vec::from_iter(profiles.iter().map(|(name, role)| (name.as_str(), role.and_then(session))));
+        self.environment = profiles::write(&profiles, context, folder)?;
+        self.has_profiles = true;
+        Ok(())
+    }
+
+    fn read_environment(
+        &mut self,
+        context: &PhaseContext<'_>,
+        folder: &Folder,
+        issued: &mut Vec<(Grant, String, Issued)>,
+    ) -> Result<()> {
+        let (order, cloud) = (context.order, context.cloud);
+        let variables = || environment::of_phase(&order.environment, order.phase);
+        let names = variables()
+            .filter_map(|(_, origin)| if let Origin::Parameter(name) = origin { Some(name.to_owned()) } else { None });
+        let names = Vec::from_iter(names.collect::<BTreeSet<_>>());
+        let unavailable = |error: RunnerError| error.because(FailureReason::SecretUnavailable);
+        let parameters =
+            if names.is_empty() { Default::default() } else { cloud.parameters(&names).map_err(unavailable)? };
+        let file = |name: &str| format!("token-{name}");
+        let path = |name: &str| folder.given().join(file(name)).to_string_lossy().into_owned();
+        for (name, origin) in variables() {
+            let (value, secret) = match origin {
+                Origin::Value(text) => {
+                    (Some(environment::with_paths(text, &order.environment, order.phase, path)), None)
+                }
+                Origin::Parameter(parameter) => {
+                    let detail =
+                        format!("the parameter `{parameter}` for `{name}` does not exist, or the role may not read it");
+                    let value = parameters
+                        .get(parameter)
+                        .ok_or_else(|| RunnerError::failed(FailureReason::SecretUnavailable, detail))?;
+                    (None, Some(Secret::new(environment::without_line_end(value.expose()).to_owned())))
+                }
+                Origin::Token(audience) => (None, Some(cloud.identity_token(audience).map_err(unavailable)?.value)),
+                Origin::TokenFile(audience) => {
+                    let token = cloud.identity_token(audience).map_err(unavailable)?;
+                    let secret = token.value.clone();
+                    issued.push((Grant::Token(audience.to_owned()), file(name), Issued::of_token(token)));
+                    (Some(path(name)), Some(secret))
+                }
+            };
+            let value = value.or_else(|| secret.as_ref().map(|secret| secret.expose().to_owned()));
+            self.environment.push((name.into(), value.unwrap_or_default().into()));
+            self.secrets.extend(secret.map(|secret| (name.to_owned(), secret)));
+        }
+        Ok(())
+    }
+
+    /// Renews what is due. After a failure, the engine goes on with what it has, and a later call tries again.
+    pub(crate) fn renew(&self, cloud: &dyn Cloud, order: &WorkOrder, folder: &Folder, log: &mut Log) {
+        let (now, mut renewed) = (Instant::now(), Vec::new());
+        for lease in self.leases.iter().filter(|lease| lease.due.get() <= now).take_while(|_| now.elapsed() < RENEWING)
+        {
+            let issued = match &lease.grant {
+                Grant::Session(role) => assume(cloud, order, role).map(Issued::of_session),
+                Grant::Token(audience) => cloud.identity_token(audience).map(Issued::of_token),
+            };
+            lease.due.set(Instant::now() + lease.retry);
+            match issued {
+                Ok(issued) => renewed.push((lease, issued)),
+                Err(error) => log.text(&format!("plangate: credentials were not renewed, trying again: {error}")),
+            }
+        }
+        if renewed.is_empty() {
+            return;
+        }
+        // The log hides a secret before the engine can print it.
+        let given = log.learn(renewed.iter().flat_map(|(_, issued)| &issued.secrets)).and_then(|()| {
+            renewed.iter().try_for_each(|(lease, issued)| {
+                folder.give_anew(&lease.file, &issued.content)?;
+                lease.due.set(Instant::now() + issued.usable());
+                Ok(())
+            })
+        });
+        if let Err(error) = given {
+            log.text(&format!("plangate: credentials were not renewed, trying again: {error}"));
+        }
+    }
+
+    /// Checks that the projection of a plan has no secret of the environment. The control plane does not know them, so it could not hide one.
+    ///
+    /// # Errors
+    /// `plan-errored`, with the name of the variable.
+    pub(crate) fn check_not_shown(&self, document: &[u8]) -> Result<()> {
+        if self.secrets.is_empty() {
+            return Ok(());
+        }
+        // The control plane refuses a document that it cannot read, and says why.
+        let Ok(document) = PlanDocument::parse_untrusted(document) else { return Ok(()) };
+        let projection = Projection::of(&document, &Redactions::nothing());
+        let shown = String::from_utf8_lossy(projection.bytes());
+        for (name, secret) in &self.secrets {
+            if Masker::default().with([secret])?.mask(&shown) != shown {
+                let detail = format!(
+                    "the change would show the secret in `{name}`: pass it through `sensitive()`, or give the variable a `value` if it is no secret"
+                );
+                return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// A session of `role` that names the run, with the workspace as external id.
+fn assume(cloud: &dyn Cloud, order: &WorkOrder, role: &str) -> Result<Session> {
+    let session = cloud.assume(role, order.workspace.as_str(), order.run.as_str());
+    let session = session.map_err(|error| error.because(FailureReason::EstateUnavailable))?;
+    if !is_session_of(&session.caller, role) {
+        let detail =
+            format!("the session has the role `{}`, and the role in the target account is `{role}`", session.caller);
+        return Err(RunnerError::failed(FailureReason::EstateUnavailable, detail));
+    }
+    Ok(session)
+}

@@ -1,0 +1,200 @@
+//! Leads `assume_role` blocks to the roles that the workspace maps them to.
+//!
+//! A saved plan has the configuration of its providers, so both phases get the same blocks. A profile can differ between them, because the
+//! provider looks it up when it starts. A role can be any expression, so an override file lets the engine itself compare it with the mapped
+//! ones. A provider that fits one gets a profile in place of its blocks, and any other keeps its arguments.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_core::config::aws_roles::AwsRole;
+use plangate_core::digest::Digest;
+use plangate_core::protocol::order::WorkOrder;
+
+use crate::configuration::json::Json;
+use crate::hcl::syntax::{Block, Body, Expression};
+use crate::verifying::overrides::{Module, SourceFile, enclosed, hcl_of_json, quoted};
+use crate::verifying::ready::write_new;
+use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
+
+/// It is read after the override files of users.
+const OVERRIDE_FILE: &str = "~plangate_roles_override.tf";
+
+const BLOCK: &str = "assume_role";
+
+/// Expressions in HCL, by the names of their arguments.
+type Arguments = BTreeMap<String, String>;
+
+/// A configuration of a provider, after its override files.
+#[derive(Default)]
+struct Provider {
+    arguments: Arguments,
+    blocks: Vec<Assumed>,
+}
+
+/// An `assume_role` block. `dynamic` has the `for_each` and the `iterator` of one that is dynamic.
+struct Assumed {
+    dynamic: Option<Arguments>,
+    content: Arguments,
+}
+
+impl VerifiedBundle {
+    /// Writes an override file into each module whose providers can assume a role of `order.aws_roles`. The bundle is ready.
+    ///
+    /// The file of the root also has the digest of `aws_roles` and `environment`. So a signed plan file binds them, even where a projection
+    /// has to hide one.
+    ///
+    /// # Errors
+    /// A file cannot be read or written.
+    pub fn map_assumed_roles(
+        &self,
+        configuration: &CheckedConfiguration,
+        order: &WorkOrder,
+    ) -> Result<(), BundleError> {
+        if order.aws_roles.is_empty() && order.environment.is_empty() {
+            return Ok(());
+        }
+        let settings = Digest::of(serde_json::json!([order.aws_roles, order.environment]).to_string().as_bytes());
+        let (profiles, mut done) = (profiles(&order.aws_roles), BTreeSet::new());
+        for module in Module::all(self, configuration)? {
+            let mut text = if module.prefix.is_empty() { format!("# {settings}\n") } else { String::new() };
+            let wanted = configuration.assuming_providers(module.prefix.trim_end_matches('.'));
+            if let Some(profiles) = profiles.as_ref().filter(|_| !wanted.is_empty()) {
+                let found = providers(&module.files(order.engine.name.into())?);
+                let found = found.iter().filter(|(key, _)| wanted.contains(&key.as_str()));
+                text.extend(found.map(|(key, provider)| provider.overridden(key, profiles)));
+            }
+            if !text.is_empty() && done.insert(module.disk.clone()) {
+                write_new(&module.disk.join(OVERRIDE_FILE), text.as_bytes())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The profile of each mapped role, as an object of HCL. `None` if no role is mapped.
+fn profiles(roles: &[AwsRole]) -> Option<String> {
+    let field = |(index, one): (usize, &AwsRole)| {
+        Some(format!("{} = {}", quoted(one.role.as_ref()?), quoted(&one.profile_name(index))))
+    };
+    let fields = Vec::from_iter(roles.iter().enumerate().filter_map(field));
+    (!fields.is_empty()).then(|| format!("{{ {} }}", fields.join(", ")))
+}
+
+/// The providers of a module by name and alias. An override file replaces single arguments, and all blocks of a type.
+fn providers(files: &[SourceFile]) -> BTreeMap<String, Provider> {
+    let mut all: BTreeMap<String, Provider> = BTreeMap::new();
+    let mut add = |name: &str, alias: Option<&str>, later: Provider| {
+        let merged = all.entry(alias.map_or(name.to_owned(), |alias| format!("{name}.{alias}"))).or_default();
+        merged.arguments.extend(later.arguments);
+        if !later.blocks.is_empty() {
+            merged.blocks = later.blocks;
+        }
+    };
+    for file in files {
+        if let Some(json) = &file.json {
+            for (name, bodies) in json.all("provider").flat_map(Json::members) {
+                for body in bodies.objects() {
+                    add(name, body.all("alias").find_map(Json::text), Provider::of_json(body, name == "awscc"));
+                }
+            }
+        } else {
+            for block in file.facts.body.blocks_of("provider") {
+                let alias = block.body.value("alias").and_then(Expression::as_str);
+                add(block.label().unwrap_or_default(), alias, Provider::of_hcl(file, &block.body));
+            }
+        }
+    }
+    all
+}
+
+impl Provider {
+    fn of_hcl(file: &SourceFile, body: &Body) -> Self {
+        let arguments = |body: &Body| -> Arguments {
+            body.attributes.iter().map(|one| (one.key.clone(), file.text(&one.span))).collect()
+        };
+        let assumed = |block: &Block| match (block.kind.as_str(), block.label()) {
+            (BLOCK, _) => Some(Assumed { dynamic: None, content: arguments(&block.body) }),
+            ("dynamic", Some(BLOCK)) => {
+                let content = arguments(&block.body.blocks_of("content").next()?.body);
+                Some(Assumed { dynamic: Some(arguments(&block.body)), content })
+            }
+            _ => None,
+        };
+        Self { arguments: arguments(body), blocks: body.blocks.iter().filter_map(assumed).collect() }
+    }
+
+    /// JSON does not tell a block from an object, and `awscc` takes an object.
+    fn of_json(body: &Json, takes_object: bool) -> Self {
+        let arguments = |body: &Json| -> Arguments {
+            let members = body.members().into_iter().filter(|(name, _)| *name != "//");
+            let text = |name: &str, value: &Json| match value.text() {
+                Some(iterator) if name == "iterator" => iterator.to_owned(),
+                _ => hcl_of_json(value),
+            };
+            members.map(|(name, value)| (name.to_owned(), text(name, value))).collect()
+        };
+        let mut found = Self { arguments: arguments(body), blocks: Vec::new() };
+        if takes_object {
+            return found;
+        }
+        found.arguments.remove(BLOCK);
+        for (name, value) in body.members() {
+            if name == BLOCK {
+                found
+                    .blocks
+                    .extend(value.objects().into_iter().map(|one| Assumed { dynamic: None, content: arguments(one) }));
+            } else if name == "dynamic" {
+                found.blocks.extend(value.all(BLOCK).flat_map(Json::objects).filter_map(|one| {
+                    Some(Assumed { dynamic: Some(arguments(one)), content: arguments(one.all("content").next()?) })
+                }));
+            }
+        }
+        found
+    }
+
+    /// The block that overrides the provider `key`. `profiles` is the object with the profile of each mapped role.
+    fn overridden(&self, key: &str, profiles: &str) -> String {
+        let object = self.arguments.get(BLOCK).map(|object| enclosed(Some(object)));
+        let last = match &object {
+            Some(object) => format!("{object}.role_arn"),
+            None => {
+                format!("reverse(concat({}))[0]", Vec::from_iter(self.blocks.iter().map(Assumed::roles)).join(", "))
+            }
+        };
+        // The name of the profile is no secret, even if the role is one.
+        let profile = format!("nonsensitive(sensitive(try({profiles}[{last}], \"\")))");
+        let choose = |own: &str, replaced: &str| format!("[{own}, {replaced}][{profile} == \"\" ? 0 : 1]");
+        let (name, alias) = key.split_once('.').map_or((key, None), |(name, alias)| (name, Some(alias)));
+        let mut lines = Vec::from_iter(alias.map(|alias| format!("alias = {}", quoted(alias))));
+        lines.push(format!("profile = {}", choose(&enclosed(self.arguments.get("profile")), &profile)));
+        lines.extend(object.map(|object| format!("{BLOCK} = {}", choose(&object, "null"))));
+        for block in &self.blocks {
+            let (for_each, iterator) = block.iteration();
+            lines.push(format!(
+                "dynamic \"{BLOCK}\" {{\nfor_each = {}\niterator = {iterator}\ncontent {{",
+                choose(&for_each, "[]")
+            ));
+            lines.extend(block.content.iter().map(|(name, value)| format!("{name} = {}", enclosed(Some(value)))));
+            lines.push("}\n}".to_owned());
+        }
+        format!("provider {} {{\n{}\n}}\n", quoted(name), lines.join("\n"))
+    }
+}
+
+impl Assumed {
+    /// Its `for_each` and its iterator. A plain block has one instance.
+    fn iteration(&self) -> (String, &str) {
+        match &self.dynamic {
+            Some(dynamic) => (enclosed(dynamic.get("for_each")), dynamic.get("iterator").map_or(BLOCK, String::as_str)),
+            None => ("[0]".to_owned(), "plangate"),
+        }
+    }
+
+    /// The roles of its instances.
+    fn roles(&self) -> String {
+        let (for_each, iterator) = self.iteration();
+        let instances =
+            format!("[for plangate_key, plangate in {for_each} : {{ key = plangate_key, value = plangate }}]");
+        format!("[for {iterator} in {instances} : {}]", enclosed(self.content.get("role_arn")))
+    }
+}
