@@ -779,7 +779,9 @@ Resources:
           Effect: Allow
           Action: sts:GetWebIdentityToken
           Resource: "*"
-          Condition: {ForAllValues:StringEquals: {sts:IdentityTokenAudience: !Ref IdentityTokenAudiences}}
+          Condition:
+            ForAllValues:StringEquals: {sts:IdentityTokenAudience: !Ref IdentityTokenAudiences}
+            "Null": {sts:IdentityTokenAudience: "false"}
 
   # A state that is kept in the estate's account: the bucket's policy there says the same.
   EstateStatePlanPolicy:

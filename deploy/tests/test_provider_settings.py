@@ -33,8 +33,8 @@ def test_a_secret_for_applies_is_stored_apart_and_never_replaces_that_of_plans()
     assert (reading["parameter"], writing["parameter"]) == ("/plangate/ws-1/environment/TOKEN", "/plangate/ws-1-apply/environment/TOKEN")
     own = {**writing, "parameter": "/plangate/ws-1-apply/own"}
     assert secret.environment_entry({"environment": [reading, own]}, STACK, "TOKEN", "apply") == own
-    for environment, phase in (([reading], "both"), ([{"name": "TOKEN", "parameter": "/plangate/ws-1/a"}], "apply"), ([{"name": "TOKEN", "value": ""}], "both")):
+    for other, phase in ((reading, "both"), ({"name": "TOKEN", "parameter": "/plangate/ws-1/a"}, "apply"), ({"name": "TOKEN", "value": ""}, "both")):
         with pytest.raises(DeployError, match="another entry"):
-            secret.environment_entry({"environment": environment}, STACK, "TOKEN", phase)
+            secret.environment_entry({"environment": [other]}, STACK, "TOKEN", phase)
     with pytest.raises(DeployError, match="make install"):
         secret.environment_entry({}, {"SecretPrefix": "/plangate/ws-1/"}, "TOKEN", "apply")

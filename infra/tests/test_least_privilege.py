@@ -50,7 +50,8 @@ WILDCARDS = {
     r"\$\{MainTable\.Arn\}/stream/\*": "the table's stream: AWS names it by the time of its making",
     r"arn:aws:iam::\d+:role/plangate/(plan|apply)/(\$\{GateName\}/|ws-)\*": "roles of workspaces (R20)",
     r"arn:aws:lambda:\S+:function:plangate-review-ws-\*": "review functions of workspaces",
-    r"arn:aws:ssm:\S+:parameter/plangate/(reviewer/)?\$\{WorkspaceId\}/\*": "parameters of one workspace",
+    r"arn:aws:ssm:\S+:parameter/plangate/(reviewer/)?\$\{WorkspaceId\}(-apply)?/\*": "parameters of one workspace",
+    r"arn:aws:iam::\*:role/plangate/estate/break-glass/\$\{WorkspaceId\}-break-glass": "one role in each account that the workspace maps",
     r"arn:aws:ssm:\S+:parameter/plangate/ws-\*/approvers/\*": "the lists of approvers of all workspaces, for auditors",
 }
 # How each kind of resource keeps what it is given. A kind that is not here has to be placed before it is used.

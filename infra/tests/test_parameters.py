@@ -95,6 +95,7 @@ def choices(found):
         {"EstatePlanRoleArn": f"{ELSEWHERE}/plan/p", "EstateApplyRoleArn": f"{ELSEWHERE}/apply/a", "EstateStateBucket": "there"},
         {"EstatePlanRoleArn": f"{ELSEWHERE}/plan/p", "EstateApplyRoleArn": f"{ELSEWHERE}/apply/a", "BreakGlassPermissionSet": "Emergency"}, {"SignReceipts": "ENABLED"},
         {"ManagesGate": "ENABLED", "GateSecretArns": "arn:aws:ssm:eu-central-1:111122223333:parameter/s"},
+        {"MappedPlanRoleArns": f"{ELSEWHERE}/plan/p", "MappedApplyRoleArns": f"{ELSEWHERE}/apply/a", "IdentityTokenAudiences": "vault"},
     ]
     estate = [
         {}, {"GateName": "plangate"}, {"PlanPolicyArns": "arn:aws:iam::aws:policy/ReadOnlyAccess"}, {"ApplyPolicyArns": "arn:aws:iam::aws:policy/PowerUserAccess"},

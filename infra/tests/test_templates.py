@@ -468,7 +468,7 @@ def test_what_others_rely_on_is_given():
     expected = {"ApiUrl", "ApiId", "DashboardName", "Table", "AuditTable", "ExchangeBucket", "ArchiveBucket", "AuditorPolicyArn", "AlarmTopicArn", "DocumentKeyArn", "OrderKeyArn", "OtherOrderKeyArn", "Cluster", "TaskDefinition", "GateKeyArn", "PageKeyArn", "GitHubKeyArn", "OtherGitHubKeyArn",
                 "MachinePlanOnlyArn", "MachineApplicableArn", "RunnerVpcId", "LogGroup", *(f"{name}{part}Arn" for name in FUNCTIONS for part in ("Function", "Role"))}
     assert set(GATE["Outputs"]) == expected
-    assert set(WORKSPACE["Outputs"]) == {"StateBucket", "StateKey", "SealedKeyArn", "PlanRoleArn", "ApplyRoleArn", "PlanReceiptKeyArn", "ApplyReceiptKeyArn", "SecretPrefix", "ReviewerKeyPrefix"}
+    assert set(WORKSPACE["Outputs"]) == {"StateBucket", "StateKey", "SealedKeyArn", "PlanRoleArn", "ApplyRoleArn", "PlanReceiptKeyArn", "ApplyReceiptKeyArn", "SecretPrefix", "ApplySecretPrefix", "ReviewerKeyPrefix"}
 
 
 def test_state_and_records_outlive_their_stack():
@@ -553,7 +553,7 @@ BROKEN = [
     (GATE, reviewers_are_asked_by_review_alone, lambda t: properties(t, "ReviewModelsPolicy")["Roles"].append({"Ref": "ApiRole"})),
     (WORKSPACE, reviewer_reads_its_own, lambda t: own(t, "ReviewRole")[1].update(Resource="arn:aws:ssm:eu-central-1:111122223333:parameter/plangate/*")),
     (WORKSPACE, reviewer_reads_its_own, lambda t: own(t, "ReviewRole").append({**ALLOWED, "Action": "s3:PutObject", "Resource": "arn:aws:s3:::x/*"})),
-    (WORKSPACE, reviewer_reads_its_own, lambda t: properties(t, "SealedKey")["KeyPolicy"]["Statement"][2]["Condition"].pop("StringLike")),
+    (WORKSPACE, reviewer_reads_its_own, lambda t: named(properties(t, "SealedKey")["KeyPolicy"]["Statement"], "ReviewerOpensItsModelsKey")["Condition"].pop("StringLike")),
     (GATE, documents_expire, lambda t: properties(t, "ExchangeBucket")["LifecycleConfiguration"]["Rules"].pop(1)),
     (GATE, documents_expire, lambda t: properties(t, "ExchangeBucket")["LifecycleConfiguration"]["Rules"][1].pop("NoncurrentVersionExpiration")),
     (GATE, documents_expire, lambda t: properties(t, "ExchangeBucket")["LifecycleConfiguration"]["Rules"].append({"Prefix": "bundles/", "ExpirationInDays": 30})),

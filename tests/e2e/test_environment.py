@@ -28,7 +28,8 @@ data "terraform_remote_state" "in_apply" {
   depends_on = [terraform_data.first]
 }
 """
-STATE = json.dumps({"version": 4, "terraform_version": "1.9.0", "serial": 1, "lineage": "l", "resources": [], "outputs": {"said": {"value": "a", "type": "string"}}})
+STATE = json.dumps({"version": 4, "terraform_version": "1.9.0", "serial": 1, "lineage": "l", "resources": [],
+                    "outputs": {"said": {"value": "a", "type": "string"}}})
 
 
 @contextlib.contextmanager
@@ -65,7 +66,8 @@ def with_consul(shop, address):
     passwords = {phase: f"{phase}:{secrets.token_hex(12)}" for phase in ("plan", "apply")}
     environment = [{"name": "CONSUL_HTTP_ADDR", "value": address}, {"name": "CONSUL_HTTP_TOKEN_FILE", "identity_token_file": "consul"}]
     for phase, prefix in (("plan", "SecretPrefix"), ("apply", "ApplySecretPrefix")):
-        environment.append({"name": "CONSUL_HTTP_AUTH", "phase": phase, "parameter": shop.world.gate.secret(shop.outputs, "consul", passwords[phase] + "\n", prefix)})
+        parameter = shop.world.gate.secret(shop.outputs, "consul", passwords[phase] + "\n", prefix)
+        environment.append({"name": "CONSUL_HTTP_AUTH", "phase": phase, "parameter": parameter})
     shop.change(environment=environment)
     shop.configure(CONFIGURATION, "consul.tf")
     return passwords
@@ -77,7 +79,7 @@ def test_a_provider_reads_in_the_plan_and_writes_in_the_apply_and_no_token_is_ke
         passwords = with_consul(shop, address)
         run = shop.waiting()
         assert list(seen) == ["plan"]
-        shown = subprocess.run([deploy.binary("plangate", "dev"), "show", run.id], env=world.person("bob").environment, capture_output=True, text=True).stdout
+        shown = subprocess.check_output([deploy.binary("plangate", "dev"), "show", run.id], env=world.person("bob").environment, text=True)
         assert "environment.CONSUL_HTTP_ADDR" in shown and address in shown and "-apply/consul" in shown, shown
         run.approve()
         run.ended_well("applied")

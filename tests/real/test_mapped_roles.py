@@ -29,28 +29,28 @@ provider "aws" {
 """
 ROLES = """
 variable "accounts" {
-  default   = { here = "%s", there = "%s" }
+  default   = { there = "444455556666" }
   sensitive = true
 }
 provider "aws" {
   alias  = "there"
   region = "eu-central-1"
   assume_role {
-    role_arn     = format("arn:aws:iam::%%s:role/administrator", var.accounts["there"])
+    role_arn     = format("arn:aws:iam::%s:role/administrator", var.accounts["there"])
     session_name = "by-hand"
   }
 }
 provider "aws" {
   region = "eu-central-1"
   dynamic "assume_role" {
-    for_each = toset(["arn:aws:iam::%s:role/by-hand"])
+    for_each = toset(["arn:aws:iam::111122223333:role/by-hand"])
     iterator = role
     content {
       role_arn = role.value
     }
   }
 }
-""" % (ACCOUNT, SECOND_ACCOUNT, ACCOUNT)
+"""
 RESOURCES = """
 resource "aws_cloudwatch_log_group" "here" {
   name = "NAME-here"
@@ -66,6 +66,12 @@ resource "aws_cloudwatch_log_group" "there" {
   depends_on = [terraform_data.slow]
 }
 """
+# As CDK for Terraform writes it. The role of the last block counts, and its profile does not exist.
+IN_JSON = {
+    "provider": {"aws": [{"alias": "json", "profile": "absent", "assume_role": [{"role_arn": f"{NAMED}-hub"}, {"role_arn": NAMED, "duration": "1h"}]}]},
+    "data": {"aws_caller_identity": {"json": {"provider": "aws.json"}}},
+    "output": {"caller": {"value": "${split(\"/\", data.aws_caller_identity.json.arn)[1]}"}},
+}
 WRITE = """
 data "aws_kms_ciphertext" "write" {
   provider  = aws.there
@@ -100,15 +106,18 @@ def test_a_configuration_is_applied_in_two_accounts_and_its_plans_cannot_write(n
     (folder / "main.tf").write_text(providers + RESOURCES.replace("NAME", name).replace("SECONDS", str(seconds)))
     apply_role = with_roles(newcomer, folder, entries)
     if seconds:
+        (folder / "more.tf.json").write_text(json.dumps(IN_JSON))
         there.client("iam").tag_role(RoleName=apply_role, Tags=[{"Key": "local-session-seconds", "Value": str(seconds)}])
     run = newcomer.propose(folder)
     shown = newcomer.plangate("bob", "show", run)
     assert ("an unknown role" if seconds else f"{SECOND_ACCOUNT} as role/plangate/estate/apply/{apply_role}") in shown, shown
+    assert not seconds or f'caller = "{apply_role.removesuffix("apply")}plan"' in shown, shown
     newcomer.approve(run)
+    (folder / "more.tf.json").unlink(missing_ok=True)
     for account, expected in ((newcomer.stack, "here"), (there, "there")):
         assert [group["logGroupName"] for group in account.client("logs").describe_log_groups(logGroupNamePrefix=name)["logGroups"]] == [f"{name}-{expected}"]
 
     (folder / "write.tf").write_text(WRITE % there.client("kms").create_key()["KeyMetadata"]["Arn"])
     run = newcomer.propose(folder, expect=FAILED)
     assert "AWS denied kms:Encrypt" in newcomer.record(run)["failure"]["detail"]
-    assert f"{SECOND_ACCOUNT}:assumed-role/{apply_role.removesuffix('apply')}plan/{run}" in newcomer.plangate("alice", "log", run)
+    assert f"assumed-role/{apply_role.removesuffix('apply')}plan/{run} is not authorized" in newcomer.plangate("alice", "log", run)

@@ -29,8 +29,15 @@ pub(super) fn command(number: usize) -> String {
 }
 
 /// Gives the engine this program under both names, and returns their folder.
-pub(super) fn install(folder: &Folder) -> Result<PathBuf> {
-    let own = std::env::current_exe().map_err(io("find the runner's program"))?;
+pub(super) fn install(folder: &Folder, is_another_user: bool) -> Result<PathBuf> {
+    let mut own = std::env::current_exe().map_err(io("find the runner's program"))?;
+    // Another user may have no way to the runner's own folder.
+    if is_another_user {
+        let copy = folder.given().join("runner");
+        std::fs::copy(&own, &copy).map_err(io("copy the runner's program"))?;
+        folder.lend(&copy)?;
+        own = copy;
+    }
     for name in [NAME, SHELL] {
         std::os::unix::fs::symlink(&own, folder.given().join(name)).map_err(io("link the runner's program"))?;
     }

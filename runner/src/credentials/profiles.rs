@@ -31,7 +31,7 @@ pub(super) fn write(
             (None, ..) => {}
         }
     }
-    let programs = process::install(folder)?;
+    let programs = process::install(folder, context.user.is_some())?;
     Ok(vec![
         ("AWS_CONFIG_FILE".into(), folder.give("aws-config", configuration.as_bytes())?.into()),
         ("AWS_SHARED_CREDENTIALS_FILE".into(), folder.give("aws-credentials", credentials.as_bytes())?.into()),
