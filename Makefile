@@ -72,6 +72,7 @@ provider: prerequisites
 
 # Test processes. With three, two cores are always busy.
 WORKERS ?= 3
+REAL_WORKERS ?= 2
 PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests --ignore tests/real --ignore tests/upgrade
 
 .PHONY: test-stack
@@ -97,7 +98,7 @@ real-tools: setup
 .PHONY: test-real
 test-real: setup build real-tools ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
-	@$(REAL) $(PYTHON) -m pytest -n 2 --dist loadfile tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_moving_units.py
+	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_moving_units.py
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) encrypted)
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) another_user)
 
