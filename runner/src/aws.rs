@@ -55,7 +55,7 @@ const STS_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a session lasts. AWS gives no more to a role that another role assumes.
 const SESSION_SECONDS: i32 = 3600;
 
-/// The lifetimes of an identity token that are tried. A token cannot outlast the session of the task, whose end the SDK does not tell.
+/// The lifetimes of an identity token that are tried. A token cannot outlast the session of the task, and the SDK hides its end.
 const TOKEN_SECONDS: [i32; 5] = [3600, 3000, 900, 300, 60];
 
 /// The longest task token that is stored with a receipt, because S3 takes 2 KB of such data with an object, and the signature needs some of it.

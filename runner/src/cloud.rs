@@ -98,7 +98,7 @@ pub struct Session {
     pub expires: SystemTime,
 }
 
-/// An OIDC token whose subject is the task's role.
+/// An OIDC token with the task's role as subject.
 #[derive(Debug, Clone)]
 pub struct Token {
     /// The JSON Web Token.

@@ -43,7 +43,7 @@ pub(crate) struct Credentials {
     secrets: Vec<(String, Secret)>,
 }
 
-/// A file whose content expires.
+/// A file with credentials that expire.
 struct Lease {
     grant: Grant,
     file: String,
@@ -220,7 +220,7 @@ impl Credentials {
         if self.secrets.is_empty() {
             return Ok(());
         }
-        // The control plane refuses a document that it cannot read, and says why.
+        // The control plane refuses a document that it cannot read, with the cause.
         let Ok(document) = PlanDocument::parse_untrusted(document) else { return Ok(()) };
         let projection = Projection::of(&document, &Redactions::nothing());
         let shown = String::from_utf8_lossy(projection.bytes());

@@ -109,10 +109,10 @@ def test_without_a_shell_the_engine_gets_its_session_from_the_runner(world, tmp_
     world.stack.client("s3").put_object(Bucket="no-shell", Key="state", Body=STATE)
     (tmp_path / "sh").symlink_to(deploy.binary("plangate-runner", "dev"))
     (tmp_path / "aws-session-0").write_text(json.dumps({"Version": 1, "AccessKeyId": session.access_key, "SecretAccessKey": session.secret_key}))
-    (tmp_path / "aws-config").write_text("[profile prod]\ncredential_process = plangate-session 0\n")
+    (tmp_path / "aws-credentials").write_text("[prod]\ncredential_process = plangate-session 0\n")
     config = {"bucket": "no-shell", "key": "state", "region": REGION, "profile": "prod"}
     (tmp_path / "main.tf.json").write_text(json.dumps({"data": {"terraform_remote_state": {"a": {"backend": "s3", "config": config}}}}))
     environment = {"PATH": str(tmp_path), "HOME": str(tmp_path), "AWS_CONFIG_FILE": str(tmp_path / "aws-config"), "AWS_ENDPOINT_URL": world.stack.endpoint,
-                   "AWS_EC2_METADATA_DISABLED": "true", "CHECKPOINT_DISABLE": "1"}
+                   "AWS_SHARED_CREDENTIALS_FILE": str(tmp_path / "aws-credentials"), "AWS_EC2_METADATA_DISABLED": "true", "CHECKPOINT_DISABLE": "1"}
     done = subprocess.run([deploy.find_engine().path, "plan"], cwd=tmp_path, env=environment, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr

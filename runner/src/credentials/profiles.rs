@@ -22,7 +22,10 @@ pub(super) fn write(
         let _ = writeln!(configuration, "region = {}", context.config.region);
         // A profile without credentials leads to the container's endpoint.
         match (session, own("AWS_ACCESS_KEY_ID"), own("AWS_SECRET_ACCESS_KEY"), own("AWS_SESSION_TOKEN")) {
-            (Some(number), ..) => configuration += &format!("credential_process = {}\n", process::command(*number)),
+            // Providers with the first SDK for Go read no configuration file, and would go on to the task's own role.
+            (Some(number), ..) => {
+                credentials += &format!("[{name}]\ncredential_process = {}\n", process::command(*number))
+            }
             (None, Some(id), Some(secret), Some(token)) => {
                 credentials += &format!(
                     "[{name}]\naws_access_key_id = {id}\naws_secret_access_key = {secret}\naws_session_token = {token}\n"

@@ -306,7 +306,7 @@ fn environment(
     credentials: &Credentials,
 ) -> Vec<(OsString, OsString)> {
     let home = folder.home();
-    // No configuration of the AWS SDK but what stands here: these files never exist.
+    // These files never exist, so the AWS SDK finds no profiles but those of the workspace.
     let (aws_config, aws_credentials) = (home.join("no-aws-config"), home.join("no-aws-credentials"));
     let data = folder.data();
     let mut all: Vec<(OsString, OsString)> = [

@@ -39,8 +39,8 @@ fn elsewhere(stage: &mut Stage) {
 
 /// Prints the environment, and each profile with the session that it leads to.
 const PROFILES: &str = r#"(env; cat $AWS_SHARED_CREDENTIALS_FILE; while read -r a b c number; do
-    case $a in \[*) name="$a $b" ;; credential_process) echo "$name $(grep -o 'token-[^"]*' ${AWS_CONFIG_FILE%/*}/aws-session-$number)" ;; esac
-    done < $AWS_CONFIG_FILE) > $F/seen"#;
+    case $a in \[*) name=$a ;; credential_process) echo "$name $(grep -o 'token-[^"]*' ${AWS_CONFIG_FILE%/*}/aws-session-$number)" ;; esac
+    done < $AWS_SHARED_CREDENTIALS_FILE) > $F/seen"#;
 
 #[test]
 fn in_an_estate_elsewhere_the_engine_is_its_role_and_the_backend_the_workspaces() {
@@ -54,7 +54,7 @@ fn in_an_estate_elsewhere_the_engine_is_its_role_and_the_backend_the_workspaces(
         let asked = [role(&format!("plangate/estate/{phase}/{WS}-{phase}")), WS.to_owned(), RUN.to_owned()];
         assert_eq!(*stage.memory.assumed.lock().unwrap(), [asked]);
         let seen = seen(&stage);
-        assert!(seen.contains(&format!("[default]  {token}\n")), "{seen}");
+        assert!(seen.contains(&format!("[default] {token}\n")), "{seen}");
         assert!(seen.contains("[plangate-gate]\naws_access_key_id = ASIAEXAMPLE\n"), "{seen}");
         assert!(!seen.contains("AWS_ACCESS_KEY_ID=") && !seen.contains("AWS_SESSION_TOKEN="), "{seen}");
         assert!(stage.calls().contains("-backend-config=profile=plangate-gate"), "{}", stage.calls());
@@ -85,9 +85,9 @@ fn each_profile_gets_the_role_of_the_phase() {
         assert_eq!(assumed, [role(expected), role("viewer")]);
         let seen = seen(&stage);
         for line in [
-            format!("[profile prod] token-1-of-{expected}\n"),
-            format!("[profile plangate-role-1] token-1-of-{expected}\n"),
-            "[profile lookup] token-2-of-viewer\n".to_owned(),
+            format!("[prod] token-1-of-{expected}\n"),
+            format!("[plangate-role-1] token-1-of-{expected}\n"),
+            "[lookup] token-2-of-viewer\n".to_owned(),
             "[own]\naws_access_key_id = ASIAEXAMPLE\n".to_owned(),
             "[default]\naws_access_key_id = ASIAEXAMPLE\n".to_owned(),
         ] {

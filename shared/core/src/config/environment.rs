@@ -51,7 +51,7 @@ pub struct EnvironmentVariable {
     /// The only phase that gets it. Without it, both do.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub phase: Option<Phase>,
-    /// A text that is no secret. In it, `${NAME}` stands for the path in a variable with `identity_token_file`.
+    /// A text that is no secret. In it, `${NAME}` is replaced by the path in a variable with `identity_token_file`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(length(max = LONGEST_VALUE), pattern(r"^[^\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u009f]*$"))]
     pub value: Option<String>,
