@@ -6,15 +6,13 @@
 pub(crate) mod process;
 mod profiles;
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::time::{Duration, Instant, SystemTime};
 
 use plangate_core::config::environment::{self, Origin};
 use plangate_core::failure::FailureReason;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
 use plangate_core::protocol::identity::is_session_of;
 use plangate_core::protocol::order::WorkOrder;
 
@@ -22,7 +20,6 @@ use crate::cloud::{Cloud, Secret, Session, Token};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::log::Log;
-use crate::log::mask::Masker;
 use crate::phase_context::PhaseContext;
 
 /// The pause after a renewal has failed, unless the first pause was shorter.
@@ -39,8 +36,8 @@ pub(crate) struct Credentials {
     /// Whether the engine finds all AWS credentials by profiles.
     pub(crate) has_profiles: bool,
     leases: Vec<Lease>,
-    /// The secrets that the plan begins with, by the names of their variables.
-    secrets: Vec<(String, Secret)>,
+    /// The parameters and identity tokens.
+    secrets: RefCell<Vec<Secret>>,
 }
 
 /// A file with credentials that expire.
@@ -91,7 +88,7 @@ impl Credentials {
         credentials.assume_roles(context, folder, &mut issued)?;
         credentials.read_environment(context, folder, &mut issued)?;
         let secrets = issued.iter().flat_map(|(_, _, one)| &one.secrets);
-        context.log.learn(secrets.chain(credentials.secrets.iter().map(|(_, secret)| secret)))?;
+        context.log.learn(secrets.chain(credentials.secrets.get_mut().iter()))?;
         for (grant, file, one) in issued {
             folder.give(&file, &one.content)?;
             let usable = one.usable();
@@ -176,7 +173,7 @@ impl Credentials {
             };
             let value = value.or_else(|| secret.as_ref().map(|secret| secret.expose().to_owned()));
             self.environment.push((name.into(), value.unwrap_or_default().into()));
-            self.secrets.extend(secret.map(|secret| (name.to_owned(), secret)));
+            self.secrets.get_mut().extend(secret);
         }
         Ok(())
     }
@@ -202,6 +199,9 @@ impl Credentials {
         // The log hides a secret before the engine can print it.
         let given = log.learn(renewed.iter().flat_map(|(_, issued)| &issued.secrets)).and_then(|()| {
             renewed.iter().try_for_each(|(lease, issued)| {
+                if matches!(lease.grant, Grant::Token(_)) {
+                    self.secrets.borrow_mut().extend(issued.secrets.iter().cloned());
+                }
                 folder.give_anew(&lease.file, &issued.content)?;
                 lease.due.set(Instant::now() + issued.usable());
                 Ok(())
@@ -212,27 +212,9 @@ impl Credentials {
         }
     }
 
-    /// Checks that the projection of a plan has no secret of the environment. The control plane does not know them, so it could not hide one.
-    ///
-    /// # Errors
-    /// `plan-errored`, with the name of the variable.
-    pub(crate) fn check_not_shown(&self, document: &[u8]) -> Result<()> {
-        if self.secrets.is_empty() {
-            return Ok(());
-        }
-        // The control plane refuses a document that it cannot read, with the cause.
-        let Ok(document) = PlanDocument::parse_untrusted(document) else { return Ok(()) };
-        let projection = Projection::of(&document, &Redactions::nothing());
-        let shown = String::from_utf8_lossy(projection.bytes());
-        for (name, secret) in &self.secrets {
-            if Masker::default().with([secret])?.mask(&shown) != shown {
-                let detail = format!(
-                    "the change would show the secret in `{name}`: pass it through `sensitive()`, or give the variable a `value` if it is no secret"
-                );
-                return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
-            }
-        }
-        Ok(())
+    /// The secrets that the environment has had so far.
+    pub(crate) fn secrets(&self) -> Vec<Secret> {
+        self.secrets.borrow().clone()
     }
 }
 

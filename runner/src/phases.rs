@@ -4,6 +4,7 @@ pub(crate) mod apply;
 pub(crate) mod approvers;
 pub(crate) mod backend;
 pub(crate) mod cli_config;
+mod copies;
 mod inputs;
 pub mod local_exec;
 pub(crate) mod plan;

@@ -12,8 +12,8 @@ const FIELDS: usize = 100;
 pub struct Missing {
     /// Whether `terraform_remote_state` has found no state.
     pub state: bool,
-    /// Whether an AWS provider has not found its profile.
-    pub profile: bool,
+    /// Whether an AWS provider has not found its profile, or could not assume its role.
+    pub identity: bool,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
     pub fields: BTreeSet<String>,
 }
@@ -29,7 +29,8 @@ impl Missing {
     pub(super) fn learn(&mut self, line: &str) {
         let Ok(message) = serde_json::from_str::<Value>(line) else { return };
         let part = |pointer: &str| message.pointer(pointer).and_then(Value::as_str).unwrap_or_default();
-        self.profile |= line.contains("failed to get shared config profile");
+        self.identity |=
+            ["failed to get shared config profile", "Cannot assume IAM Role"].iter().any(|text| line.contains(text));
         let named = match part("/diagnostic/summary") {
             "Unable to find remote state" => {
                 self.state = true;

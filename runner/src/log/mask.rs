@@ -247,6 +247,23 @@ fn forms_of(value: &str) -> impl Iterator<Item = String> {
     plain.into_iter().flat_map(|text| written_forms(text).into_iter().chain(base64_of(text.as_bytes())))
 }
 
+/// The secret if `content` has all of it, as text or in base64. Otherwise those of its lines and JSON strings that `content` has. So the result
+/// reveals nothing that `content` lacks.
+pub(crate) fn copied_parts(secret: &str, content: &str) -> Vec<String> {
+    let is_in = |text: &str| {
+        let encoded = (text.len() >= SHORTEST_LINE).then(|| base64_of(text.as_bytes())).into_iter().flatten();
+        written_forms(text).into_iter().chain(encoded).any(|form| content.contains(&form))
+    };
+    let whole = secret.trim();
+    if whole.len() >= SHORTEST && is_in(whole) {
+        return vec![whole.to_owned()];
+    }
+    let fields: serde_json::Map<String, serde_json::Value> = serde_json::from_str(secret).unwrap_or_default();
+    let texts = fields.values().filter_map(serde_json::Value::as_str).chain([secret]);
+    let lines = texts.flat_map(str::lines).map(str::trim);
+    lines.filter(|line| line.len() >= SHORTEST_LINE && is_in(line)).map(str::to_owned).collect()
+}
+
 /// A text as it stands, as JSON strings write it, and as the engine's own syntax quotes it.
 fn written_forms(text: &str) -> [String; 5] {
     let json = serde_json::to_string(text).unwrap_or_default();

@@ -22,6 +22,7 @@ use crate::engine::{Ended, Output, Stopped};
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
+use crate::phases::copies::Copies;
 use crate::phases::prepare::{Prepared, bundle_limits, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
@@ -55,6 +56,7 @@ struct Ready {
     plan: PathBuf,
     variables: Option<PathBuf>,
     before: StateIdentity,
+    copies: Copies,
     publisher: Publisher,
 }
 
@@ -82,7 +84,8 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let plan = prepared.folder.give("plan.tfplan", compared.as_ref().unwrap_or(&artifact))?;
     let document = prepared.show(context, &plan)?;
     prepared.reads.learn(context.order, &document)?;
-    let document = sections::add(document, context.order, &prepared, &context.config.region)?;
+    let copies = Copies::of_plan_file(&artifact, context)?;
+    let document = sections::add(document, context.order, &prepared, &copies, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if is_signed {
         approvers::check_variables(&prepared, &document)?;
@@ -108,7 +111,14 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     }
     prepared.reads.verify(context)?;
     context.check_stop()?;
-    Ok(Ready { prepared, plan, variables, before: now, publisher: Publisher { document, redactions: withhold } })
+    Ok(Ready {
+        prepared,
+        plan,
+        variables,
+        before: now,
+        copies,
+        publisher: Publisher { document, redactions: withhold },
+    })
 }
 
 /// Whether the engine accepts a variable file together with a plan file.
@@ -162,7 +172,7 @@ fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -
 
 /// Writes the claim and applies.
 fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> Outcome {
-    let Ready { ref prepared, plan, variables, before, publisher } = ready;
+    let Ready { ref prepared, plan, variables, before, copies, publisher } = ready;
     if let Err(error) = claim(context) {
         return Outcome { applied: None, failure: Some(error) };
     }
@@ -191,6 +201,9 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
             let state = sensitive_state::learn_state(context, prepared, state);
             print_held(context.log, is_readable && state.is_ok());
             // Before the result, because later runs begin as soon as that is known.
+            if let Ok(state) = &state {
+                remember_copies(context, prepared, &copies, state);
+            }
             let is_whole = !failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
             if let Some(state) = state.ok().filter(|state| is_whole && !state.is_empty()) {
                 publisher.publish(context, &prepared.folder, &state);
@@ -221,6 +234,22 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         context.log.text(&format!("plangate: the result was not stored: {error}"));
     }
     Outcome { applied: Some(applied), failure }
+}
+
+/// Leaves later plans the secrets of the environment that `state` has. `former` are those of the plan.
+fn remember_copies(context: &mut PhaseContext<'_>, prepared: &Prepared, former: &Copies, state: &[u8]) {
+    let copies = former.found_in(&prepared.credentials.secrets(), state);
+    let kept =
+        retry(context, "cannot store the copied secrets", |context| copies.keep(former, context, &prepared.folder));
+    match kept.map(|()| copies.is_empty()) {
+        Ok(true) => {}
+        Ok(false) => context
+            .log
+            .text("plangate: warning: the state has a secret of the environment, and every plan can read it there"),
+        Err(error) => context.log.text(&format!(
+            "plangate: warning: LATER CHANGES CAN SHOW A SECRET OF THE ENVIRONMENT, so replace it: {error}"
+        )),
+    }
 }
 
 /// Writes the claim. Only the task that wrote it may apply.

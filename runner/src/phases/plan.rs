@@ -19,6 +19,7 @@ use crate::engine::output::print_held;
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
+use crate::phases::copies::Copies;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, bundle_limits, check_stopped};
 use crate::phases::sensitive_state;
@@ -55,6 +56,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let limits = &context.config.limits;
     let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
+    let copies = Copies::of_state(context)?;
     sensitive_state::learn_state(context, prepared, state)?;
     let file = prepared.folder.out().join("plan.tfplan");
     let source = prepared.folder.source();
@@ -81,8 +83,9 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     local_exec::check(prepared.configuration.local_execs(), &document)?;
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
-    let document = sections::add(document, context.order, prepared, &context.config.region)?;
-    prepared.credentials.check_not_shown(&document)?;
+    let copies = copies.found_in(&prepared.credentials.secrets(), &document);
+    let artifact = copies.added_to(artifact)?;
+    let document = sections::add(document, context.order, prepared, &copies, &context.config.region)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);
@@ -129,8 +132,9 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
             REMOTE_STATE_DENIED.to_owned()
         } else if ended.missing.state && !context.order.sources.is_empty() {
             "; a `terraform_remote_state` block fits no entry of `reads` (docs/guides/layers.md#readers)".to_owned()
-        } else if ended.missing.profile {
-            "; a provider names a profile that the workspace lacks: add it to `aws_roles` (docs/guides/credentials.md)"
+        } else if ended.missing.identity {
+            "; the workspace lacks a profile or a role that the configuration names: map it in `aws_roles`, or for a \
+             `terraform_remote_state` in `reads` (docs/guides/credentials.md)"
                 .to_owned()
         } else if ended.provider_denied {
             // The secrets of the state are known only now.

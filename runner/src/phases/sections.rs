@@ -8,19 +8,31 @@ use plangate_core::protocol::order::WorkOrder;
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
+use crate::phases::copies::Copies;
 use crate::phases::prepare::Prepared;
 
 /// Adds the sections to `document`. The apply adds them again, because a projection is also made of them.
 ///
 /// # Errors
 /// The document is not a JSON object.
-pub(crate) fn add(document: Vec<u8>, order: &WorkOrder, prepared: &Prepared, region: &str) -> Result<Vec<u8>> {
+pub(crate) fn add(
+    document: Vec<u8>,
+    order: &WorkOrder,
+    prepared: &Prepared,
+    copies: &Copies,
+    region: &str,
+) -> Result<Vec<u8>> {
     let configuration = &prepared.configuration;
     let mut variables = prepared.variables.recorded(configuration, &document)?;
     // They can lead a provider elsewhere, so approvers see and sign them.
     variables.extend(order.provider_settings());
     variables.sort_by(|one, other| one.name.cmp(&other.name));
-    let origin = PlanOrigin { projection: Rules::NEWEST as u32, options: order.options.clone(), variables };
+    let origin = PlanOrigin {
+        projection: Rules::NEWEST as u32,
+        options: order.options.clone(),
+        variables,
+        copies: copies.texts(),
+    };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
     let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
     sections.extend(section(SETUP_SECTION, &PlanSetup { warnings, replaced_states, ..configuration.setup() })?);

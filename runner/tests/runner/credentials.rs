@@ -3,11 +3,14 @@
 use std::process::Command;
 use std::time::Duration;
 
+use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
-use plangate_core::protocol::keys::document_key;
+use plangate_core::plan::document::PlanDocument;
+use plangate_core::projection::{Projection, Redactions};
+use plangate_core::protocol::keys::COPIES_KEY;
 use serde_json::{Value, json};
 
-use crate::stage::{DOCUMENT, EXCHANGE, RUN, Stage, WS};
+use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, STATE_KEY, Stage, WS};
 
 /// Each phase with its name, and the exit code of its engine.
 fn phases() -> [(Stage, &'static str, u8); 2] {
@@ -148,26 +151,72 @@ fn each_phase_gets_its_own_environment_and_the_log_hides_it() {
     }
 }
 
+/// A plan document in which a resource changes from one text to another.
+fn changing(before: &str, after: &str) -> String {
+    let mut document: Value = serde_json::from_str(DOCUMENT).unwrap();
+    let change = json!({"actions": ["update"], "before": {"input": before}, "after": {"input": after}});
+    document["resource_changes"] = json!([{"address": "terraform_data.a", "type": "terraform_data", "change": change}]);
+    document.to_string()
+}
+
+/// Plans, and gives the projection of what was stored.
+fn shown(stage: &Stage) -> Projection {
+    assert_eq!(stage.run().failure, None);
+    let document = stage.memory.get(EXCHANGE, &format!("documents/{WS}/{RUN}.json")).unwrap();
+    Projection::of(&PlanDocument::parse_untrusted(&document.bytes).unwrap(), &Redactions::nothing())
+}
+
 #[test]
-fn a_plan_that_would_show_a_secret_of_the_environment_is_not_stored() {
-    for (secret, name, is_marked) in
-        [("token-of-plan", "GITHUB_TOKEN", false), ("jwt-2-for-cloud", "OIDC_FILE", false), ("token-of-plan", "", true)]
-    {
-        let mut stage = Stage::planning();
-        with_environment(&mut stage);
-        let mut document: Value = serde_json::from_str(DOCUMENT).unwrap();
-        let change = json!({"actions": ["create"], "after": {"input": format!("Bearer {secret}")}, "after_sensitive": {"input": is_marked}});
-        document["resource_changes"] =
-            json!([{"address": "terraform_data.a", "type": "terraform_data", "change": change}]);
-        stage.engine("document.json", document.to_string());
-        let failure = stage.run().failure;
-        assert_eq!(failure.is_none(), is_marked);
-        assert!(failure.is_none_or(|failure| failure.detail.contains(&format!("the secret in `{name}`"))));
-        assert_eq!(
-            stage.memory.get(EXCHANGE, &document_key(&WS.parse().unwrap(), &RUN.parse().unwrap())).is_some(),
-            is_marked
-        );
+fn a_copy_of_a_plans_secret_is_hidden_and_its_apply_confirms_that_projection() {
+    let document = changing("a plain text", "Bearer token-of-plan and jwt-2-for-cloud");
+    let (mut planning, mut applying) = (Stage::planning(), Stage::applying());
+    for stage in [&mut planning, &mut applying] {
+        with_environment(stage);
+        stage.engine("document.json", &document);
     }
+    let projection = shown(&planning);
+    let text = String::from_utf8_lossy(projection.bytes());
+    assert!(
+        !text.contains("token-of-plan") && !text.contains("jwt-2") && text.contains("environment.GITHUB_TOKEN.apply"),
+        "{text}"
+    );
+    let key = format!("artifacts/{RUN}/plan.tfplan");
+    let plan = planning.memory.get(SEALED, &key).unwrap().bytes;
+    let version = applying.memory.put(SEALED, &key, &plan, None);
+    applying.order["approved"]["projection"] = json!(projection.digest());
+    applying.order["approved"]["artifact"] =
+        json!({"bucket": SEALED, "key": key, "version_id": version, "digest": Digest::of(&plan), "bytes": plan.len()});
+    assert_eq!(applying.run().failure, None);
+}
+
+#[test]
+fn a_secret_that_an_apply_copies_into_the_state_is_hidden_in_later_plans() {
+    let mut applying = Stage::applying();
+    with_environment(&mut applying);
+    let state = json!({"version": 4, "serial": 4, "lineage": "l-1", "resources": [], "outputs": {"a": {"value": "token-of-apply"}}});
+    applying.engine("apply", "touch $F/applied; until [ -e $F/written ]; do sleep 0.02; done");
+    std::thread::scope(|scope| {
+        let (memory, folder) = (&applying.memory, applying.folder.path().join("engine"));
+        scope.spawn(move || {
+            while !folder.join("applied").exists()
+                && memory.get(EXCHANGE, &format!("receipts/{WS}/{RUN}/apply.json")).is_none()
+            {
+                std::thread::sleep(Duration::from_millis(10));
+            }
+            memory.put(SEALED, STATE_KEY, state.to_string().as_bytes(), None);
+            std::fs::write(folder.join("written"), "").unwrap();
+        });
+        assert_eq!(applying.run().failure, None);
+    });
+    assert!(applying.printed().contains("the state has a secret of the environment"), "{}", applying.printed());
+    let kept = applying.memory.get(SEALED, COPIES_KEY).unwrap().bytes;
+    assert_eq!(kept, br#"["token-of-apply"]"#, "plans get no secret that the state lacks");
+
+    // Also when the workspace no longer has the variable.
+    let planning = Stage::planning();
+    planning.memory.put(SEALED, COPIES_KEY, &kept, None);
+    planning.engine("document.json", changing("token-of-apply", "a plain text"));
+    assert!(!String::from_utf8_lossy(shown(&planning).bytes()).contains("token-of-apply"));
 }
 
 #[test]

@@ -7,14 +7,14 @@ use crate::BundleError;
 use crate::analysis::definitions::{Definitions, Files};
 use crate::analysis::functions::glob;
 use crate::analysis::pattern::Pattern;
-use crate::analysis::possible::{ANY, DEEP, GAPS, Possible, TOP};
+use crate::analysis::possible::{ANY, DEEP, GAPS, Possible, Shape, TOP};
 use crate::analysis::scope::{Instance, Modules, Scope};
 use crate::configuration::check::{is_local, join, with_slashes};
 use crate::configuration::manifest::Captured;
 use crate::configuration::notes::ResolvedCall;
 use crate::content::credentials::looks_like_credentials;
 use crate::hcl::parser::parse_template;
-use crate::hcl::syntax::{Attribute, Body, Call, Expression};
+use crate::hcl::syntax::{Attribute, Block, Body, Call, Expression};
 
 /// What a configuration does with a path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,8 +45,8 @@ pub(crate) struct Analysis {
     pub(crate) outside: BTreeMap<(String, Access), Place>,
     /// Whether a path leads through the folder above the planned one.
     pub(crate) leaves_folder: bool,
-    /// The known values of `profile` and `role_arn` in provider blocks, by the places of these arguments.
-    pub(crate) identities: BTreeMap<Place, BTreeSet<String>>,
+    /// The values of `profile` and `role_arn`, by that name and the place of their provider block. `None` is unknown or sensitive.
+    pub(crate) identities: BTreeMap<(Place, &'static str), BTreeSet<Option<String>>>,
     /// Why a module could not be read. It counts as empty.
     pub(crate) error: Option<BundleError>,
 }
@@ -112,12 +112,8 @@ impl Analysis {
                 let is_absent = address.strip_prefix("module.").is_some_and(|name| !instance.called.contains_key(name));
                 for (file, block) in blocks {
                     if block.kind == "provider" {
-                        let roles = block.body.blocks_of("assume_role").map(|role| role.body.attribute("role_arn"));
-                        for named in roles.chain([block.body.attribute("profile")]).flatten() {
-                            let known = scope.value(&named.value).exact().map(str::to_owned);
-                            let known =
-                                known.filter(|name| !sensitive_texts(&modules).any(|secret| name.contains(&secret)));
-                            found.identities.entry((file.clone(), named.line)).or_default().extend(known);
+                        for (name, value) in identities(&modules, &scope, &block.body) {
+                            found.identities.entry(((file.clone(), block.line), name)).or_default().insert(value);
                         }
                     }
                     let arguments = match block.kind.as_str() {
@@ -135,8 +131,31 @@ impl Analysis {
     }
 }
 
+/// The profile and the last role of a provider block, unless they are certain to be unset.
+fn identities(modules: &Modules<'_>, scope: &Scope<'_>, body: &Body) -> Vec<(&'static str, Option<String>)> {
+    let is_dynamic = |block: &&Block| block.kind == "dynamic" && block.label() == Some("assume_role");
+    let last = body.blocks.iter().rfind(|block| block.kind == "assume_role" || is_dynamic(block));
+    // JSON and `awscc` have objects.
+    let object = body.value("assume_role").map(|value| match value {
+        Expression::Array(items) => items.last().unwrap_or(value),
+        object => object,
+    });
+    let role = match (last, object) {
+        (Some(block), _) if is_dynamic(&block) => Some(Possible::text(ANY)),
+        (Some(block), _) => block.body.value("role_arn").map(|arn| scope.value(arn)),
+        (None, object) => object.map(|object| modules.index(&scope.value(object), &Possible::text("role_arn"))),
+    };
+    let is_unset = |value: &Possible| matches!(value.only(), Some(Shape::Null)) || value.exact() == Some("");
+    let public = |value: Possible| {
+        let name = value.exact()?.to_owned();
+        (!sensitive_texts(modules).any(|secret| name.contains(&secret))).then_some(name)
+    };
+    let both = [("profile", body.value("profile").map(|profile| scope.value(profile))), ("role_arn", role)];
+    both.into_iter().filter_map(|(name, value)| Some((name, public(value.filter(|value| !is_unset(value))?)))).collect()
+}
+
 /// The texts in the sensitive variables of the root.
-fn sensitive_texts<'m>(modules: &'m Modules<'m>) -> impl Iterator<Item = String> + 'm {
+fn sensitive_texts<'m>(modules: &'m Modules<'_>) -> impl Iterator<Item = String> + 'm {
     let blocks = modules
         .instances
         .first()

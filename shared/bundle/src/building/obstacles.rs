@@ -131,13 +131,13 @@ pub(crate) fn obstacles(analyses: &[Analysis]) -> Vec<Obstacle> {
         module.find(reads_own_path).into_iter().for_each(|place| add(OWN_PATH, "", place));
         for (file, block) in module.blocks.values().flatten() {
             for (kind, line) in of_block(block).into_iter().flatten() {
-                let names = analysis.identities.get(&(file.clone(), line)).filter(|_| [PROFILE, ROLE].contains(&kind));
-                match names.filter(|names| !names.is_empty()) {
-                    Some(names) => names
-                        .iter()
-                        .filter(|name| !name.is_empty())
-                        .for_each(|name| add(kind, &format!("`{name}`: "), (file, line))),
-                    None => add(kind, "", (file, line)),
+                let argument = [(PROFILE, "profile"), (ROLE, "role_arn")].into_iter().find(|(named, _)| *named == kind);
+                let Some((_, argument)) = argument else {
+                    add(kind, "", (file, line));
+                    continue;
+                };
+                for name in analysis.identities.get(&((file.clone(), block.line), argument)).into_iter().flatten() {
+                    add(kind, &name.as_ref().map_or(String::new(), |name| format!("`{name}`: ")), (file, line));
                 }
             }
             let provider = block.label().filter(|_| matches!(block.kind.as_str(), "provider" | "resource" | "data"));
@@ -160,11 +160,10 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
             let is_set = |name: &str| {
                 block.body.value(name).is_some_and(|value| *value != Expression::Null && value.as_str() != Some(""))
             };
-            let role = block.body.blocks_of("assume_role").last().and_then(|last| line_of(last, "role_arn"));
             let profile = has("profile", PROFILE).filter(|_| is_set("profile"));
             vec![
                 profile,
-                role.or_else(|| line_of(block, "assume_role")).map(|line| (ROLE, line)),
+                has("assume_role", ROLE),
                 profile.filter(|_| !is_set("region")).map(|(_, line)| (NO_REGION, line)),
                 has("access_key", ACCESS_KEY),
                 has("shared_config_files", CONFIG_FILES),

@@ -307,7 +307,10 @@ fn a_folder_that_is_no_root_module_is_told_why() {
 #[test]
 fn each_obstacle_is_named() {
     for (text, expected) in [
-        ("provider \"aws\" {\n profile = \"a\"\n assume_role {}\n}", "aws-profile assume-role aws-region no-lock-file"),
+        (
+            "provider \"aws\" {\n profile = \"a\"\n assume_role { role_arn = \"a\" }\n}",
+            "aws-profile assume-role aws-region no-lock-file",
+        ),
         ("data \"terraform_remote_state\" \"a\" {}", "remote-state"),
         ("data \"tfe_outputs\" \"a\" {}", "provider-credentials no-lock-file"),
         ("data \"aws_eks_cluster_auth\" \"a\" {}", "eks-token no-lock-file"),
@@ -334,6 +337,9 @@ fn profiles_and_roles_are_named_and_need_an_edit_only_where_they_cannot_be_mappe
         ("assume_role {\n role_arn = \"role/${var.team}\"\n}", "`role/shop`: map this role", false),
         ("assume_role {\n role_arn = \"role/${var.hidden}\"\n}", "map this role", false),
         ("assume_role {\n role_arn = data.a.b.arn\n}", "map this role", false),
+        ("assume_role = { role_arn = \"role/a\" }", "`role/a`: map this role", false),
+        ("dynamic \"assume_role\" {}", "map this role", false),
+        ("profile = null\nassume_role {\n role_arn = null\n}", "there is no lock file", false),
         ("shared_config_files = [\"a\"]", "this hides the profiles of `aws_roles`: remove `shared_config_files`", true),
         ("access_key = var.hidden", "`aws_roles` cannot replace keys", true),
         ("assume_role_with_web_identity {}", "`aws_roles` cannot map this role", true),

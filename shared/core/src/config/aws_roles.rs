@@ -67,7 +67,7 @@ impl AwsRole {
             let is_name = (1..=128).contains(&profile.len())
                 && profile.bytes().all(|b| b.is_ascii_alphanumeric() || b"_.@+=,:/-".contains(&b));
             require("aws_roles.profile", is_name, "is up to 128 letters, digits and `_.@+=,:/-`")?;
-            require("aws_roles.profile", !profile.starts_with("plangate-"), "does not begin with `plangate-`")?;
+            require("aws_roles.profile", !profile.starts_with("plangate-"), "cannot begin with `plangate-`")?;
             let is_own = profile != DEFAULT_PROFILE || self.plan_role.is_none();
             require("aws_roles.profile", is_own, "is `default` only without roles: write those into `estate`")?;
         }
@@ -110,8 +110,8 @@ pub(crate) fn validate(roles: &[AwsRole], id: &WorkspaceId) -> Result<(), SpecEr
     roles.iter().try_for_each(|role| role.validate(id))?;
     let mut seen = BTreeSet::new();
     for entry in roles {
-        let field = if entry.profile.is_some() { "aws_roles.profile" } else { "aws_roles.role" };
-        require(field, seen.insert((&entry.profile, &entry.role)), "is named once")?;
+        let name = entry.profile.as_deref().or(entry.role.as_deref()).unwrap_or_default();
+        require("aws_roles", seen.insert(name), format!("has `{name}` twice"))?;
     }
     // The name of a role is unique in its account, whatever its path and its letter case are.
     let identity = |arn: &str| {
@@ -121,7 +121,7 @@ pub(crate) fn validate(roles: &[AwsRole], id: &WorkspaceId) -> Result<(), SpecEr
     let writing: BTreeSet<String> = roles.iter().filter_map(|one| one.apply_role.as_deref()).map(identity).collect();
     let only_reads =
         roles.iter().filter_map(|one| one.plan_role.as_deref()).all(|arn| !writing.contains(&identity(arn)));
-    let expected = "is no `apply_role` of any entry: leave `apply_role` out for a role that only reads";
+    let expected = "cannot be the `apply_role` of any entry: leave `apply_role` out for a role that only reads";
     require("aws_roles.plan_role", only_reads, expected)
 }
 
@@ -176,7 +176,7 @@ mod tests {
             assert_eq!(checked(json!([{"profile": name}])), Err("aws_roles.profile"), "{name}");
         }
         assert_eq!(checked(json!([{"profile": "default", "plan_role": arn("a")}])), Err("aws_roles.profile"));
-        assert_eq!(checked(json!([{"profile": "a"}, {"profile": "a"}])), Err("aws_roles.profile"));
+        assert_eq!(checked(json!([{"profile": "a"}, {"profile": "a"}])), Err("aws_roles"));
         assert_eq!(checked(json!([{"role": arn("${a}")}])), Err("aws_roles.role"));
         assert_eq!(checked(json!([{"role": arn("a"), "profile": "a"}])), Err("aws_roles"));
     }

@@ -19,7 +19,7 @@ const AUDIENCE: &str = r"^[!-+\--~]{1,500}$";
 
 /// Names that steer something else than a provider, by what they steer. A `*` stands for any beginning or end.
 const RESERVED: [(&str, &str); 6] = [
-    ("AWS credentials and endpoints: use `aws_roles`", "AWS_* AMAZON_* BOTO_* ECS_*"),
+    ("AWS providers: use `aws_roles`, or arguments of the provider", "AWS_* AMAZON_* BOTO_* ECS_*"),
     ("the engine's variables: use `variables` or `secrets`", "TF_VAR_*"),
     (
         "the engine",
@@ -102,13 +102,14 @@ impl EnvironmentVariable {
 
     fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
         let name = &self.name;
-        let is_name = name.len() <= 128
-            && name.starts_with(|first: char| first.is_ascii_uppercase())
-            && name.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit() || b == b'_');
-        require("environment.name", is_name, "is up to 128 capital letters, digits and `_`")?;
-        if let Some(what) = steered_by(name) {
-            return require("environment.name", false, format!("cannot be `{name}`, which steers {what}"));
+        if let Some(what) = steered_by(&name.to_ascii_uppercase()) {
+            return require(
+                "environment.name",
+                false,
+                format!("cannot be `{}`, which steers {what}", name.escape_debug()),
+            );
         }
+        require("environment.name", is_name(name), "is up to 128 capital letters, digits and `_`")?;
         match self.origin() {
             None => {
                 let expected =
@@ -123,13 +124,19 @@ impl EnvironmentVariable {
                     is_text,
                     "is at most 8192 characters, with no control characters but line breaks and tabs",
                 )?;
-                let expected = format!("is no secret, because approvers see it: give `{name}` a `parameter`");
+                let expected = format!("of `{name}` looks like a secret, and approvers would see it: use `parameter`");
                 require("environment.value", !looks_secret(name, text), expected)
             }
             Some(Origin::Parameter(parameter)) => {
                 let prefix = format!("/plangate/{id}{}/", if self.is_for(Phase::Plan) { "" } else { "-apply" });
                 let is_inside = parameter.starts_with(&prefix) && plain(parameter, 512);
-                require("environment.parameter", is_inside, format!("begins with `{prefix}` for `{name}`"))
+                require(
+                    "environment.parameter",
+                    is_inside,
+                    format!(
+                        "of `{name}` begins with `{prefix}`, because `-apply/` belongs to `phase: apply` and to nothing else"
+                    ),
+                )
             }
             Some(Origin::Token(audience) | Origin::TokenFile(audience)) => {
                 let is_audience = (1..=LONGEST_AUDIENCE).contains(&audience.len())
@@ -142,6 +149,12 @@ impl EnvironmentVariable {
             }
         }
     }
+}
+
+fn is_name(name: &str) -> bool {
+    name.len() <= 128
+        && name.starts_with(|first: char| first.is_ascii_uppercase())
+        && name.bytes().all(|b| b.is_ascii_uppercase() || b.is_ascii_digit() || b == b'_')
 }
 
 fn steered_by(name: &str) -> Option<&'static str> {
@@ -190,7 +203,18 @@ pub(crate) fn validate(all: &[EnvironmentVariable], id: &WorkspaceId) -> Result<
     for phase in [Phase::Plan, Phase::Apply] {
         let mut seen = BTreeSet::new();
         for (name, _) in of_phase(all, phase) {
-            require("environment.name", seen.insert(name), format!("is named once for each phase, unlike `{name}`"))?;
+            require("environment", seen.insert(name), format!("has `{name}` twice for the phase `{phase}`"))?;
+        }
+        for (name, origin) in of_phase(all, phase) {
+            let Origin::Value(text) = origin else { continue };
+            let rest = with_paths(text, all, phase, |_| String::new());
+            let mut names = rest.split("${").skip(1).filter_map(|after| Some(after.split_once('}')?.0));
+            if let Some(unknown) = names.find(|name| is_name(name)) {
+                let problem = format!(
+                    "of `{name}` has `${{{unknown}}}`, which is no `identity_token_file` of the phase `{phase}`"
+                );
+                return require("environment.value", false, problem);
+            }
         }
     }
     Ok(())
@@ -229,7 +253,7 @@ mod tests {
         for wrong in [entry(json!("apply"), ""), entry(json!("plan"), "-apply"), entry(Value::Null, "-apply")] {
             assert_eq!(checked(json!([wrong])), Err("environment.parameter"));
         }
-        assert_eq!(checked(json!([entry(Value::Null, ""), entry(json!("apply"), "-apply")])), Err("environment.name"));
+        assert_eq!(checked(json!([entry(Value::Null, ""), entry(json!("apply"), "-apply")])), Err("environment"));
         assert_eq!(checked(json!([{"name": "A", "value": "a", "identity_token": "a"}])), Err("environment"));
     }
 
@@ -252,6 +276,8 @@ mod tests {
     fn a_value_gets_only_paths_of_token_files_of_its_phase() {
         let all = json!([{"name": "A", "identity_token_file": "a"}, {"name": "B", "identity_token": "a"},
                          {"name": "C", "phase": "apply", "identity_token_file": "a"}]);
+        let naming = |text: &str| checked(json!([all[0], all[1], all[2], {"name": "D", "value": text}])).is_ok();
+        assert_eq!(["${A} ${other}", "${B}", "${C}"].map(naming), [true, false, false]);
         let all: Vec<EnvironmentVariable> = serde_json::from_value(all).unwrap();
         assert_eq!(with_paths("${A} ${B} ${C}", &all, Phase::Plan, |name| format!("/{name}")), "/A ${B} ${C}");
         assert_eq!(["a\r\n", "a", "a\nb\n"].map(without_line_end), ["a", "a", "a\nb\n"]);

@@ -90,8 +90,11 @@ fn collect_former_values(document: &PlanDocument<'_>, redactions: &Redactions, m
     }
 }
 
-/// The values of sensitive variables, and of those that a secret of the workspace sets, however they are declared.
+/// The values of sensitive variables, of those that a secret of the workspace sets however they are declared, and of its environment.
 fn collect_from_variables<'d>(document: &PlanDocument<'d>, redactions: &Redactions, masked: &mut MaskedStrings<'d>) {
+    if let Some(copies) = document.origin().and_then(|origin| origin.copies.as_ref()) {
+        masked.add_withheld(copies);
+    }
     let variables = document.sources().variables();
     if variables.is_empty() {
         return;

@@ -5,6 +5,9 @@ use crate::digest::Digest;
 use crate::ids::{RunId, WorkspaceId};
 use crate::types::Phase;
 
+/// In the sealed bucket: the secrets of the environment of which the state has a copy. Plans can read both.
+pub const COPIES_KEY: &str = "state/plangate-copies.json";
+
 /// What the keys of bundles begin with.
 pub const BUNDLES: &str = "bundles/";
 

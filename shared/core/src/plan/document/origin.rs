@@ -12,7 +12,7 @@ use crate::types::{PlanOptions, PlanVariable, VariableSource};
 pub const ORIGIN_SECTION: &str = "plangate_plan";
 
 /// The content of the section.
-#[derive(Debug, Clone, PartialEq, Serialize)]
+#[derive(Clone, PartialEq, Serialize)]
 pub struct PlanOrigin {
     /// The newest version of the projection's rules that the runner knows.
     pub projection: u32,
@@ -22,6 +22,9 @@ pub struct PlanOrigin {
     /// The variables with a value, sorted by name.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub variables: Vec<PlanVariable>,
+    /// The secrets of the providers' environment of which the document has a copy.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub copies: Vec<String>,
 }
 
 /// The section as it is read: values stay as they are in the document.
@@ -30,6 +33,7 @@ pub(crate) struct ReadOrigin<'a> {
     pub(crate) projection: u32,
     pub(crate) options: PlanOptions,
     pub(crate) variables: Vec<Variable<'a>>,
+    pub(crate) copies: Option<Value<'a>>,
 }
 
 /// A variable that got a value.
@@ -50,6 +54,7 @@ impl<'a> ReadOrigin<'a> {
                     origin.projection = r.number()?.parse().map_err(|_| r.error("a format that is no number"))?;
                 }
                 "options" => origin.options = r.typed("options that are not known")?,
+                "copies" => origin.copies = Some(Value::read(r)?),
                 "variables" => r.array(|r, _| {
                     origin.variables.push(read_variable(r)?);
                     Ok(())
