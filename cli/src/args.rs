@@ -8,7 +8,7 @@ pub(crate) mod decision;
 pub(crate) mod documents;
 pub(crate) mod follow;
 mod help;
-mod moment;
+pub(crate) mod moment;
 pub(crate) mod offline;
 mod other_tools;
 pub(crate) mod plan;

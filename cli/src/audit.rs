@@ -1,10 +1,20 @@
 //! `plangate audit`: lists the events of a run and verifies their chain on this machine (`R52`).
 
+pub(crate) mod access;
+mod chains;
+mod decisions;
+pub(crate) mod evidence;
+mod evidence_files;
+mod evidence_pages;
 pub(crate) mod export;
 mod export_folder;
+mod ledgers;
 mod objects;
+mod projections;
 mod receipt_comparison;
 pub(crate) mod report;
+mod resource_search;
+mod rights;
 mod signed_approvals;
 mod signed_receipts;
 pub(crate) mod verify;
@@ -12,6 +22,7 @@ pub(crate) mod verify;
 use plangate_core::audit::{AuditEvent, ChainHead, EventKind};
 use plangate_core::run::approvers::in_words;
 use plangate_core::run::{Actor, Choice, DecisionRecord, Surface};
+use plangate_core::time::Timestamp;
 use plangate_wire::EventView;
 use serde::Serialize;
 
@@ -71,7 +82,9 @@ fn events_table(events: &[EventView], paint: Paint) -> String {
                 let what = exact.get("what").map(ToString::to_string).unwrap_or_default();
                 vec![event.seq.to_string(), moment(event.at), actor(&event.actor), inert(&what)]
             }
-            Ok(event) => vec![event.seq.to_string(), moment(event.at), actor(&event.actor), description(&event.what)],
+            Ok(event) => {
+                vec![event.seq.to_string(), moment(event.at), actor(&event.actor), description(&event.what, moment)]
+            }
             Err(_) => vec![(index + 1).to_string(), "?".to_owned(), "?".to_owned(), "cannot be read".to_owned()],
         })
         .collect();
@@ -86,10 +99,13 @@ fn actor(actor: &Actor) -> String {
     }
 }
 
-/// An event in one line.
-fn description(event: &EventKind) -> String {
+/// An event in one line. `moment` writes a time.
+fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
     match event {
-        EventKind::RunProposed { kind, bundle, .. } => format!("proposed, {kind}, bundle {bundle}"),
+        EventKind::RunProposed { kind, bundle, derived_from, .. } => {
+            let source = derived_from.as_ref().map_or(String::new(), |run| format!(", derived from {run}"));
+            format!("proposed, {kind}, bundle {bundle}{source}")
+        }
         EventKind::RunQueued { place } => format!("queued with number {place}"),
         EventKind::RunAdmitted { fence: 0 } => "admitted, without the lock".to_owned(),
         EventKind::RunAdmitted { fence } => format!("admitted, holds the lock under fence {fence}"),

@@ -1,7 +1,6 @@
 """The audit as auditors check it: archived as it happens, witnessed, exported, verified offline; and every kind of tampering found."""
 
 import collections
-import hashlib
 import json
 
 import pytest
@@ -103,20 +102,6 @@ TAMPERING = {
 
 def swap(values, one, other):
     values[one]["event"], values[other]["event"] = values[other]["event"], values[one]["event"]
-
-
-def test_a_report_names_who_decided_and_an_auditor_can_read_what_was_decided(world, auditor, estate):
-    export, shop, applied, rejected = estate
-    day = rejected.record["proposed_at"][:10]  # the first of the two, because midnight may lie between them
-    live, offline = (auditor.cli("report", *folder, "--from", day, offline=bool(folder)).json for folder in ((), (export.folder,)))
-    assert offline["broken"] == []
-    for run, decision, status in ((applied, "approved", "applied"), (rejected, "rejected", "rejected")):
-        row, = (each for each in offline["decisions"] if each["run"] == run.id)
-        assert row in live["decisions"]
-        assert (row["decision"], row["decided_by"], row["proposer"], row["result"]) == (decision, "bob", "alice", status)
-        assert (row["workspace"], row["workspace_name"]) == (shop.id, shop.name)
-        shown = auditor.session.client("s3").get_object(Bucket=world.outputs["ExchangeBucket"], Key=f"projections/{shop.id}/{run.id}.json")["Body"].read()
-        assert "sha256:" + hashlib.sha256(shown).hexdigest() == row["projection"]
 
 
 def set_back(export, chain, place):

@@ -3,10 +3,16 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use plangate_core::config::grant::Action;
+use plangate_core::ids::RunId;
+use plangate_core::pattern::Pattern;
 use plangate_core::time::Timestamp;
 
-use super::moment::{first_moment, last_moment};
+use super::moment::{Period, first_moment, last_moment, period};
 use super::run::RunName;
+
+/// How many seconds an event may take to reach the archive, by default.
+pub(crate) const LAG: u32 = 900;
 
 /// `audit`
 #[derive(Debug, Args)]
@@ -27,6 +33,10 @@ pub(crate) enum AuditCommand {
     Export(AuditExport),
     /// Print all approvals and rejections as CSV
     Report(AuditReport),
+    /// Print each person's rights on a day or at a time as CSV
+    Access(AuditAccess),
+    /// Write pages with the change, the people and the events of named runs or of a sample
+    Evidence(AuditEvidence),
 }
 
 /// `audit verify`
@@ -37,7 +47,7 @@ pub(crate) struct AuditVerify {
     #[command(flatten)]
     pub(crate) stores: Stores,
     /// Seconds that an event may take to reach the archive
-    #[arg(long, value_name = "SECONDS", default_value_t = 900)]
+    #[arg(long, value_name = "SECONDS", default_value_t = LAG)]
     pub(crate) lag: u32,
 }
 
@@ -55,15 +65,86 @@ pub(crate) struct AuditExport {
 pub(crate) struct AuditReport {
     /// The folder of an export. Without it, the command reads the table
     pub(crate) folder: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) decisions: Decisions,
+    /// Only changes of this resource or module: its address, id, ARN or name. `*` matches any text
+    #[arg(long, value_name = "RESOURCE", value_parser = resource)]
+    pub(crate) resource: Option<Pattern>,
+    /// Name of the control plane (parameter GateName); its table names begin with it
+    #[arg(long, default_value = "plangate")]
+    pub(crate) gate: String,
+    /// The bucket of the audit archive, for --resource without a folder [env: PLANGATE_ARCHIVE]
+    #[arg(long, value_name = "BUCKET")]
+    pub(crate) archive: Option<String>,
+}
+
+/// A selection of decisions.
+#[derive(Debug, Clone, Default, Args)]
+pub(crate) struct Decisions {
     /// Only decisions since this day or time: `2026-11-01`, or `2026-11-01T08:00:00+01:00`. A day is one in UTC
     #[arg(long, value_name = "TIME", value_parser = first_moment)]
     pub(crate) from: Option<Timestamp>,
     /// Only decisions until this day or time, both included
     #[arg(long, value_name = "TIME", value_parser = last_moment)]
     pub(crate) to: Option<Timestamp>,
+    /// Only this workspace: its id, or a name that it ever had
+    #[arg(long)]
+    pub(crate) workspace: Option<String>,
+}
+
+/// `audit access`
+#[derive(Debug, Args)]
+pub(crate) struct AuditAccess {
+    /// The folder of an export. Without it, the command reads the table
+    pub(crate) folder: Option<PathBuf>,
+    /// A whole day in UTC such as `2026-11-01`, or a time such as `2026-11-01T08:00:00+01:00` [default: now, or the time of the export]
+    #[arg(long, value_name = "TIME", value_parser = period)]
+    pub(crate) at: Option<Period>,
+    /// Only this workspace: its id, or a name that it ever had
+    #[arg(long)]
+    pub(crate) workspace: Option<String>,
+    /// Only this action of grants, such as `approve`
+    #[arg(long, value_parser = action)]
+    pub(crate) action: Option<Action>,
     /// Name of the control plane (parameter GateName); its table names begin with it
     #[arg(long, default_value = "plangate")]
     pub(crate) gate: String,
+}
+
+/// `audit evidence`
+#[derive(Debug, Args)]
+pub(crate) struct AuditEvidence {
+    /// The folder to create, or an export that gets the evidence
+    pub(crate) folder: PathBuf,
+    /// The ids of the runs
+    #[arg(value_parser = whole_id, required_unless_present = "sample")]
+    #[arg(conflicts_with_all = ["sample", "seed", "from", "to", "workspace"])]
+    pub(crate) runs: Vec<RunId>,
+    /// Draw so many of the runs whose apply has begun
+    #[arg(long, value_name = "NUMBER", requires = "seed", value_parser = clap::value_parser!(u32).range(1..))]
+    pub(crate) sample: Option<u32>,
+    /// Any text. The same seed draws the same runs
+    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    pub(crate) seed: Option<String>,
+    #[command(flatten)]
+    pub(crate) decisions: Decisions,
+    #[command(flatten)]
+    pub(crate) stores: Stores,
+}
+
+fn resource(text: &str) -> Result<Pattern, String> {
+    Pattern::new(text.trim()).map_err(|error| error.to_string())
+}
+
+fn action(text: &str) -> Result<Action, String> {
+    serde_json::from_value(text.trim().to_lowercase().into()).map_err(|error| error.to_string())
+}
+
+fn whole_id(text: &str) -> Result<RunId, String> {
+    match text.parse() {
+        Ok(RunName::Id(run)) => Ok(run),
+        _ => Err("expected the whole id of a run, as `plangate audit report` prints it".to_owned()),
+    }
 }
 
 /// The stores of the audit.

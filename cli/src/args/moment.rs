@@ -14,6 +14,18 @@ pub(super) fn last_moment(text: &str) -> Result<Timestamp, String> {
     moment(text, |day| day.at(23, 59, 59, 0))
 }
 
+/// A day, or one second.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Period {
+    pub(crate) first: Timestamp,
+    pub(crate) last: Timestamp,
+}
+
+/// All seconds that `text` names.
+pub(super) fn period(text: &str) -> Result<Period, String> {
+    Ok(Period { first: first_moment(text)?, last: last_moment(text)? })
+}
+
 fn moment(text: &str, of_day: impl Fn(Date) -> DateTime) -> Result<Timestamp, String> {
     let text = text.trim();
     Date::strptime("%Y-%m-%d", text)

@@ -38,11 +38,7 @@ const WITNESS_COPIES: &str = "witness-copies";
 /// # Errors
 /// A store does not respond or refuses, or a file cannot be written.
 pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliError> {
-    let folder = ExportFolder::create(&args.folder)?;
-    let summary = export_to(&folder, &args.stores, console)?;
-    if let Some(warning) = warn_of_old_masking(&folder)? {
-        console.note(&warning);
-    }
+    let summary = export_to_keep(&ExportFolder::create(&args.folder)?, &args.stores, console)?;
     if console.json {
         console.out_json(&summary)?;
     } else {
@@ -51,6 +47,18 @@ pub(crate) fn export(console: &Console, args: &AuditExport) -> Result<Exit, CliE
         console.out(&format!("exported to {place}: {events} from the table, {witnesses}\n"))?;
     }
     Ok(Exit::Success)
+}
+
+/// As [`export_to`], for a folder that people get.
+///
+/// # Errors
+/// As [`export`].
+pub(super) fn export_to_keep(folder: &ExportFolder, stores: &Stores, console: &Console) -> Result<Summary, CliError> {
+    let summary = export_to(folder, stores, console)?;
+    if let Some(warning) = warn_of_old_masking(folder)? {
+        console.note(&warning);
+    }
+    Ok(summary)
 }
 
 /// Lists the runs of release 0.2 in the export itself, so that the warning reaches whoever gets the folder.
@@ -77,21 +85,13 @@ fn warn_of_old_masking(folder: &ExportFolder) -> Result<Option<String>, CliError
 /// # Errors
 /// As [`export`].
 pub(super) fn export_to(folder: &ExportFolder, stores: &Stores, console: &Console) -> Result<Summary, CliError> {
-    let named = |argument: &Option<String>, variable| {
-        argument.clone().or_else(|| std::env::var(variable).ok()).filter(|name| !name.is_empty())
-    };
-    let bucket = named(&stores.archive, "PLANGATE_ARCHIVE").ok_or_else(|| {
-        CliError::Usage(
-            "no archive: set PLANGATE_ARCHIVE or --archive to the output ArchiveBucket of the control plane's stack"
-                .to_owned(),
-        )
-    })?;
+    let bucket = archive_bucket(stores.archive.as_deref())?;
     let earlier = |prefix| stores.previous.as_deref().map(|path| ExportFolder::earlier(path, prefix)).transpose();
     let (witnesses, events) = (earlier(WITNESSES)?, earlier(EVENTS)?);
     if let Some(previous) = &stores.previous {
         folder.append("former-approvers.jsonl", &ExportFolder::earlier_approvers(previous)?.concat())?;
     }
-    let copies = match named(&stores.witnesses, "PLANGATE_WITNESSES") {
+    let copies = match named(stores.witnesses.as_deref(), "PLANGATE_WITNESSES") {
         Some(bucket) => Some((bucket, earlier(WITNESS_COPIES)?)),
         None => None,
     };
@@ -109,6 +109,23 @@ pub(super) fn export_to(folder: &ExportFolder, stores: &Stores, console: &Consol
         let approvals = objects::report_missing(approvals, "signed approvals", &refusals[..1], console);
         approvals.and(objects::report_missing(receipts, "signed receipts", &refusals, console))?;
         Ok(summary)
+    })
+}
+
+fn named(argument: Option<&str>, variable: &str) -> Option<String> {
+    argument.map(str::to_owned).or_else(|| std::env::var(variable).ok()).filter(|name| !name.is_empty())
+}
+
+/// The bucket of the archive, by its argument or else its variable.
+///
+/// # Errors
+/// Neither names it.
+pub(super) fn archive_bucket(argument: Option<&str>) -> Result<String, CliError> {
+    named(argument, "PLANGATE_ARCHIVE").ok_or_else(|| {
+        CliError::Usage(
+            "no archive: set PLANGATE_ARCHIVE or --archive to the output ArchiveBucket of the control plane's stack"
+                .to_owned(),
+        )
     })
 }
 

@@ -15,6 +15,7 @@
 //! | `receipt-keys.jsonl` | the keys that sign receipts, of the workspaces that have them |
 //! | `receipts.jsonl` | the receipts of their runs, with their signatures |
 //! | `versions/` | the versions of the archive's objects, for [`PreviousExport`] |
+//! | `evidence.json`, `index.html`, `runs/`, `projections/` | what `audit evidence` adds |
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -225,11 +226,37 @@ impl ExportFolder {
 
     /// The start time of the export.
     pub(super) fn began(&self) -> Result<Timestamp, CliError> {
+        self.summary().map(|summary| summary.began_at)
+    }
+
+    /// Reads `export.json`.
+    pub(super) fn summary(&self) -> Result<Summary, CliError> {
         let path = self.path.join("export.json");
         let text = fs::read(&path).map_err(|source| CliError::read(shown(&path), source))?;
-        let summary: Summary =
-            serde_json::from_slice(&text).map_err(|_| invalid(&path, "this is not the description of an export"))?;
-        Ok(summary.began_at)
+        serde_json::from_slice(&text).map_err(|_| invalid(&path, "this is not the description of an export"))
+    }
+
+    /// The place of a file of the folder.
+    pub(super) fn path(&self, file: &str) -> PathBuf {
+        self.path.join(file)
+    }
+
+    /// The bytes of a file. `None` if it does not exist.
+    pub(super) fn read(&self, file: &str) -> Result<Option<Vec<u8>>, CliError> {
+        let path = self.path(file);
+        match fs::read(&path) {
+            Ok(bytes) => Ok(Some(bytes)),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+            Err(source) => Err(CliError::read(shown(&path), source)),
+        }
+    }
+
+    /// Writes a file as a whole, or not at all.
+    pub(super) fn write(&self, file: &str, bytes: &[u8]) -> Result<(), CliError> {
+        let (path, unfinished) = (self.path(file), self.path(".unfinished"));
+        let folder = path.parent().map_or(Ok(()), fs::create_dir_all);
+        let written = folder.and_then(|()| fs::write(&unfinished, bytes)).and_then(|()| fs::rename(&unfinished, &path));
+        written.map_err(|source| CliError::Write { path: shown(&path), source })
     }
 
     /// Writes `export.json`.

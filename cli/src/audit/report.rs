@@ -1,27 +1,28 @@
 //! `plangate audit report`: all approvals and rejections, as a table for spreadsheets (`R45`, `R52`).
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use plangate_core::audit::history::TableEvent;
-use plangate_core::audit::{self, AuditEvent, Chain, ChainHead, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::audit::Chain;
+use plangate_core::ids::RunId;
+use plangate_core::pattern::Pattern;
+use plangate_core::projection::ProjectionView;
 use plangate_core::time::Timestamp;
 use serde::Serialize;
 
-use super::export::export_table;
+use super::chains::{Chains, warn_of_broken, with_export};
+use super::decisions::{self, Decision};
+use super::export::archive_bucket;
 use super::export_folder::ExportFolder;
-use super::{actor, past_tense};
-use crate::args::audit::AuditReport;
+use super::ledgers::Ledgers;
+use super::resource_search::ResourceSearch;
+use super::{objects, projections};
+use crate::args::audit::{AuditReport, Decisions};
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, moment_utc};
 use crate::output::console::Console;
 use crate::output::csv::csv;
 
-/// The names of the columns, in the order of [`Decision::cells`].
-const COLUMNS: [&str; 13] = [
+/// The names of the columns, in the order of [`cells`]. A new one goes to the end, because spreadsheets refer to places.
+const COLUMNS: [&str; 23] = [
     "decided_at",
     "decision",
     "decided_by",
@@ -35,49 +36,20 @@ const COLUMNS: [&str; 13] = [
     "failure",
     "reason",
     "also_approved_by",
+    "commit",
+    "pull_request",
+    "reported_by",
+    "purpose",
+    "findings",
+    "apply_began_at",
+    "apply_ended_at",
+    "derived_from",
+    "urgent",
+    "resources",
 ];
 
-/// How many broken chains a message names.
-const NAMED_CHAINS: usize = 5;
-
-/// A decision about a run.
-#[derive(Debug, Clone, Serialize)]
-struct Decision {
-    decided_at: Timestamp,
-    decision: &'static str,
-    decided_by: String,
-    run: RunId,
-    workspace: Option<WorkspaceId>,
-    workspace_name: Option<String>,
-    proposer: Option<String>,
-    on_behalf_of: Option<String>,
-    projection: Digest,
-    result: Option<&'static str>,
-    failure: Option<&'static str>,
-    reason: Option<String>,
-    /// The earlier approvers, if the policy asks for several.
-    also_approved_by: Vec<String>,
-}
-
-impl Decision {
-    fn cells(self) -> [String; 13] {
-        [
-            self.decided_at.to_string(),
-            self.decision.to_owned(),
-            self.decided_by,
-            self.run.to_string(),
-            self.workspace.map_or_else(String::new, |workspace| workspace.to_string()),
-            self.workspace_name.unwrap_or_default(),
-            self.proposer.unwrap_or_default(),
-            self.on_behalf_of.unwrap_or_default(),
-            self.projection.to_string(),
-            self.result.unwrap_or("not ended").to_owned(),
-            self.failure.unwrap_or_default().to_owned(),
-            self.reason.unwrap_or_default(),
-            self.also_approved_by.join(", "),
-        ]
-    }
-}
+/// How many resources a cell lists. That of a spreadsheet takes 32,767 characters.
+const LISTED_RESOURCES: usize = 50;
 
 /// The output of `audit report --json`.
 #[derive(Debug, Serialize)]
@@ -87,138 +59,121 @@ struct Report {
     decisions: Vec<Decision>,
     /// Chains with changed or missing events.
     broken: Vec<Chain>,
+    /// Runs that may have changed the resource.
+    unsearched: Vec<Unsearched>,
+}
+
+/// A run with a missing, changed or unreadable projection.
+#[derive(Debug, Serialize)]
+struct Unsearched {
+    run: RunId,
+    why: String,
 }
 
 /// Prints the decisions of a period, from an export or from the table itself.
 ///
 /// # Errors
-/// The table does not respond, or a file cannot be read. A broken chain is an exit code and not an error.
+/// A store does not respond, or a file cannot be read. A broken chain or projection is an exit code and not an error.
 pub(crate) fn report(console: &Console, args: &AuditReport) -> Result<Exit, CliError> {
-    if let (Some(from), Some(to)) = (args.from, args.to)
-        && from > to
-    {
-        return Err(CliError::Usage("--from is later than --to".to_owned()));
-    }
-    let report = match &args.folder {
-        Some(path) => read(&ExportFolder::open(path)?, args)?,
-        None => {
-            let temporary = tempfile::tempdir()
-                .map_err(|error| CliError::Machine(format!("cannot create a temporary folder: {error}")))?;
-            let folder = ExportFolder::create(&temporary.path().join("export"))?;
-            export_table(&folder, &args.gate, console)?;
-            read(&folder, args)?
-        }
+    decisions::check_period(&args.decisions)?;
+    let live_bucket = match (&args.resource, &args.folder) {
+        (Some(_), None) => Some(objects::exchange_bucket(&args.gate, &archive_bucket(args.archive.as_deref())?)?),
+        _ => None,
     };
-    let exit = if report.broken.is_empty() { Exit::Success } else { Exit::Error };
-    let number = report.decisions.len();
-    let broken = broken_chains(&report.broken);
+    let report = with_export(args.folder.as_deref(), &args.gate, console, |folder| read(folder, args, live_bucket))?;
     if console.json {
         console.out_json(&report)?;
     } else {
-        console.out(&csv(COLUMNS, report.decisions.into_iter().map(Decision::cells)))?;
-        let from = args.from.map_or_else(String::new, |from| format!(" from {}", moment_utc(from)));
-        let to = args.to.map_or_else(String::new, |to| format!(" to {}", moment_utc(to)));
-        console.note(&format!("{}{from}{to}", count(number as u64, "decision")));
+        console.out(&csv(COLUMNS, report.decisions.iter().map(cells)))?;
+        let from = report.from.map_or_else(String::new, |from| format!(" from {}", moment_utc(from)));
+        let to = report.to.map_or_else(String::new, |to| format!(" to {}", moment_utc(to)));
+        console.note(&format!("{}{from}{to}", count(report.decisions.len() as u64, "decision")));
     }
-    if let Some(broken) = broken {
-        console.note(&broken);
+    if args.resource.is_some() && report.decisions.is_empty() {
+        console.note("the id of an object is in no plan until its first change: also try its address or name");
     }
-    Ok(exit)
+    for Unsearched { run, why } in &report.unsearched {
+        console.note(&format!("the change of {run} was not searched: {why}"));
+    }
+    let exit = warn_of_broken(console, &report.broken);
+    Ok(if report.unsearched.is_empty() { exit } else { Exit::Error })
 }
 
-fn broken_chains(chains: &[Chain]) -> Option<String> {
-    let named: Vec<String> = chains.iter().take(NAMED_CHAINS).map(ToString::to_string).collect();
-    let more = if chains.len() > named.len() { " and more" } else { "" };
-    (!named.is_empty()).then(|| {
-        format!(
-            "events were changed or are missing in {}: {}{more}; the report may be wrong there. Run `plangate audit verify`",
-            count(chains.len() as u64, "chain"),
-            named.join(", ")
-        )
-    })
+fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) -> Result<Report, CliError> {
+    let Decisions { from, to, .. } = args.decisions;
+    let mut chains = Chains::open(folder)?;
+    let ledgers = Ledgers::read(&mut chains)?;
+    // A later change can have the id of an object that was created in the period.
+    let wanted = Decisions { to: to.filter(|_| args.resource.is_none()), ..args.decisions.clone() };
+    let mut decisions = decisions::read(&mut chains, &ledgers, &wanted)?;
+    let mut unsearched = Vec::new();
+    if let Some(resource) = &args.resource {
+        let bucket = || live_bucket.clone().map_or_else(|| projections::bucket_of_export(folder), Ok);
+        unsearched = search(folder, bucket, resource, &mut decisions)?;
+        decisions.retain(|decision| !decision.resources.is_empty() && to.is_none_or(|to| decision.decided_at <= to));
+    }
+    Ok(Report { from, to, decisions, broken: chains.broken, unsearched })
 }
 
-/// The decisions in an export, oldest first.
-fn read(folder: &ExportFolder, args: &AuditReport) -> Result<Report, CliError> {
-    let heads = folder.heads()?;
-    let (mut decisions, mut broken) = (Vec::new(), Vec::new());
-    let mut workspaces: BTreeMap<RunId, WorkspaceId> = BTreeMap::new();
-    let mut names: BTreeMap<WorkspaceId, String> = BTreeMap::new();
-    // The ledgers are first, because they contain the workspace of each run.
-    for chain in folder.chains()? {
-        let lines: Vec<TableEvent> = folder.table(&chain)?.collect::<Result<_, _>>()?;
-        if !is_intact(&chain, &lines, heads.get(&chain.to_string())) {
-            broken.push(chain.clone());
-        }
-        let events = lines.iter().filter_map(|line| serde_json::from_str::<AuditEvent>(&line.event).ok());
-        match &chain {
-            Chain::Workspace(workspace) => {
-                for event in events {
-                    match event.what {
-                        EventKind::RunOpened { run } => drop(workspaces.insert(run, workspace.clone())),
-                        EventKind::DocumentChanged { document: DocumentKind::Workspace, spec_after, .. } => {
-                            if let Some(name) = spec_after.get("name").and_then(|name| name.as_str()) {
-                                names.insert(workspace.clone(), name.to_owned());
-                            }
-                        }
-                        _ => {}
-                    }
-                }
-            }
-            Chain::Run(run) => decisions.extend(decision(run, events).map(|decision| {
-                let workspace = workspaces.get(run).cloned();
-                let workspace_name = workspace.as_ref().and_then(|workspace| names.get(workspace).cloned());
-                Decision { workspace, workspace_name, ..decision }
-            })),
-            Chain::Gate | Chain::RefusedCallers => {}
+/// Adds the matching resources to the decisions.
+fn search(
+    folder: &ExportFolder,
+    bucket: impl Fn() -> Result<String, CliError>,
+    resource: &Pattern,
+    decisions: &mut [Decision],
+) -> Result<Vec<Unsearched>, CliError> {
+    let (mut search, mut wanted, mut unsearched) = (ResourceSearch::new(resource), Vec::new(), Vec::new());
+    for (number, decision) in decisions.iter().enumerate() {
+        match decision.workspace.as_ref().zip(decision.stored.clone()) {
+            Some((workspace, stored)) => wanted.push(((number, workspace, decision), stored)),
+            None => unsearched.push(Unsearched { run: decision.run.clone(), why: "events are missing".to_owned() }),
         }
     }
-    decisions.retain(|decision| {
-        args.from.is_none_or(|from| from <= decision.decided_at) && args.to.is_none_or(|to| decision.decided_at <= to)
-    });
-    decisions.sort_by(|one, other| (one.decided_at, &one.run).cmp(&(other.decided_at, &other.run)));
-    Ok(Report { from: args.from, to: args.to, decisions, broken })
-}
-
-/// Whether the events are a complete chain that ends with `head`, as the table has recorded it.
-fn is_intact(chain: &Chain, lines: &[TableEvent], head: Option<&String>) -> bool {
-    let pairs: Result<Vec<(&str, Digest)>, _> =
-        lines.iter().map(|line| line.digest.parse().map(|digest| (line.event.as_str(), digest))).collect();
-    let head = head.and_then(|head| serde_json::from_str::<ChainHead>(head).ok());
-    head.is_some() && pairs.is_ok_and(|pairs| audit::verify(chain, pairs).is_ok_and(|end| end == head))
-}
-
-/// The decision about a run, if there is one. Decisions without effect do not count.
-fn decision(run: &RunId, events: impl Iterator<Item = AuditEvent>) -> Option<Decision> {
-    let (mut proposer, mut decided, mut end) = (None, None, None);
-    let mut agreed = BTreeSet::new();
-    for event in events {
-        match event.what {
-            EventKind::RunProposed { proposer: by, .. } => proposer = Some(by),
-            EventKind::Agreed { decision, .. } => {
-                agreed.insert(actor(&decision.by));
-            }
-            EventKind::Decided { decision } => decided = Some(decision),
-            EventKind::RunEnded { status, failure, .. } => end = Some((status, failure)),
-            _ => {}
-        }
+    projections::read_each(folder, bucket, &wanted, |&(number, workspace, decision), _, bytes| {
+        let searched = bytes.and_then(|bytes| {
+            let view = ProjectionView::parse(&bytes).map_err(|error| error.to_string())?;
+            search.add(number, workspace, decision.facts.apply_began_at.is_some(), &view);
+            Ok(())
+        });
+        unsearched.extend(searched.err().map(|why| Unsearched { run: decision.run.clone(), why }));
+        Ok(())
+    })?;
+    for (number, decision) in decisions.iter_mut().enumerate() {
+        decision.resources = search.found.remove(&number).unwrap_or_default();
     }
-    let decided = decided?;
-    agreed.remove(&actor(&decided.by));
-    let (person, on_behalf_of) = proposer.map_or((None, None), |by| (Some(by.person), by.on_behalf_of));
-    Some(Decision {
-        decided_at: decided.at,
-        decision: past_tense(decided.choice),
-        decided_by: actor(&decided.by),
-        run: run.clone(),
-        workspace: None,
-        workspace_name: None,
-        proposer: person.map(|person| person.to_string()),
-        on_behalf_of: on_behalf_of.map(|person| person.to_string()),
-        projection: decided.projection,
-        result: end.as_ref().map(|(status, _)| status.as_str()),
-        failure: end.and_then(|(_, failure)| failure).map(|failure| failure.reason.code()),
-        reason: decided.reason,
-        also_approved_by: agreed.into_iter().collect(),
-    })
+    Ok(unsearched)
+}
+
+fn cells(row: &Decision) -> [String; 23] {
+    fn text(value: Option<impl ToString>) -> String {
+        value.map_or_else(String::new, |value| value.to_string())
+    }
+    let (facts, mut resources) = (&row.facts, Vec::from_iter(row.resources.iter().take(LISTED_RESOURCES).cloned()));
+    let more = row.resources.len() - resources.len();
+    resources.extend((more > 0).then(|| format!("and {more} more, which --json lists")));
+    [
+        row.decided_at.to_string(),
+        row.decision.to_owned(),
+        row.decided_by.clone(),
+        row.run.to_string(),
+        text(row.workspace.as_ref()),
+        text(row.workspace_name.as_ref()),
+        text(facts.proposer.as_ref()),
+        text(facts.on_behalf_of.as_ref()),
+        row.projection.to_string(),
+        facts.result.unwrap_or("not ended").to_owned(),
+        text(facts.failure),
+        text(row.reason.as_ref()),
+        row.also_approved_by.join(", "),
+        text(facts.commit.as_ref()),
+        text(facts.pull_request.as_ref()),
+        text(facts.reported_by),
+        text(facts.purpose.as_ref().map(|message| message.subject())),
+        facts.findings_text(),
+        text(facts.apply_began_at),
+        text(facts.apply_ended_at),
+        text(facts.derived_from.as_ref()),
+        text(facts.urgent.as_ref().map(|reason| format!("urgent: {reason}"))),
+        resources.join("; "),
+    ]
 }

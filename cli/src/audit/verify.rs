@@ -10,11 +10,12 @@ use plangate_core::schema::catalog::{Catalog, Side};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::evidence_files;
 use super::export::export_to;
 use super::export_folder::ExportFolder;
 use super::signed_approvals::{self, SignedRun};
 use super::signed_receipts;
-use crate::args::audit::AuditVerify;
+use crate::args::audit::{AuditVerify, LAG};
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, moment};
@@ -36,12 +37,17 @@ struct Output<'a> {
     /// How many receipts the role of their phase has signed.
     #[schemars(with = "schema::Nullable<schema::Count>", skip_serializing_if = "Option::is_none")]
     receipts: Option<u64>,
+    /// The number of runs with a page of evidence, if the folder has evidence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<schema::Count>")]
+    evidence: Option<u64>,
 }
 
 /// What an export contains besides the events. `None` if it was made without it.
 struct Signed {
     approvals: Option<Vec<SignedRun>>,
     receipts: Option<u64>,
+    evidence: Option<u64>,
 }
 
 /// Verifies an export, or the stores themselves if the arguments name no folder.
@@ -59,11 +65,29 @@ pub(crate) fn verify(console: &Console, args: &AuditVerify) -> Result<Exit, CliE
             compare(&folder, args.lag, None)?
         }
     };
+    print(console, &report, &signed)
+}
+
+/// Verifies an export with the default settings.
+///
+/// # Errors
+/// As [`verify`].
+pub(super) fn verify_folder(console: &Console, folder: &ExportFolder) -> Result<Exit, CliError> {
+    let (report, signed) = compare(folder, LAG, None)?;
+    print(console, &report, &signed)
+}
+
+fn print(console: &Console, report: &Report, signed: &Signed) -> Result<Exit, CliError> {
     if console.json {
-        let Signed { approvals, receipts } = &signed;
-        console.out_json(&Output { report: &report, approvals: approvals.as_deref(), receipts: *receipts })?;
+        let Signed { approvals, receipts, evidence } = signed;
+        console.out_json(&Output {
+            report,
+            approvals: approvals.as_deref(),
+            receipts: *receipts,
+            evidence: *evidence,
+        })?;
     } else {
-        console.out(&text(&report, &signed, console.paint))?;
+        console.out(&text(report, signed, console.paint))?;
     }
     Ok(if report.findings.is_empty() { Exit::Success } else { Exit::Error })
 }
@@ -106,7 +130,11 @@ fn compare(folder: &ExportFolder, lag: u32, previous: Option<&Path>) -> Result<(
         report.findings.extend(checked.findings);
         checked.signed
     });
-    Ok((report, Signed { approvals, receipts }))
+    let evidence = evidence_files::check(folder)?.map(|checked| {
+        report.findings.extend(checked.findings);
+        checked.runs
+    });
+    Ok((report, Signed { approvals, receipts, evidence }))
 }
 
 fn text(report: &Report, signed: &Signed, paint: Paint) -> String {
@@ -137,7 +165,8 @@ fn text(report: &Report, signed: &Signed, paint: Paint) -> String {
         Some(0) => String::new(),
         Some(number) => format!("{}, each signed by the role of its phase\n", count(number, "receipt")),
     };
-    format!("{findings}{approvals}{receipts}{chains}, {witnessed}{copies}: {verdict}{pending}\n")
+    let evidence = signed.evidence.map_or(String::new(), |runs| format!("evidence of {}, ", count(runs, "run")));
+    format!("{findings}{approvals}{receipts}{evidence}{chains}, {witnessed}{copies}: {verdict}{pending}\n")
 }
 
 /// The last runs that were applied with signed approvals, one on each line.

@@ -9,7 +9,7 @@ use crate::api::Api;
 use crate::error::CliError;
 
 /// The maximum size of a projection that is shown, in bytes.
-const LIMIT: u64 = 256 * 1024 * 1024;
+pub(crate) const LIMIT: u64 = 256 * 1024 * 1024;
 
 /// A projection with a verified digest. Only [`fetch`] creates it.
 #[derive(Debug)]

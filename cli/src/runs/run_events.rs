@@ -65,8 +65,16 @@ pub(crate) fn annotations(api: &Api<'_>, run: &Run) -> Result<Vec<AnnotationView
 /// # Errors
 /// It is no event.
 pub(crate) fn read(view: &EventView) -> serde_json::Result<AuditEvent> {
-    serde_json::from_str(view.event.get()).or_else(|_| {
-        let mut event = serde_json::from_str(view.event.get())?;
+    parse(view.event.get())
+}
+
+/// As [`read`], from the bytes of an event.
+///
+/// # Errors
+/// It is no event.
+pub(crate) fn parse(text: &str) -> serde_json::Result<AuditEvent> {
+    serde_json::from_str(text).or_else(|_| {
+        let mut event = serde_json::from_str(text)?;
         Shapes::current().fit_document("audit-event", &mut event);
         serde_json::from_value(event)
     })

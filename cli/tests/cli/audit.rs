@@ -1,6 +1,9 @@
 //! What auditors read and verify.
 
+mod access;
 pub(crate) mod approvals;
+mod evidence;
+mod export;
 pub(crate) mod receipts;
 pub(crate) mod records;
 pub(crate) mod reports;

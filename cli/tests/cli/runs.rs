@@ -128,6 +128,8 @@ pub(crate) fn events(status: Status) -> Vec<SealedEvent> {
         proposer: run.proposer,
         origin: Origin::Person,
         purpose: None,
+        derived_from: None,
+        pull_request: None,
     };
     let ended = EventKind::RunEnded {
         status,

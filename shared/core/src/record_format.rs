@@ -33,6 +33,7 @@ pub enum Feature {
     Purge,
     LapsedApprovals,
     Provenance,
+    AuditDetails,
     TeamRules,
     ProviderTargets,
     PlanSetup,
@@ -64,6 +65,7 @@ impl Feature {
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),
             Self::LapsedApprovals => (RecordFormat::V2, "the failure `approvals-lapsed`"),
             Self::Provenance => (RecordFormat::V3, "recording where a run comes from"),
+            Self::AuditDetails => (RecordFormat::V3, "a namespace, a person or a source run in an event"),
             Self::TeamRules => {
                 (RecordFormat::V3, "a rollback, a missing approver or right, or a folder without a workspace")
             }

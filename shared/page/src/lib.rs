@@ -5,6 +5,7 @@
 //! ([`markup`]).
 
 mod change;
+pub mod evidence;
 mod head;
 mod lines;
 mod markup;

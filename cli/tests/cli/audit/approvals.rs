@@ -201,6 +201,8 @@ fn story(run: &Run) -> [EventKind; 6] {
             proposer: run.proposer.clone(),
             origin: Origin::Person,
             purpose: None,
+            derived_from: None,
+            pull_request: None,
         },
         EventKind::PlanOrdered {
             order: Digest::of(b"plan order"),

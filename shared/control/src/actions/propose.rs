@@ -286,7 +286,11 @@ pub(crate) async fn record(
     };
     let mut chain = ChainRow::fresh(Chain::Run(run.clone()));
     let (proposer, purpose) = (proposer.clone(), purpose.cloned().map(Box::new));
-    chain.append(now, actor, EventKind::RunProposed { kind, bundle: digest, proposer, origin, purpose })?;
+    let derived_from = derived_from.filter(|_| context.format.allows(Feature::AuditDetails)).cloned();
+    let pull_request = new.pull_request().cloned().map(Box::new);
+    let proposed =
+        EventKind::RunProposed { kind, bundle: digest, proposer, origin, purpose, derived_from, pull_request };
+    chain.append(now, actor, proposed)?;
     let mut ledger = ChainRow::of_workspace(store, workspace).await?;
     ledger.append(now, actor, EventKind::RunOpened { run: run.clone() })?;
     limits::count_proposal(&mut ledger, &new.proposer, actor)?;

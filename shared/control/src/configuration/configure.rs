@@ -13,7 +13,6 @@ mod warnings;
 use plangate_core::config::DocumentKind;
 use plangate_core::config::effect::Effect;
 use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
 use plangate_wire::{Document, Reason};
 
 use crate::access::namespaces;
@@ -162,7 +161,7 @@ async fn attempt(
     if let Some(idempotent) = idempotent {
         writes.push(idempotent.write(&rows::write("a document", &document)?)?);
     }
-    writes.extend(recorded(store, &change, &document, writer.actor(), now).await?);
+    writes.extend(recorded(context, &change, &document, writer.actor()).await?);
     Ok(Attempt::Write(writes, Outcome { committed: true, ..outcome }))
 }
 
@@ -234,15 +233,14 @@ async fn indexes(
 
 /// The writes that record a change in its audit chain. `document` is its new version.
 async fn recorded(
-    store: &dyn Store,
+    context: &StepContext<'_>,
     change: &Change,
     document: &Document,
     actor: &Actor,
-    now: Timestamp,
 ) -> Result<Vec<Write>, Error> {
-    let mut chain = ChainRow::load(store, change.chain()).await?;
-    for event in change.events(&document.etag) {
-        chain.append(now, actor, event)?;
+    let mut chain = ChainRow::load(context.store, change.chain()).await?;
+    for event in change.events(&document.etag, context.format) {
+        chain.append(context.now, actor, event)?;
     }
     chain.writes()
 }

@@ -104,7 +104,8 @@ pub async fn hold(
             }
         }
         writes.extend(replacements);
-        chain.append(now, caller.actor(), held(&id, &documents))?;
+        let person = on_behalf_of.clone().filter(|_| context.format.allows(Feature::AuditDetails));
+        chain.append(now, caller.actor(), held(&id, &documents, person))?;
         writes.extend(chain.writes()?);
         Ok(Attempt::Write(writes, view(&row.change, &documents, None)))
     })
@@ -187,10 +188,15 @@ fn id_of(writes: &[(DocumentWrite, Vec<Effect>)]) -> Result<ChangeId, Error> {
     id.parse().map_err(|error| Error::RecordInvalid { what: "a change", error: format!("{error}") })
 }
 
-fn held(id: &ChangeId, documents: &[HeldDocument]) -> EventKind {
+fn held(id: &ChangeId, documents: &[HeldDocument], on_behalf_of: Option<Person>) -> EventKind {
     let mut effects = effects(documents);
     effects.truncate(EFFECTS_IN_EVENT);
     let document =
         |document: &HeldDocument| ChangedDocument { kind: document.write.kind, id: document.write.id.clone() };
-    EventKind::ChangeHeld { change: id.clone(), documents: documents.iter().map(document).collect(), effects }
+    EventKind::ChangeHeld {
+        change: id.clone(),
+        documents: documents.iter().map(document).collect(),
+        effects,
+        on_behalf_of,
+    }
 }

@@ -186,7 +186,15 @@ fn run_writes(run: &Run, changed_at: Timestamp) -> Result<Vec<Write>, Error> {
     run.updated_at = changed_at;
     let mut chain = ChainRow::fresh(Chain::Run(run.id.clone()));
     let (kind, bundle, proposer, origin) = (run.kind, run.bundle.digest, run.proposer.clone(), run.origin);
-    let proposed = EventKind::RunProposed { kind, bundle, proposer, origin, purpose: run.purpose.clone() };
+    let proposed = EventKind::RunProposed {
+        kind,
+        bundle,
+        proposer,
+        origin,
+        purpose: run.purpose.clone(),
+        derived_from: None,
+        pull_request: None,
+    };
     chain.append(run.proposed_at, &Actor::gate("api"), proposed)?;
     if run.status.is_terminal() {
         run.ended_at = Some(changed_at);

@@ -9,7 +9,7 @@ use crate::config::effect::Effect;
 use crate::config::source::Source;
 use crate::digest::Digest;
 use crate::failure::FailureReason;
-use crate::ids::{ChangeId, RunId};
+use crate::ids::{ChangeId, Person, RunId};
 use crate::plan::provider_target::ProviderTarget;
 use crate::protocol::order::Roles;
 use crate::protocol::receipt::PhaseFailure;
@@ -17,6 +17,7 @@ use crate::purpose::PullRequestId;
 use crate::review::ReviewRecord;
 use crate::run::approvers::MissingApproval;
 use crate::run::lifecycle::Status;
+use crate::run::provenance::PullRequestSource;
 use crate::run::purpose::Purpose;
 use crate::run::state_tracker::ObservedState;
 use crate::run::{Actor, ApplyRecord, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Surface};
@@ -71,6 +72,12 @@ pub enum EventKind {
         /// Why the run was proposed, if the proposal says so.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         purpose: Option<Box<Purpose>>,
+        /// The run from which this one was derived.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        derived_from: Option<RunId>,
+        /// The pull request that has proposed the run, as its forge described it.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        pull_request: Option<Box<PullRequestSource>>,
     },
     /// The run waits, because another run holds the workspace's lock or because of a freeze.
     RunQueued {
@@ -320,6 +327,12 @@ pub enum EventKind {
         spec_before: Option<serde_json::Value>,
         /// The new spec.
         spec_after: serde_json::Value,
+        /// The previous namespace. Record formats before 3 have none.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        namespace_before: Option<String>,
+        /// The new namespace. Record formats before 3 have none.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        namespace_after: Option<String>,
     },
     /// A configuration document was deleted.
     DocumentDeleted {
@@ -331,6 +344,9 @@ pub enum EventKind {
         before: String,
         /// Its last spec.
         spec_before: serde_json::Value,
+        /// Its last namespace. Record formats before 3 have none.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        namespace_before: Option<String>,
     },
     /// A configuration document got another source. An event about its change can follow.
     DocumentTransferred {
@@ -351,6 +367,9 @@ pub enum EventKind {
         documents: Vec<ChangedDocument>,
         /// What it makes possible: the first 300.
         effects: Vec<Effect>,
+        /// The person for whom a pipeline has asked. This is the claim of the pipeline.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        on_behalf_of: Option<Person>,
     },
     /// The control plane's chain: a change of the configuration was accepted, and takes effect.
     ChangeAccepted {

@@ -139,7 +139,9 @@ impl Change {
     }
 
     /// The events of the change. `etag` is that of the new version.
-    pub(super) fn events(&self, etag: &str) -> Vec<EventKind> {
+    pub(super) fn events(&self, etag: &str, format: RecordFormat) -> Vec<EventKind> {
+        let namespace =
+            |document: &StoredDocument| format.allows(Feature::AuditDetails).then(|| document.namespace.clone());
         let (kind, id, before, etag_before) = (self.kind, self.id.clone(), self.before(), self.etag_before());
         let Some(after) = &self.after else {
             let deleted = |(before, etag): (&StoredDocument, String)| EventKind::DocumentDeleted {
@@ -147,6 +149,7 @@ impl Change {
                 id,
                 before: etag,
                 spec_before: before.spec.clone(),
+                namespace_before: namespace(before),
             };
             return before.zip(etag_before).map(deleted).into_iter().collect();
         };
@@ -165,6 +168,8 @@ impl Change {
             after: etag.to_owned(),
             spec_before: before.map(|before| before.spec.clone()),
             spec_after: after.spec.clone(),
+            namespace_before: before.and_then(namespace),
+            namespace_after: namespace(after),
         });
         if approves_automatically(after) && !before.is_some_and(approves_automatically) {
             events.push(EventKind::AutomaticApprovalSwitchedOn { after: etag.to_owned() });

@@ -275,6 +275,12 @@ async fn a_pipeline_names_the_person_for_whom_it_asks_and_never_changes_anything
     decide_at(&world, alone_at, "ana", &change, &accept(&change)).await.unwrap();
     assert_eq!(carry_out(&world.context(alone_at), &RULES, &change.id).await.unwrap().status, ChangeStatus::Written);
     assert_eq!(events(&world).await, ["held 1 1", "accepted alone"]);
+    hold(&world.context_at_format(2, at(40)), &RULES, &robot, Some(&ana), weaker_policy(&world, 55).await)
+        .await
+        .unwrap();
+    let behind = |event| if let EventKind::ChangeHeld { on_behalf_of, .. } = event { Some(on_behalf_of) } else { None };
+    let people: Vec<_> = world.chain(Chain::Gate).await.into_iter().filter_map(behind).collect();
+    assert_eq!(people, [Some(ana.clone()), None], "format 2 has no such field");
 
     // Without the setting, the change of a pipeline still waits for a person, who can be anybody who administers.
     let rules = ConfigurationRules { second_person: false };

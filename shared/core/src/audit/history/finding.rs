@@ -27,6 +27,8 @@ pub enum Source {
     Approvals,
     /// The receipts of the runner, and the keys that sign them.
     Receipts,
+    /// The pages and projections of `plangate audit evidence`.
+    Evidence,
 }
 
 /// The source that proves an error.
@@ -122,6 +124,11 @@ pub enum Fault {
         /// The difference.
         why: String,
     },
+    /// A file of the evidence is missing, or does not follow from the events.
+    EvidenceInvalid {
+        /// The reason.
+        why: String,
+    },
 }
 
 /// The first error of a chain.
@@ -148,6 +155,7 @@ impl fmt::Display for Source {
             Self::WitnessCopies => "among the copies of the witnesses",
             Self::Approvals => "in the signed approvals",
             Self::Receipts => "in the receipts",
+            Self::Evidence => "in the evidence",
         })
     }
 }
@@ -184,6 +192,7 @@ impl fmt::Display for Fault {
             Self::ApproversInvalid { why } => write!(f, "has an invalid list of approvers: {why}"),
             Self::ReceiptNotSigned { why } => write!(f, "has a receipt that its phase's role did not sign: {why}"),
             Self::ReceiptContradicts { why } => write!(f, "differs from a receipt that was signed: {why}"),
+            Self::EvidenceInvalid { why } => write!(f, "is no valid evidence: {why}"),
             Self::Noticed { kind } => {
                 let what = match kind {
                     TamperingKind::Modified => "written over in the table",
@@ -202,7 +211,7 @@ impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { chain, seq, source, fault } = self;
         match (source, seq) {
-            (Source::Approvals | Source::Receipts, _) => write!(f, "`{chain}` {fault}"),
+            (Source::Approvals | Source::Receipts | Source::Evidence, _) => write!(f, "`{chain}` {fault}"),
             (_, 0) => write!(f, "`{chain}` {source} {fault}"),
             (Source::Witnesses, _) => write!(f, "witness {seq} {fault}"),
             (Source::WitnessCopies, _) => write!(f, "the copy of witness {seq} {fault}"),

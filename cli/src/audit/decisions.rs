@@ -1,0 +1,179 @@
+//! The decisions about runs, each with what the other events of its run record.
+
+use std::collections::BTreeSet;
+
+use plangate_core::audit::{AuditEvent, Chain, EventKind};
+use plangate_core::digest::Digest;
+use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::purpose::{CommitId, Message, PullRequestId};
+use plangate_core::time::Timestamp;
+use serde::Serialize;
+
+use super::chains::Chains;
+use super::ledgers::Ledgers;
+use super::projections::StoredProjection;
+use super::{actor, past_tense};
+use crate::args::audit::Decisions;
+use crate::error::CliError;
+
+/// A decision about a run.
+#[derive(Debug, Clone, Serialize)]
+pub(super) struct Decision {
+    pub(super) decided_at: Timestamp,
+    pub(super) decision: &'static str,
+    pub(super) decided_by: String,
+    pub(super) run: RunId,
+    pub(super) workspace: Option<WorkspaceId>,
+    pub(super) workspace_name: Option<String>,
+    pub(super) projection: Digest,
+    pub(super) reason: Option<String>,
+    /// The earlier approvers, if the policy asks for several.
+    pub(super) also_approved_by: Vec<String>,
+    #[serde(flatten)]
+    pub(super) facts: RunFacts,
+    /// The resources that were searched for, with their actions.
+    pub(super) resources: Vec<String>,
+    /// The whole projection, even if the decision names that in format 1.
+    #[serde(skip)]
+    pub(super) stored: Option<StoredProjection>,
+}
+
+/// What the events of a run record besides its decision.
+#[derive(Debug, Clone, Default, Serialize)]
+pub(super) struct RunFacts {
+    pub(super) proposer: Option<String>,
+    pub(super) on_behalf_of: Option<String>,
+    pub(super) result: Option<&'static str>,
+    pub(super) failure: Option<&'static str>,
+    pub(super) commit: Option<CommitId>,
+    pub(super) pull_request: Option<String>,
+    /// The source of commit and pull request. Only that of a forge is verified.
+    pub(super) reported_by: Option<&'static str>,
+    pub(super) purpose: Option<Message>,
+    /// The codes of the recorded findings, each once.
+    pub(super) findings: BTreeSet<String>,
+    pub(super) findings_total: u64,
+    pub(super) apply_began_at: Option<Timestamp>,
+    pub(super) apply_ended_at: Option<Timestamp>,
+    pub(super) derived_from: Option<RunId>,
+    /// The reason of an urgent run.
+    pub(super) urgent: Option<String>,
+}
+
+impl RunFacts {
+    pub(super) fn of(events: &[AuditEvent]) -> Self {
+        let mut facts = Self::default();
+        for event in events {
+            match &event.what {
+                EventKind::RunProposed { .. } => facts.add_proposal(event),
+                EventKind::GuardrailsEvaluated { outcome, .. } => {
+                    facts.findings = outcome.findings.iter().map(|finding| finding.reason.clone()).collect();
+                    facts.findings_total = outcome.findings_total;
+                }
+                EventKind::ApplyOrdered { .. } => facts.apply_began_at = Some(event.at),
+                EventKind::RunEnded { status, failure, .. } => {
+                    facts.result = Some(status.as_str());
+                    facts.failure = failure.as_ref().map(|failure| failure.reason.code());
+                    facts.apply_ended_at = facts.apply_began_at.and(Some(event.at));
+                }
+                _ => {}
+            }
+        }
+        facts
+    }
+
+    fn add_proposal(&mut self, event: &AuditEvent) {
+        let EventKind::RunProposed { proposer, purpose, derived_from, pull_request, .. } = &event.what else { return };
+        self.proposer = Some(proposer.person.to_string());
+        self.on_behalf_of = proposer.on_behalf_of.as_ref().map(ToString::to_string);
+        self.derived_from.clone_from(derived_from);
+        let purpose = purpose.as_deref().cloned().unwrap_or_default();
+        self.purpose = purpose.message;
+        if let Some(source) = pull_request {
+            (self.commit, self.pull_request) = (Some(source.commit.clone()), Some(source.id.to_string()));
+            self.reported_by = Some("forge");
+            return;
+        }
+        self.commit = purpose.commit;
+        self.pull_request = purpose
+            .pull_request
+            .map(|address| PullRequestId::of(&address).map_or_else(|| address.to_string(), |id| id.to_string()));
+        let source = if purpose.uncommitted { "proposer, with uncommitted changes" } else { "proposer" };
+        self.reported_by = (self.commit.is_some() || self.pull_request.is_some()).then_some(source);
+    }
+
+    /// The codes of the findings. An event has only the first hundred, so others can be missing.
+    pub(super) fn findings_text(&self) -> String {
+        let codes = Vec::from_iter(self.findings.iter().map(String::as_str)).join(", ");
+        if self.findings_total > self.findings.len() as u64 {
+            format!("{codes} ({} in all)", self.findings_total)
+        } else {
+            codes
+        }
+    }
+}
+
+impl Decision {
+    /// The decision about a run, if there is one. Decisions without effect do not count.
+    fn of(run: &RunId, events: &[AuditEvent], ledgers: &Ledgers) -> Option<Self> {
+        let (mut decided, mut agreed) = (None, BTreeSet::new());
+        for event in events {
+            match &event.what {
+                EventKind::Agreed { decision, .. } => drop(agreed.insert(actor(&decision.by))),
+                EventKind::Decided { decision } => decided = Some(decision),
+                _ => {}
+            }
+        }
+        let decided = decided?;
+        agreed.remove(&actor(&decided.by));
+        let workspace = ledgers.runs.get(run);
+        Some(Self {
+            decided_at: decided.at,
+            decision: past_tense(decided.choice),
+            decided_by: actor(&decided.by),
+            run: run.clone(),
+            workspace: workspace.cloned(),
+            workspace_name: workspace.and_then(|workspace| ledgers.name(workspace)).map(str::to_owned),
+            projection: decided.projection,
+            reason: decided.reason.clone(),
+            also_approved_by: agreed.into_iter().collect(),
+            facts: RunFacts::of(events),
+            resources: Vec::new(),
+            stored: workspace.and_then(|workspace| StoredProjection::of(workspace, run, events, None)),
+        })
+    }
+}
+
+/// Checks a selection before anything is downloaded.
+///
+/// # Errors
+/// Its period is empty.
+pub(super) fn check_period(wanted: &Decisions) -> Result<(), CliError> {
+    match (wanted.from, wanted.to) {
+        (Some(from), Some(to)) if from > to => Err(CliError::Usage("--from is later than --to".to_owned())),
+        _ => Ok(()),
+    }
+}
+
+/// The selected decisions of an export, oldest first.
+///
+/// # Errors
+/// A file cannot be read, or the workspace is unknown.
+pub(super) fn read(chains: &mut Chains<'_>, ledgers: &Ledgers, wanted: &Decisions) -> Result<Vec<Decision>, CliError> {
+    let workspaces = ledgers.select(wanted.workspace.as_deref())?;
+    let is_in_period = |decision: &Decision| {
+        wanted.from.is_none_or(|from| from <= decision.decided_at)
+            && wanted.to.is_none_or(|to| decision.decided_at <= to)
+    };
+    let mut decisions = Vec::new();
+    for chain in chains.all()? {
+        let Chain::Run(run) = &chain else { continue };
+        let workspace = ledgers.runs.get(run).map_or("", WorkspaceId::as_str);
+        if workspaces.as_ref().is_none_or(|wanted| wanted.contains(workspace)) {
+            decisions.extend(Decision::of(run, &chains.events(&chain)?, ledgers).filter(is_in_period));
+        }
+    }
+    // Of two decisions in one second, the earlier proposal was applied first.
+    decisions.sort_by(|one, other| (one.decided_at, &one.run).cmp(&(other.decided_at, &other.run)));
+    Ok(decisions)
+}

@@ -1,0 +1,36 @@
+//! `plangate audit evidence`: an export with a page for each named or drawn run (`R52`).
+
+use super::evidence_files::{self, Sample, Selection};
+use super::export::{archive_bucket, export_to_keep};
+use super::export_folder::ExportFolder;
+use super::{decisions, verify};
+use crate::args::audit::{AuditEvidence, Decisions};
+use crate::error::CliError;
+use crate::exit::Exit;
+use crate::format::inert;
+use crate::output::console::Console;
+
+/// Exports the stores unless the folder is an export already, adds the evidence, and verifies all of it.
+///
+/// # Errors
+/// A store does not respond or refuses, a file cannot be written, or a run is unknown. A mismatch is an exit code and not an error.
+pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, CliError> {
+    decisions::check_period(&args.decisions)?;
+    let Decisions { from, to, workspace } = args.decisions.clone();
+    let selection = match args.sample.zip(args.seed.clone()) {
+        Some((size, seed)) => Selection::Sample(Sample { size, seed, from, to, workspace }),
+        None => Selection::Runs(args.runs.iter().cloned().collect()),
+    };
+    let folder = if args.folder.exists() {
+        ExportFolder::open(&args.folder)?
+    } else {
+        // Without its name, an empty folder would be left.
+        archive_bucket(args.stores.archive.as_deref())?;
+        let folder = ExportFolder::create(&args.folder)?;
+        export_to_keep(&folder, &args.stores, console)?;
+        folder
+    };
+    evidence_files::write(&folder, selection)?;
+    console.note(&format!("open {}", inert(&folder.path(evidence_files::INDEX).to_string_lossy())));
+    verify::verify_folder(console, &folder)
+}

@@ -1,0 +1,211 @@
+//! The evidence in the folder of an export.
+//!
+//! Its pages follow from the events, the projections and the selection in `evidence.json` alone. So the check draws the sample and makes the
+//! pages again, and compares their bytes.
+
+use std::collections::BTreeSet;
+
+use plangate_core::audit::Chain;
+use plangate_core::audit::history::{Fault, Finding, Source};
+use plangate_core::digest::Digest;
+use plangate_core::ids::RunId;
+use plangate_core::time::Timestamp;
+use plangate_page::evidence::Facts;
+use serde::{Deserialize, Serialize};
+
+use super::chains::Chains;
+use super::evidence_pages::{self, PAGES, RunEvidence};
+use super::export_folder::ExportFolder;
+use super::ledgers::Ledgers;
+use super::{decisions, projections};
+use crate::args::audit::Decisions;
+use crate::error::CliError;
+use crate::format::{count, moment_utc};
+
+/// The page that lists the runs.
+pub(super) const INDEX: &str = "index.html";
+const MANIFEST: &str = "evidence.json";
+
+/// The content of `evidence.json`.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Manifest {
+    /// The release that has written the pages. Another one may draw them differently.
+    written_by: String,
+    selection: Selection,
+}
+
+/// The runs of the evidence.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub(super) enum Selection {
+    Runs(BTreeSet<RunId>),
+    Sample(Sample),
+}
+
+/// A sample of the runs that were decided in a period, and whose apply has begun.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Sample {
+    pub(super) size: u32,
+    pub(super) seed: String,
+    pub(super) from: Option<Timestamp>,
+    pub(super) to: Option<Timestamp>,
+    pub(super) workspace: Option<String>,
+}
+
+impl Selection {
+    /// The runs, and how they were selected.
+    fn resolve(&self, chains: &mut Chains<'_>, ledgers: &Ledgers) -> Result<(BTreeSet<RunId>, Facts), CliError> {
+        let Sample { size, seed, from, to, workspace } = match self {
+            Self::Runs(runs) => return Ok((runs.clone(), vec![("selection".into(), "named by their ids".into())])),
+            Self::Sample(sample) => sample,
+        };
+        let wanted = Decisions { from: *from, to: *to, workspace: workspace.clone() };
+        let applied =
+            decisions::read(chains, ledgers, &wanted)?.into_iter().filter(|one| one.facts.apply_began_at.is_some());
+        let mut population: Vec<RunId> = applied.map(|decision| decision.run).collect();
+        // Any program can repeat this order.
+        population.sort_by_cached_key(|run| Digest::of(format!("{seed} {run}").as_bytes()));
+        let runs: BTreeSet<RunId> = population.iter().take(*size as usize).cloned().collect();
+        let drawn = format!("{} of {} with an apply", runs.len(), count(population.len() as u64, "run"));
+        let facts = [
+            ("sample", Some(drawn)),
+            ("seed", Some(seed.clone())),
+            ("decided from", from.map(moment_utc)),
+            ("decided until", to.map(moment_utc)),
+            ("workspace", workspace.clone()),
+        ];
+        Ok((runs, evidence_pages::known(facts)))
+    }
+}
+
+/// Adds the evidence to an export.
+///
+/// # Errors
+/// The folder has evidence already, a run is unknown, or a projection cannot be downloaded or has another digest.
+pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<(), CliError> {
+    if folder.path(MANIFEST).exists() {
+        return Err(CliError::Usage(
+            "the folder has evidence already: name a new one, and this one in --previous".into(),
+        ));
+    }
+    let mut chains = Chains::open(folder)?;
+    let ledgers = Ledgers::read(&mut chains)?;
+    let (runs, facts) = selection.resolve(&mut chains, &ledgers)?;
+    let mut wanted = Vec::new();
+    for run in &runs {
+        wanted.extend(read_run(&mut chains, &ledgers, run)?.projection().map(|stored| ((), stored)));
+    }
+    projections::read_each(
+        folder,
+        || projections::bucket_of_export(folder),
+        &wanted,
+        |(), stored, bytes| {
+            let invalid = |detail| CliError::File { path: stored.key.clone(), detail };
+            folder.write(&stored.key, &bytes.map_err(invalid)?)
+        },
+    )?;
+    make_pages(&mut chains, &ledgers, (&runs, facts), |file, page| {
+        folder.write(file, page.map_err(|detail| CliError::File { path: file.to_owned(), detail })?.as_bytes())
+    })?;
+    // Last, so that an interrupted command can be repeated.
+    let manifest = Manifest { written_by: plangate_release::told().to_owned(), selection };
+    let text = serde_json::to_string_pretty(&manifest).map_err(|error| CliError::Machine(error.to_string()))?;
+    folder.write(MANIFEST, (text + "\n").as_bytes())
+}
+
+fn read_run<'a>(chains: &mut Chains<'_>, ledgers: &'a Ledgers, run: &'a RunId) -> Result<RunEvidence<'a>, CliError> {
+    let unknown = || CliError::Usage(format!("the export has no run `{run}`"));
+    let workspace = ledgers.runs.get(run).ok_or_else(unknown)?;
+    Ok(RunEvidence { run, workspace, ledgers, events: chains.events(&Chain::Run(run.clone()))? })
+}
+
+/// Calls `visit` with the name and the text of each page, or with the name and the fault of a projection.
+fn make_pages(
+    chains: &mut Chains<'_>,
+    ledgers: &Ledgers,
+    (runs, mut facts): (&BTreeSet<RunId>, Facts),
+    mut visit: impl FnMut(&str, Result<String, String>) -> Result<(), CliError>,
+) -> Result<(), CliError> {
+    let mut entries = Vec::new();
+    for run in runs {
+        let evidence = read_run(chains, ledgers, run)?;
+        entries.push(evidence.entry());
+        let (file, stored) = (evidence_pages::file_of(run), evidence.projection());
+        let bytes = match &stored {
+            Some(stored) => stored.check(chains.folder.read(&stored.key)?).map(Some),
+            None => Ok(None),
+        };
+        match (bytes.and_then(|bytes| evidence.page(bytes.as_deref())), &stored) {
+            (Err(why), Some(stored)) => visit(&stored.key, Err(why))?,
+            (page, _) => visit(&file, page)?,
+        }
+    }
+    let summary = chains.folder.summary()?;
+    facts.push(("exported".into(), format!("{} from {}", moment_utc(summary.began_at), summary.archive_bucket)));
+    visit(INDEX, Ok(evidence_pages::index(facts, entries)))
+}
+
+/// The result of [`check`].
+#[derive(Default)]
+pub(super) struct EvidenceCheck {
+    pub(super) runs: u64,
+    pub(super) findings: Vec<Finding>,
+}
+
+impl EvidenceCheck {
+    fn find(&mut self, file: &str, why: String) {
+        let fault = Fault::EvidenceInvalid { why };
+        self.findings.push(Finding { chain: file.to_owned(), seq: 0, source: Source::Evidence, fault });
+    }
+}
+
+/// Checks the evidence of an export. `None` if it has none.
+///
+/// # Errors
+/// A file cannot be read.
+pub(super) fn check(folder: &ExportFolder) -> Result<Option<EvidenceCheck>, CliError> {
+    if ![MANIFEST, INDEX, PAGES].iter().any(|file| folder.path(file).exists()) {
+        return Ok(None);
+    }
+    let mut checked = EvidenceCheck::default();
+    match folder.read(MANIFEST)?.and_then(|bytes| serde_json::from_slice::<Manifest>(&bytes).ok()) {
+        None => checked.find(MANIFEST, "it is missing or unreadable".to_owned()),
+        Some(manifest) => match compare(folder, &manifest, &mut checked) {
+            // The selection names what the events lack.
+            Err(CliError::Usage(why)) => checked.find(MANIFEST, why),
+            compared => compared?,
+        },
+    }
+    Ok(Some(checked))
+}
+
+fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceCheck) -> Result<(), CliError> {
+    let mut chains = Chains::open(folder)?;
+    let ledgers = Ledgers::read(&mut chains)?;
+    let (runs, facts) = manifest.selection.resolve(&mut chains, &ledgers)?;
+    checked.runs = runs.len() as u64;
+    let mut differs = "the page does not follow from the events".to_owned();
+    if manifest.written_by != plangate_release::told() {
+        differs += &format!("; verify it with plangate {}, which has written it", manifest.written_by);
+    }
+    make_pages(&mut chains, &ledgers, (&runs, facts), |file, page| {
+        match (page, folder.read(file)?) {
+            (Err(why), _) => checked.find(file, why),
+            (Ok(_), None) => checked.find(file, "the page is missing".to_owned()),
+            (Ok(page), Some(found)) if page.as_bytes() != found => checked.find(file, differs.clone()),
+            _ => {}
+        }
+        Ok(())
+    })?;
+    let expected: BTreeSet<String> = runs.iter().map(evidence_pages::file_of).collect();
+    let entries = std::fs::read_dir(folder.path(PAGES)).into_iter().flatten().flatten();
+    let found: BTreeSet<String> =
+        entries.map(|entry| format!("{PAGES}/{}", entry.file_name().to_string_lossy())).collect();
+    // File managers leave files of their own.
+    for file in found.difference(&expected).filter(|file| file.ends_with(".html")) {
+        checked.find(file, "its run is not selected".to_owned());
+    }
+    Ok(())
+}

@@ -1,0 +1,179 @@
+//! The pages of the evidence. They depend on no clock and no time zone, because a verification compares their bytes.
+
+use std::collections::BTreeSet;
+
+use plangate_core::audit::{AuditEvent, EventKind};
+use plangate_core::config::grant::Action;
+use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::overview::{self, Overview};
+use plangate_core::projection::ProjectionView;
+use plangate_core::run::DecisionRecord;
+use plangate_page::evidence::{Evidence, Facts, Section};
+
+use super::decisions::RunFacts;
+use super::ledgers::Ledgers;
+use super::projections::StoredProjection;
+use super::rights::Question;
+use super::{description, key, past_tense};
+use crate::args::moment::Period;
+use crate::format::{actor, moment_utc};
+use crate::runs::old_masking;
+
+/// The folder of the pages of runs.
+pub(super) const PAGES: &str = "runs";
+
+pub(super) fn file_of(run: &RunId) -> String {
+    format!("{PAGES}/{run}.html")
+}
+
+/// The facts that have a text.
+pub(super) fn known<'a>(facts: impl IntoIterator<Item = (&'a str, Option<String>)>) -> Facts {
+    let facts = facts.into_iter().filter_map(|(label, text)| Some((label.to_owned(), text?)));
+    facts.filter(|(_, text)| !text.is_empty()).collect()
+}
+
+/// The page that lists the runs.
+pub(super) fn index(mut facts: Facts, sections: Vec<Section>) -> String {
+    facts.push(("to verify".into(), "plangate audit verify FOLDER, which needs no credentials".into()));
+    let head = Section { heading: "Audit evidence".into(), link: None, facts };
+    Evidence { head, sections, ..Evidence::default() }.html()
+}
+
+/// A run with its events.
+pub(super) struct RunEvidence<'a> {
+    pub(super) run: &'a RunId,
+    pub(super) workspace: &'a WorkspaceId,
+    pub(super) ledgers: &'a Ledgers,
+    pub(super) events: Vec<AuditEvent>,
+}
+
+impl RunEvidence<'_> {
+    /// The approvals and the rejection that took effect, in order.
+    fn decisions(&self) -> impl Iterator<Item = &DecisionRecord> {
+        self.events.iter().filter_map(|event| match &event.what {
+            EventKind::Agreed { decision, .. } | EventKind::Decided { decision } => Some(decision),
+            _ => None,
+        })
+    }
+
+    /// The projection that was shown for the decision, or without one that of the plan.
+    pub(super) fn projection(&self) -> Option<StoredProjection> {
+        let named = self.decisions().last().map(|decision| decision.projection);
+        StoredProjection::of(self.workspace, self.run, &self.events, named)
+    }
+
+    fn heading(&self) -> String {
+        format!("{}: {}", self.ledgers.name(self.workspace).unwrap_or(self.workspace.as_str()), self.run)
+    }
+
+    /// The entry of the run in the index.
+    pub(super) fn entry(&self) -> Section {
+        let run = RunFacts::of(&self.events);
+        let mut facts = known([
+            ("purpose", run.purpose.as_ref().map(|message| message.subject().to_owned())),
+            ("urgent", run.urgent.clone()),
+            ("proposed by", run.proposer.clone()),
+            ("on behalf of", run.on_behalf_of.clone()),
+        ]);
+        facts.extend(self.decisions().map(|one| (label(one), format!("{}, {}", one.by.name(), moment_utc(one.at)))));
+        facts.push(("result".into(), result(&run)));
+        Section { heading: self.heading(), link: Some(file_of(self.run)), facts }
+    }
+
+    /// The page of the run, with the bytes of [`Self::projection`].
+    ///
+    /// # Errors
+    /// The bytes are not a projection.
+    pub(super) fn page(&self, projection: Option<&[u8]>) -> Result<String, String> {
+        let view = projection.map(ProjectionView::parse).transpose().map_err(|error| error.to_string())?;
+        let overview = view.as_ref().map(Overview::of);
+        let run = RunFacts::of(&self.events);
+        let mut facts = known([
+            ("result", Some(result(&run))),
+            ("change", Some(overview.as_ref().map_or("none was shown".into(), |change| change.summary.clone()))),
+            ("urgent", run.urgent.clone()),
+        ]);
+        facts.extend(known(
+            run.purpose.iter().flat_map(|text| text.as_str().lines()).map(|line| ("purpose", Some(line.into()))),
+        ));
+        facts.extend(self.people());
+        let reported = |text: String| format!("{text} (reported by the {})", run.reported_by.unwrap_or_default());
+        facts.extend(known([
+            ("commit", run.commit.as_ref().map(ToString::to_string).map(reported)),
+            ("pull request", run.pull_request.clone().map(reported)),
+            ("derived from", run.derived_from.as_ref().map(ToString::to_string)),
+            ("apply began", run.apply_began_at.map(moment_utc)),
+            ("apply ended", run.apply_ended_at.map(moment_utc)),
+            ("workspace", Some(self.workspace.to_string())),
+            ("projection", self.projection().map(|stored| stored.digest.to_string())),
+        ]));
+        let (mut notices, mut sections) = (Vec::new(), Vec::new());
+        for event in &self.events {
+            let EventKind::GuardrailsEvaluated { outcome, .. } = &event.what else { continue };
+            notices
+                .extend(old_masking::is_affected(outcome).then(|| format!("This run was {}.", old_masking::WARNING)));
+            let numbered =
+                (1..).zip(&outcome.findings).map(|(number, one)| (format!("{number}"), overview::finding(one)));
+            let heading = format!("Findings: {}", outcome.findings_total);
+            sections.extend((outcome.findings_total > 0).then(|| Section {
+                heading,
+                link: None,
+                facts: numbered.collect(),
+            }));
+        }
+        let line = |event: &AuditEvent| {
+            let what = format!("{}: {}", super::actor(&event.actor), description(&event.what, moment_utc));
+            (format!("{}. {}", event.seq, moment_utc(event.at)), what)
+        };
+        sections.push(Section { heading: "Events".into(), link: None, facts: self.events.iter().map(line).collect() });
+        let head = Section { heading: self.heading(), link: None, facts };
+        Ok(Evidence { head, notices, overview, sections }.html())
+    }
+
+    /// The proposer and the approvers, with their identities.
+    fn people(&self) -> Facts {
+        let mut facts = Facts::new();
+        for event in &self.events {
+            if let EventKind::RunProposed { proposer, .. } = &event.what {
+                let lines = [format!("{proposer}, {}", moment_utc(event.at)), proposer.arn.clone()];
+                facts.extend(lines.map(|line| ("proposed by".to_owned(), line)));
+            }
+        }
+        for decision in self.decisions() {
+            let person = format!("{}{}, {}", actor(&decision.by), key(decision), moment_utc(decision.at));
+            let lines =
+                [Some(person), decision.reason.as_ref().map(|why| format!("reason: {why}")), self.grants(decision)];
+            facts.extend(lines.into_iter().flatten().map(|line| (label(decision), line)));
+        }
+        facts
+    }
+
+    /// The grants that allowed a person to approve at the time of a decision.
+    fn grants(&self, decision: &DecisionRecord) -> Option<String> {
+        let person = decision.by.person()?.as_str();
+        // The grant may have been removed later in the same second.
+        let period = Period { first: decision.at.minus_seconds(1), last: decision.at };
+        let workspaces = Some(BTreeSet::from([self.workspace.as_str()]));
+        let found = Question { period, workspaces, action: Some(Action::Approve) }.answer(self.ledgers);
+        let held = found.rights.iter().filter(|right| right.person == person && right.workspace.is_some());
+        let grants: BTreeSet<String> = held
+            .map(|right| {
+                right.group.as_ref().map_or(right.grant.clone(), |group| format!("{} (group {group})", right.grant))
+            })
+            .collect();
+        Some(match (grants.is_empty(), found.unanswered.is_empty()) {
+            (false, _) => format!("may approve by grant {}", Vec::from_iter(grants).join(", ")),
+            (true, true) => "had no grant to approve".to_owned(),
+            (true, false) => "the events cannot show the grant to approve".to_owned(),
+        })
+    }
+}
+
+fn label(decision: &DecisionRecord) -> String {
+    format!("{} by", past_tense(decision.choice))
+}
+
+fn result(run: &RunFacts) -> String {
+    let result = run.result.unwrap_or("not ended");
+    run.failure.map_or(result.to_owned(), |failure| format!("{result}: {failure}"))
+}

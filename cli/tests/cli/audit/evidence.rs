@@ -1,0 +1,127 @@
+//! `audit evidence` on the folder of an export, and its verification.
+
+use std::collections::BTreeSet;
+use std::fs;
+
+use plangate_core::digest::Digest;
+use serde_json::json;
+
+use super::export::{Export, WORKSPACE, resource, run_id};
+
+/// Eight applied runs on the 10th, a rejected one, and an applied one on the 20th.
+fn export() -> Export {
+    let mut export = Export::new();
+    export.at = "2026-11-10T05:00:00Z".into();
+    export.principal("ben", false);
+    export.document("grant", "leads", json!({"person": "ben", "namespaces": ["a"], "actions": ["approve"]}), json!({}));
+    export.document("workspace", WORKSPACE, json!({"name": "<i>shop"}), json!({"namespace_after": "a"}));
+    for number in 0..10 {
+        if number == 9 {
+            export.at = "2026-11-20T05:00:00Z".into();
+        }
+        let proposal = json!({"purpose": {"message": "<img src=x>\nsecond line"}});
+        let status = if number == 8 { "rejected" } else { "applied" };
+        export.run(number, status, &[resource(&format!("aws_instance.web{number}"), &["create"], None)], proposal);
+    }
+    export
+}
+
+fn page(number: u8) -> String {
+    format!("runs/{}.html", run_id(number))
+}
+
+fn drawn(export: &Export) -> BTreeSet<u8> {
+    (0..10).filter(|number| export.file(&page(*number)).exists()).collect()
+}
+
+#[test]
+fn a_page_has_the_change_the_people_and_the_events_as_text() {
+    let export = export();
+    let said = export.audit("evidence", &[run_id(8).as_str(), &run_id(1).as_str().to_uppercase()]);
+    assert!(said.code == 0 && said.out.contains("evidence of 2 runs, "), "{said:?}");
+    assert_eq!(drawn(&export), [1, 8].into());
+    let [index, page] = ["index.html".to_owned(), page(1)].map(|file| fs::read_to_string(export.file(&file)).unwrap());
+    assert!(
+        index.contains(&format!("<a href=\"runs/{}.html\">&lt;i&gt;shop", run_id(8))) && index.contains("rejected by")
+    );
+    for part in [
+        "aws_instance.web1",
+        "&lt;img src=x&gt;",
+        "second line",
+        "ben (arn:aws:iam::1:user/ben), 2026-11-10 05:01:00 UTC",
+        "may approve by grant leads",
+        "access-widened  a.two",
+        "ended applied",
+    ] {
+        assert!(page.contains(part), "{part}");
+    }
+    assert!(![index, page].iter().any(|text| text.contains("<img") || text.contains("<i>shop")));
+    let elsewhere = crate::gate::run(None, &["audit", "verify", export.file("").to_str().unwrap()], &[("TZ", "JST-9")]);
+    assert_eq!(elsewhere.code, 0, "{elsewhere:?}");
+}
+
+#[test]
+fn a_sample_is_the_applies_of_the_period_with_the_lowest_digests() {
+    let mut samples = BTreeSet::new();
+    for seed in ["Q4", "2026 ü"] {
+        let export = export();
+        assert_eq!(export.audit("evidence", &["--sample", "3", "--seed", seed, "--to", "2026-11-15"]).code, 0);
+        let mut expected = Vec::from_iter(0..8);
+        expected.sort_by_key(|number| Digest::of(format!("{seed} {}", run_id(*number)).as_bytes()).hex());
+        assert_eq!(drawn(&export), expected[..3].iter().copied().collect());
+        assert!(fs::read_to_string(export.file("index.html")).unwrap().contains("3 of 8 runs"));
+        samples.insert(drawn(&export));
+    }
+    assert_eq!(samples.len(), 2);
+    let export = export();
+    assert_eq!(export.audit("evidence", &["--sample", "25", "--seed", "Q4"]).code, 0);
+    assert_eq!(drawn(&export).len(), 9);
+}
+
+#[test]
+fn each_changed_missing_or_added_file_is_found() {
+    let export = export();
+    assert_eq!(export.audit("evidence", &["--sample", "3", "--seed", "Q4"]).code, 0);
+    let number = drawn(&export).pop_first().unwrap();
+    let projection = format!("projections/{WORKSPACE}/{}.json", run_id(number));
+    let first = || {
+        let said = export.audit("verify", &["--json"]);
+        assert_eq!((said.code, said.json()["findings"][0]["source"].as_str()), (1, Some("evidence")), "{said:?}");
+        said.json()["findings"][0]["chain"].as_str().unwrap().to_owned()
+    };
+    for (file, old, new) in [
+        (page(number), "ben", "eve"),
+        ("index.html".into(), "3 of", "9 of"),
+        (projection, "web", "wob"),
+        ("evidence.json".into(), "Q4", "Q3"),
+    ] {
+        let text = fs::read_to_string(export.file(&file)).unwrap();
+        fs::write(export.file(&file), text.replace(old, new)).unwrap();
+        assert!(first() == file || file == "evidence.json", "{file}");
+        fs::remove_file(export.file(&file)).unwrap();
+        assert_eq!(first(), file);
+        fs::write(export.file(&file), text).unwrap();
+    }
+    assert_eq!(export.audit("verify", &["--json"]).json()["findings"], json!([]));
+    fs::write(export.file(&page(8)), "a nicer run").unwrap();
+    assert_eq!(first(), page(8));
+}
+
+#[test]
+fn a_wrong_selection_or_a_changed_projection_gives_no_evidence() {
+    let (export, one, unknown) = (export(), run_id(1), run_id(77));
+    for wrong in [
+        [].as_slice(),
+        &["--sample", "3"],
+        &["--sample", "0", "--seed", "x"],
+        &[one.as_str(), "--from", "2026-11-01"],
+        &["latest"],
+        &[unknown.as_str()],
+    ] {
+        assert_eq!(export.audit("evidence", wrong).code, 2, "{wrong:?}");
+    }
+    fs::write(export.file(&format!("projections/{WORKSPACE}/{one}.json")), "{}").unwrap();
+    let said = export.audit("evidence", &[one.as_str()]);
+    assert!(said.code == 1 && said.err.contains("its digest is") && !export.file("index.html").exists(), "{said:?}");
+    assert_eq!([2, 3].map(|number| export.audit("evidence", &[run_id(number).as_str()]).code), [0, 2]);
+}
