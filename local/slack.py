@@ -166,7 +166,7 @@ class Slack:
         name, _, domain = request["email"].partition("@")
         if domain != "example.com":
             raise Refused("users_not_found")
-        return {"user": {"id": self.user(name)}}
+        return {"user": {"id": self.user(name), "team_id": TEAM}}
 
     def _channel(self, request):
         if request.get("channel") not in self.channels:

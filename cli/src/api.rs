@@ -7,7 +7,7 @@ mod http_client;
 pub(crate) mod parallel;
 pub(crate) mod parameters;
 pub(crate) mod random_ids;
-mod signer;
+pub(crate) mod signer;
 
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -30,7 +30,7 @@ use crate::output::console::Console;
 use crate::output::style::Tone;
 
 /// How often a request is sent at most.
-const ATTEMPTS: u32 = 6;
+pub(crate) const ATTEMPTS: u32 = 6;
 
 /// When a request may be sent again.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl<'a> Api<'a> {
     /// # Errors
     /// There is no region or no credential provider.
     pub(crate) fn new(base: BaseAddress, console: &'a Console) -> Result<Self, CliError> {
-        let signer = Signer::from_chain(base.region())?;
+        let signer = Signer::from_chain("execute-api", base.region())?;
         Ok(Self { base, client: HttpClient::default(), signer, console, unread: Mutex::default() })
     }
 
@@ -296,7 +296,7 @@ impl Temporary {
 }
 
 /// The pause before an attempt: half a second, then twice as long each time.
-fn pause(attempt: u32) -> Duration {
+pub(crate) fn pause(attempt: u32) -> Duration {
     Duration::from_millis(125 * (1 << attempt.min(6)))
 }
 

@@ -11,10 +11,12 @@ mod help;
 mod moment;
 pub(crate) mod offline;
 mod other_tools;
+pub(crate) mod people;
 pub(crate) mod plan;
 pub(crate) mod policies;
 pub(crate) mod propose;
 pub(crate) mod reassemble;
+pub(crate) mod recovery;
 pub(crate) mod repo;
 pub(crate) mod reviewer;
 pub(crate) mod run;
@@ -35,9 +37,11 @@ use self::decision::{Approve, Reject};
 use self::documents::{DocumentCommand, FreezeArgs, SlackCommand, StateCommand, WorkspaceCommand, document_kind};
 use self::follow::Watch;
 use self::offline::{BundleFolder, Conformance, Guard, Project};
+use self::people::PeopleCommand;
 use self::policies::PolicyCommand;
 use self::propose::Propose;
 use self::reassemble::Reassemble;
+use self::recovery::{DriftCommand, Rollback};
 use self::repo::RepoCommand;
 use self::reviewer::ReviewerCommand;
 use self::runs::{Annotate, Cancel, Log, PurgeBundle, Runs};
@@ -84,6 +88,17 @@ pub(crate) enum Command {
     Repo(RepoCommand),
     /// Find values of variables that avoid the findings of a plan
     Reassemble(Reassemble),
+    /// Propose the configuration of an earlier apply again
+    Rollback(Rollback),
+    /// Undo drift, or accept it
+    #[command(subcommand)]
+    Drift(DriftCommand),
+    /// Show what waits for you, what runs, and what needs attention
+    Status {
+        /// Write a page for browsers, which also has recent runs and the order between workspaces; `-` is standard output
+        #[arg(long, value_name = "FILE", conflicts_with = "json")]
+        html: Option<PathBuf>,
+    },
     /// List runs, newest first
     #[command(alias = "list", alias = "ls")]
     Runs(Runs),
@@ -130,9 +145,12 @@ pub(crate) enum Command {
     /// Show, write and list principals: identities of people and bots
     #[command(subcommand)]
     Principal(DocumentCommand),
-    /// Show, write and list groups: people that a policy can name
+    /// Show, write and list groups: people for grants and policies
     #[command(subcommand)]
     Group(DocumentCommand),
+    /// Import people from IAM Identity Center, or remove a person
+    #[command(subcommand)]
+    People(PeopleCommand),
     /// Show, write and list profiles: templates for workspaces
     #[command(subcommand)]
     Profile(DocumentCommand),

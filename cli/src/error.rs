@@ -64,6 +64,9 @@ pub(crate) enum CliError {
         /// How it failed.
         detail: String,
     },
+    /// IAM Identity Center or Slack does not respond, or refuses.
+    #[error("{0}")]
+    Directory(String),
     /// The response was lost, so the request may have taken effect.
     #[error(
         "the response was lost ({detail}), so it is not known whether this took effect; check with `plangate show`"
@@ -237,7 +240,7 @@ impl CliError {
             Self::UnknownRefusal { reason, .. } => reason,
             Self::RequestRefused { .. } => "request-refused",
             Self::UnexpectedResponse { .. } => "answer-not-understood",
-            Self::NoResponse { .. } | Self::Store { .. } => "no-answer",
+            Self::NoResponse { .. } | Self::Store { .. } | Self::Directory(_) => "no-answer",
             Self::ResponseLost { .. } => "answer-lost",
             Self::Credentials { .. } | Self::NoRegion | Self::Signing(_) => "credentials",
             Self::NotSigned(_) => "not-signed",

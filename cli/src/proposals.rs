@@ -1,5 +1,6 @@
-//! `propose`, `reassemble` and `bundle`: a folder becomes a run.
+//! `propose`, `reassemble`, `rollback`, `drift` and `bundle`: a folder or an earlier run becomes a run.
 
+pub(crate) mod again;
 pub(crate) mod bundle;
 pub(crate) mod engine;
 pub(crate) mod proposal;
@@ -7,4 +8,5 @@ pub(crate) mod propose;
 pub(crate) mod proposed_values;
 pub(crate) mod purpose;
 pub(crate) mod reassemble;
+pub(crate) mod recovery;
 pub(crate) mod terragrunt;

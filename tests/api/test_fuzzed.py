@@ -115,7 +115,7 @@ def estate(world, tmp_path_factory):
     """A workspace with runs at all stages, another with two that nobody decides on, and people: one who may do everything, an approver, one without a grant, a stranger."""
     folder = tmp_path_factory.mktemp("fuzzed")
     operator = world.person("olga")
-    world.grant("olga", ["*"], ["read", "read-logs", "read-outputs", "propose", "approve", "administer"])
+    world.grant("olga", ["*"], ["read", "read-logs", "read-outputs", "propose", "urgent", "approve", "administer"])
     shop, spare = world.workspace(folder / "shop"), world.workspace(folder / "spare")
     applied = shop.applied()
     shop.edit("Summer", "Winter")

@@ -35,11 +35,11 @@ def of_plan(plan: dict[str, Any], folder: pathlib.Path) -> pathlib.Path:
 
 @contextlib.contextmanager
 def served(answers: dict[str, str]) -> Iterator[str]:
-    """An API that answers these paths."""
+    """An API with answers by the longest beginning of a path and its query."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
         def do_GET(self) -> None:
-            body = answers[self.path.partition("?")[0]].encode()
+            body = answers[max((path for path in answers if self.path.startswith(path)), key=len)].encode()
             self.send_response(200)
             self.send_header("content-type", "application/json")
             self.send_header("content-length", str(len(body)))
@@ -75,3 +75,34 @@ def of_run(plan: dict[str, Any], folder: pathlib.Path, policy: dict[str, Any] | 
     with served({address: json.dumps({"run": run}), f"{address}/projection": answer}) as api:
         plangate("show", run["id"], "--html", folder / "run.html", PLANGATE_API=api)
     return folder / "run.html"
+
+
+def of_status(folder: pathlib.Path, count: int) -> pathlib.Path:
+    """The status of so many workspaces, among them three layers with runs and problems."""
+    now = datetime.datetime.now(datetime.timezone.utc)
+    example = json.loads(EXAMPLES.read_text())[0]
+    ids = [f"ws-{number:016}" for number in range(count)]
+
+    def moment(minutes: int) -> str:
+        return (now + datetime.timedelta(minutes=minutes)).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+    def run(number: int, status: str, why: str, **fields: Any) -> dict[str, Any]:
+        plan = example["plan"] | {"expires_at": moment(41)}
+        return example | {"id": f"{example['id'][:-1]}{number}", "workspace": ids[number], "status": status, "proposed_at": moment(-19), "plan": plan,
+                          "purpose": {"message": why}, **fields}
+
+    last = {"id": example["id"], "status": "applied", "proposed_at": moment(-3000)}
+    layers = [("network", {"drift": example["id"]}), ("cluster", {"frozen": ["workspace"]}), ("payments-of-the-shop-production", {"failed_apply": example["id"]})]
+    named = [*layers, *((f"service-{number}", {}) for number in range(len(layers), count))]
+    workspaces = [
+        {"kind": "workspace", "id": ids[number], "namespace": "shop", "owner": "o", "etag": "1", "status": {"lock": "free", "last_run": last, **status},
+         "spec": {"name": name, "reads": [{"workspace": ids[number - 1]}] if number in (1, 2) else []}} for number, (name, status) in enumerate(named)]
+    answers = {
+        "/v1/whoami": {"identity": "arn", "person": "kim", "grants": [{"person": "kim", "workspaces": ["*"], "actions": ["read", "approve"]}]},
+        "/v1/workspaces": {"documents": workspaces},
+        "/v1/runs?limit=100&status=awaiting_approval": {"runs": [run(2, "awaiting_approval", "", purpose=None, provenance={"urgent": "Checkout is down"})]},
+        "/v1/runs?limit=100": {"runs": [run(3, "applying", "Two more replicas")]},
+        "/v1/runs?limit=50": {"runs": [run(0, "applied", "<img src=x onerror=alert(1)> Open port 443")]}}
+    with served({path: json.dumps(answer) for path, answer in answers.items()}) as api:
+        plangate("status", "--html", folder / "status.html", PLANGATE_API=api)
+    return folder / "status.html"

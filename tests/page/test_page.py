@@ -164,3 +164,20 @@ def test_a_page_loads_nothing_from_elsewhere(browser, tmp_path):
     browser.open(page)
     asked = {event["params"]["request"]["url"] for event in browser.events if event.get("method") == "Network.requestWillBeSent"}
     assert asked == {pathlib.Path(page).as_uri()}
+
+
+def test_the_status_of_a_thousand_workspaces_can_be_read_searched_and_filtered(browser, tmp_path):
+    page = pages.of_status(tmp_path, 1000)
+    for size, dark in ((PHONE, True), (WIDE, False)):
+        browser.view(*size, dark=dark)
+        browser.open(page)
+        assert browser.evaluate("document.documentElement.scrollWidth") <= size[0], "it scrolls sideways"
+        assert seen(browser, "h2") == ["Waits for you", "Needs attention", "In progress", "Recent runs", "Workspaces in order"]
+        assert browser.evaluate("document.querySelector('#waiting code').getBoundingClientRect().bottom") < size[1]
+        assert browser.evaluate(CONTRAST)[0] >= 4.5
+        assert (search(browser, "SERVICE-471"), seen(browser, "main dt")) == ("1 of 1006", ["service-471"])
+        assert (search(browser, "<img"), browser.evaluate("document.images.length")) == ("1 of 1006", 0)
+        search(browser, "network")
+        browser.evaluate("document.querySelector('[value=problems]').click()")
+        assert seen(browser, "main code") == ["plangate drift undo network"]
+        assert complaints(browser) == []

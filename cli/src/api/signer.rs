@@ -14,9 +14,6 @@ use crate::api::credentials;
 use crate::error::CliError;
 use crate::format::inert;
 
-/// The name of the service in signatures for an HTTP API.
-const SERVICE: &str = "execute-api";
-
 /// Credentials that expire within this time are renewed.
 const MARGIN: Duration = Duration::from_secs(120);
 
@@ -24,21 +21,22 @@ const MARGIN: Duration = Duration::from_secs(120);
 pub(crate) struct Signer {
     runtime: tokio::runtime::Runtime,
     provider: SharedCredentialsProvider,
-    region: String,
+    service: &'static str,
+    pub(crate) region: String,
     cached: Mutex<Option<Credentials>>,
 }
 
 impl Signer {
-    /// A signer for the API in `region`, or in the region of the credential chain if the API's address names none.
+    /// A signer for a service in `region`, or else in the region of the credential chain.
     ///
     /// # Errors
     /// There is no region or no credential provider.
-    pub(crate) fn from_chain(region: Option<&str>) -> Result<Self, CliError> {
+    pub(crate) fn from_chain(service: &'static str, region: Option<&str>) -> Result<Self, CliError> {
         let (runtime, config) = credentials::load(region)?;
         let region = config.region().ok_or(CliError::NoRegion)?.to_string();
         let provider =
             config.credentials_provider().ok_or_else(|| CliError::Credentials { detail: "no provider".into() })?;
-        Ok(Self { runtime, provider, region, cached: Mutex::new(None) })
+        Ok(Self { runtime, provider, service, region, cached: Mutex::new(None) })
     }
 
     /// The headers with the signature of a request at the time `now`.
@@ -54,7 +52,7 @@ impl Signer {
         now: SystemTime,
     ) -> Result<Vec<(String, String)>, CliError> {
         let credentials = self.credentials(now)?;
-        sign_as(credentials, &self.region, method, uri, headers, body, now)
+        sign_as(credentials, (self.service, &self.region), method, uri, headers, body, now)
     }
 
     fn credentials(&self, now: SystemTime) -> Result<Credentials, CliError> {
@@ -92,7 +90,7 @@ fn cause(error: &CredentialsError) -> String {
 
 fn sign_as(
     credentials: Credentials,
-    region: &str,
+    (service, region): (&str, &str),
     method: &Method,
     uri: &Uri,
     headers: &[(&str, &str)],
@@ -104,7 +102,7 @@ fn sign_as(
     let params = v4::SigningParams::builder()
         .identity(&identity)
         .region(region)
-        .name(SERVICE)
+        .name(service)
         .time(now)
         // The defaults are right for all services except S3: path segments are encoded twice and dots are resolved.
         .settings(SigningSettings::default())

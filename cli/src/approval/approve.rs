@@ -72,12 +72,12 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, args: Approve) -> Result
 
 /// Refuses an approval by the proposer as the API would, but before the person has read the whole change.
 fn refuse_proposer(api: &Api<'_>, view: &RunView) -> Result<(), CliError> {
-    if !view.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.distinct_approver) {
+    if !view.run.excludes_proposers() {
         return Ok(());
     }
     // Without an answer, the API decides after the question.
     let answer = api.get::<WhoamiAnswer>(&["v1", "whoami"], &[]).ok();
-    match answer.and_then(|answer| view.run.proposer.conflict(&answer.person?)) {
+    match answer.and_then(|answer| view.run.conflict(&answer.person?)) {
         Some(message) => Err(CliError::refused(Reason::DistinctApproverRequired, message)),
         None => Ok(()),
     }

@@ -3,7 +3,7 @@
 //! Only people with access to the workspace's SSM parameters can store a version, so the commands write files.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use plangate_approval::{APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, ApproversSummary, next_version};
 use plangate_core::ids::{Person, WorkspaceId};
@@ -48,16 +48,27 @@ struct Prerequisites {
 pub(crate) fn approvers(
     console: &Console,
     command: ApproversCommand,
-    find: impl FnOnce(&str) -> Result<WorkspaceId, CliError>,
+    find: impl Fn(&str) -> Result<WorkspaceId, CliError>,
 ) -> Result<Exit, CliError> {
     match command {
-        ApproversCommand::Show(args) => {
-            let workspace = args.workspace.parse().or_else(|_| find(&args.workspace))?;
-            show(console, &workspace, args.save.as_deref())
-        }
-        ApproversCommand::Change(args) => change(console, args),
-        ApproversCommand::Sign(args) => sign(console, &args),
+        ApproversCommand::Show(args) => each(console, &args.workspace, |name| {
+            let workspace: WorkspaceId = name.parse().or_else(|_| find(name))?;
+            let own = |folder: &PathBuf| {
+                if args.workspace.len() > 1 { folder.join(workspace.as_str()) } else { folder.clone() }
+            };
+            show(console, &workspace, args.save.as_ref().map(own).as_deref())
+        }),
+        ApproversCommand::Change(args) => each(console, &args.folder, |folder| change(console, folder, &args)),
+        ApproversCommand::Sign(args) => each(console, &args.folder, |folder| sign(console, folder, &args)),
     }
+}
+
+/// Runs a command for each list, until one does not succeed.
+fn each<T>(console: &Console, lists: &[T], run: impl Fn(&T) -> Result<Exit, CliError>) -> Result<Exit, CliError> {
+    if console.json && lists.len() > 1 {
+        return Err(usage("`--json` prints one list: name only one"));
+    }
+    lists.iter().map(run).find(|result| !matches!(result, Ok(Exit::Success))).unwrap_or(Ok(Exit::Success))
 }
 
 fn show(console: &Console, workspace: &WorkspaceId, save: Option<&Path>) -> Result<Exit, CliError> {
@@ -86,15 +97,15 @@ fn show(console: &Console, workspace: &WorkspaceId, save: Option<&Path>) -> Resu
     Ok(Exit::Success)
 }
 
-fn change(console: &Console, args: Change) -> Result<Exit, CliError> {
-    let (workspace, current, replaced) = match VersionedList::read(&args.folder)? {
+fn change(console: &Console, folder: &Path, args: &Change) -> Result<Exit, CliError> {
+    let (workspace, current, replaced) = match VersionedList::read(folder)? {
         Some(list) => (list.workspace, list.current, list.next),
         None => match args.id.clone() {
             Some(id) => (id, None, None),
             None => return Err(usage("the folder has no list yet: name the id of the workspace with --workspace")),
         },
     };
-    if args.id.is_some_and(|id| id != workspace) {
+    if args.id.as_ref().is_some_and(|id| *id != workspace) {
         return Err(usage(&format!("the folder has the list of another workspace: {workspace}")));
     }
     let before = current.as_ref().map_or(&[][..], Approvers::people);
@@ -106,8 +117,8 @@ fn change(console: &Console, args: Change) -> Result<Exit, CliError> {
             return Err(usage(&format!("the list has neither a person nor a key `{}`", inert(name))));
         }
     }
-    for new in args.add {
-        people.extend(new.keys.into_iter().map(|key| Approver { person: new.person.clone(), key }));
+    for new in &args.add {
+        people.extend(new.keys.iter().cloned().map(|key| Approver { person: new.person.clone(), key }));
     }
     let former = current.as_ref().map(Approvers::required);
     let required = args.require.or(former).unwrap_or(1);
@@ -117,7 +128,7 @@ fn change(console: &Console, args: Change) -> Result<Exit, CliError> {
     let list =
         next_version(&workspace, current.as_ref(), required, &people).map_err(|error| usage(&error.to_string()))?;
     let version = current.as_ref().map_or(1, |current| current.version() + 1);
-    let list = write(&args.folder, version, &ApproversParameter { approvers: list, signatures: Vec::new() })?;
+    let list = write(folder, version, &ApproversParameter { approvers: list, signatures: Vec::new() })?;
     if let Some(latest) = list.latest() {
         console.note(text(&workspace, current.as_ref(), latest, console.err_paint).trim_end());
     }
@@ -128,11 +139,11 @@ fn change(console: &Console, args: Change) -> Result<Exit, CliError> {
         };
         console.note(&format!("this replaces the version {version} that was in the folder, with its changes{signed}"));
     }
-    report(console, &args.folder, &list, Vec::new())
+    report(console, folder, &list, Vec::new())
 }
 
-fn sign(console: &Console, args: &Sign) -> Result<Exit, CliError> {
-    let list = VersionedList::read(&args.folder)?;
+fn sign(console: &Console, folder: &Path, args: &Sign) -> Result<Exit, CliError> {
+    let list = VersionedList::read(folder)?;
     let Some(VersionedList { workspace, current: Some(current), next: Some(next) }) = list else {
         return Err(usage("no version in this folder needs a signature: `plangate approvers change` writes one"));
     };
@@ -158,8 +169,8 @@ fn sign(console: &Console, args: &Sign) -> Result<Exit, CliError> {
             "your signature does not count: your key is not in version {version}, or you have signed before (signed by: {names})"
         )));
     }
-    let list = write(&args.folder, next.approvers.version(), &parameter)?;
-    report(console, &args.folder, &list, current.signers_of_next(&parameter))
+    let list = write(folder, next.approvers.version(), &parameter)?;
+    report(console, folder, &list, current.signers_of_next(&parameter))
 }
 
 fn usage(message: &str) -> CliError {

@@ -28,9 +28,10 @@ pub(crate) enum ApproversCommand {
 /// `approvers show`
 #[derive(Debug, Args)]
 pub(crate) struct Show {
-    /// Id or name of the workspace
-    pub(crate) workspace: String,
-    /// Write the versions of the list into this folder, to change them there
+    /// Ids or names of workspaces
+    #[arg(required = true)]
+    pub(crate) workspace: Vec<String>,
+    /// Write the versions of the list into this folder, to change them there. Several workspaces get a subfolder each
     #[arg(long, value_name = "FOLDER")]
     pub(crate) save: Option<PathBuf>,
 }
@@ -38,8 +39,9 @@ pub(crate) struct Show {
 /// `approvers change`
 #[derive(Debug, Args)]
 pub(crate) struct Change {
-    /// The folder with the versions of the list: `1.json`, `2.json`, ...
-    pub(crate) folder: PathBuf,
+    /// Folders, each with the versions of a list: `1.json`, `2.json`, ...
+    #[arg(required = true)]
+    pub(crate) folder: Vec<PathBuf>,
     /// Add keys of a person: a file such as `id_ed25519.pub`, or the text of a key. Can be repeated
     #[arg(long, value_name = "PERSON=KEY")]
     pub(crate) add: Vec<NewKeys>,
@@ -57,8 +59,9 @@ pub(crate) struct Change {
 /// `approvers sign`
 #[derive(Debug, Args)]
 pub(crate) struct Sign {
-    /// The folder with the versions of the list
-    pub(crate) folder: PathBuf,
+    /// Folders, each with the versions of a list
+    #[arg(required = true)]
+    pub(crate) folder: Vec<PathBuf>,
     /// File of your SSH key [env: PLANGATE_SSH_KEY]
     #[arg(long, value_name = "FILE")]
     pub(crate) key: Option<PathBuf>,

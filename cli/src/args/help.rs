@@ -6,7 +6,22 @@ use clap::Command;
 const GROUPS: [(&str, &[&str]); 4] = [
     (
         "Propose and decide",
-        &["propose", "repo", "reassemble", "runs", "show", "watch", "log", "approve", "reject", "cancel", "output"],
+        &[
+            "status",
+            "propose",
+            "repo",
+            "reassemble",
+            "rollback",
+            "drift",
+            "runs",
+            "show",
+            "watch",
+            "log",
+            "approve",
+            "reject",
+            "cancel",
+            "output",
+        ],
     ),
     (
         "Administration",
@@ -19,6 +34,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
             "grant",
             "principal",
             "group",
+            "people",
             "profile",
             "config",
             "whoami",

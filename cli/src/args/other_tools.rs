@@ -11,13 +11,16 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["apply", "confirm"], "`plangate approve RUN` shows the plan of a run and applies exactly that"),
     (&["destroy"], "`plangate propose --destroy` plans the destruction, and an approval applies it"),
     (&["discard"], "`plangate reject RUN` rejects a run, and `plangate cancel RUN` withdraws your own"),
-    (&["unlock", "force-unlock"], "`plangate workspace get NAME` shows the lock of a workspace and how to release it"),
+    (
+        &["unlock", "force-unlock"],
+        "`plangate workspace get NAME` shows the lock of a workspace, and `plangate show RUN` one that remained on the state",
+    ),
     (
         &["login", "logout", "auth"],
         "it uses the credentials of the AWS CLI: run `aws login` or `aws sso login`, or set AWS_PROFILE",
     ),
     (&["open", "diff", "view"], "`plangate show RUN` shows a run with its changes"),
-    (&["status"], "`plangate runs` lists the runs, and `plangate watch RUN` follows one"),
+    (&["revert", "undo"], "`plangate rollback NAME` proposes the configuration before the last apply"),
     (&["init", "get"], "`plangate propose` needs no initialization"),
     (&["validate", "test"], "`plangate propose --plan-only --watch` shows whether a configuration can be planned"),
     (&["refresh"], "`plangate propose --refresh-only` plans an update of the state"),

@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use plangate_core::ids::Person;
+use plangate_core::purpose::Message;
 use plangate_core::run::Origin;
 
 use super::follow::Follow;
@@ -38,6 +39,9 @@ pub(crate) struct Propose {
     /// Only plan: the run can never be applied
     #[arg(long)]
     pub(crate) plan_only: bool,
+    /// Come first in the queue and ignore the hours of applies, for this reason. This needs the action `urgent` and another approver
+    #[arg(long, value_name = "REASON", conflicts_with = "plan_only")]
+    pub(crate) urgent: Option<Message>,
     /// The origin of the proposal
     #[arg(long, value_enum, default_value_t = From::Person)]
     pub(crate) origin: From,

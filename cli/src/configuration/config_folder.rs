@@ -165,6 +165,12 @@ impl ConfigFolder {
         self.documents.iter().map(|((kind, _), document)| document.content.in_folder(*kind)).collect()
     }
 
+    /// Whether a document is in the file with this path.
+    pub(crate) fn is_in(&self, document: &FolderDocument, path: &Path) -> bool {
+        let placed = self.documents.get(&(document.kind, document.id.clone()));
+        placed.is_some_and(|placed| placed.file == inert(&path.to_string_lossy()))
+    }
+
     /// A document for a comparison.
     pub(crate) fn document(&self, kind: DocumentKind, id: &str) -> Option<FolderDocument> {
         let document = self.documents.get(&(kind, id.to_owned()))?;

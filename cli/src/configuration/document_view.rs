@@ -120,6 +120,7 @@ fn cell(document: &Document, column: &str, now: Timestamp) -> String {
                 |run| format!("{} {} ago", run.status, age(run.proposed_at.seconds_until(now))),
             )
         }
+        "PERSON" if document.spec.get("group").is_some_and(Value::is_string) => format!("group {}", text("/group")),
         "PERSON" => text("/person"),
         "ACTIONS" => list("/actions"),
         "WORKSPACES" => {

@@ -18,7 +18,7 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
         add_state(sheet, known);
     }
     if let Some(drift) = &document.drift {
-        add_drift(sheet, drift);
+        add_drift(sheet, drift, &document.id);
     }
     if let Some(spent) = &document.automatic_approvals {
         automatic_approval_view::add_budget(sheet, spent, &document.spec);
@@ -101,7 +101,7 @@ fn add_state(sheet: &mut Sheet, known: &KnownView) {
     add_steps(sheet, &change.who);
 }
 
-fn add_drift(sheet: &mut Sheet, drift: &DriftView) {
+fn add_drift(sheet: &mut Sheet, drift: &DriftView, workspace: &str) {
     let schedule = drift.hours.map_or("not checked regularly".to_owned(), |hours| format!("checked every {hours} h"));
     let due = drift.due.map_or(String::new(), |due| format!(", next due {}", moment(due)));
     sheet.row("drift", &format!("{schedule}{due}"));
@@ -126,6 +126,8 @@ fn add_drift(sheet: &mut Sheet, drift: &DriftView) {
                 ),
             );
             sheet.row("", &text);
+            let id = inert(workspace);
+            sheet.row("", &format!("`plangate drift undo {id}` undoes it, and `plangate drift accept {id}` keeps it"));
         }
         (None, Some(at)) => sheet.row("", &format!("none at {}", moment(at))),
         (None, None) => {}

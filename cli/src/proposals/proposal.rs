@@ -72,6 +72,8 @@ impl Proposal {
             options: self.options,
             make_current: false,
             rollback,
+            undo_drift: false,
+            urgent: None,
             after: Vec::new(),
             purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
         })

@@ -1,10 +1,8 @@
 //! `plangate propose` (`R4`)
 
-mod again;
-
 use plangate_core::run::purpose::Message;
 use plangate_core::types::Kind;
-use plangate_wire::ProposeRequest;
+use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::Api;
 use crate::api::configuration;
@@ -16,6 +14,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::output::style::Tone;
+use crate::proposals::again;
 use crate::proposals::proposal::{self, Proposal};
 use crate::proposals::proposed_values::{assignment, proposed_values};
 use crate::proposals::purpose::Background;
@@ -36,28 +35,13 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
     let message = message(args.message.as_deref())?;
     let after =
         args.after.iter().map(|run| find(api, console, Some(run), Candidates::Newest)).collect::<Result<_, _>>()?;
+    let urgent = args.urgent.clone();
     let request = match &args.again {
         Some(run) => again::request(api, console, run, message, &args)?,
         None => folder_request(api, console, message, args)?,
     };
-    let answer = proposal::send(api, console, ProposeRequest { after, ..request })?;
-    if !is_followed {
-        if console.json {
-            console.out_json(&answer)?;
-        } else {
-            console.out(&format!("{}\n", answer.run.run.id))?;
-            let now = clock::now()?;
-            waiting::causes(&answer.run, now).iter().for_each(|line| console.note(line));
-            let next = format!("follow it with `plangate watch {}`", answer.run.run.id);
-            console.note(&console.err_paint.tone(Tone::Dim, &next));
-        }
-        return Ok(Exit::Success);
-    }
-    if !console.json {
-        console.out(&format!("{}\n", answer.run.run.id))?;
-    }
-    let view = follow(api, console, answer.run, until, interval)?;
-    let exit = print_outcome(api, console, &view)?;
+    let (view, exit) =
+        submit(api, console, ProposeRequest { after, urgent, ..request }, is_followed.then_some((until, interval)))?;
     let is_refused = view.run.guardrails.as_ref().is_some_and(|judged| !judged.eligible);
     if let Some((folder, values)) = search.filter(|_| is_refused) {
         let search = Reassemble { run: RunName::Id(view.run.id), folder, values, yes: false, write: false, interval };
@@ -67,6 +51,37 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
         }
     }
     Ok(exit)
+}
+
+/// Creates a run and prints it. With `followed`, that is its outcome.
+///
+/// # Errors
+/// The API refuses or does not respond.
+pub(super) fn submit(
+    api: &Api<'_>,
+    console: &Console,
+    request: ProposeRequest,
+    followed: Option<(Until, f64)>,
+) -> Result<(RunView, Exit), CliError> {
+    let answer = proposal::send(api, console, request)?;
+    let Some((until, interval)) = followed else {
+        if console.json {
+            console.out_json(&answer)?;
+        } else {
+            console.out(&format!("{}\n", answer.run.run.id))?;
+            let now = clock::now()?;
+            waiting::causes(&answer.run, now).iter().for_each(|line| console.note(line));
+            let next = format!("follow it with `plangate watch {}`", answer.run.run.id);
+            console.note(&console.err_paint.tone(Tone::Dim, &next));
+        }
+        return Ok((answer.run, Exit::Success));
+    };
+    if !console.json {
+        console.out(&format!("{}\n", answer.run.run.id))?;
+    }
+    let view = follow(api, console, answer.run, until, interval)?;
+    let exit = print_outcome(api, console, &view)?;
+    Ok((view, exit))
 }
 
 /// The message of the proposer. An empty one is none.

@@ -7,6 +7,7 @@ use plangate_bundle::Limits;
 use plangate_core::guardrails::toggles::ReassemblyRules;
 use plangate_core::ids::RunId;
 use plangate_core::reassembly::{Chosen, Next, Pass, Stop, next};
+use plangate_core::run::lifecycle::Status;
 use plangate_core::run::purpose::Message;
 use plangate_core::run::{Origin, Run};
 use plangate_core::types::{GuardrailRecord, Kind};
@@ -134,6 +135,10 @@ impl Search<'_> {
             match view.run.guardrails {
                 Some(judged) => {
                     plans.push(Plan { new: chosen.into_iter().map(|one| one.toggle).collect(), judged });
+                }
+                None if view.run.status == Status::NoChanges => {
+                    report.reason = Some("with these values, nothing is left of the change".to_owned());
+                    return Ok(report);
                 }
                 None => {
                     let next = view.next_step.as_deref().map_or(String::new(), |next| format!("; {}", inert(next)));

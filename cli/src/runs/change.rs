@@ -86,12 +86,19 @@ pub(crate) fn text(overview: &Overview, how: &ChangeArguments, paint: Paint, ter
 /// # Errors
 /// The page cannot be written.
 pub(crate) fn write_page(console: &Console, file: &Path, page: &Page<'_>) -> Result<(), CliError> {
-    let html = page.html();
+    write_html(console, file, &page.html(), &format!("the change: {}", page.overview.summary))
+}
+
+/// The same for any page. `content` describes it.
+///
+/// # Errors
+/// The page cannot be written.
+pub(crate) fn write_html(console: &Console, file: &Path, html: &str, content: &str) -> Result<(), CliError> {
     if file == Path::new("-") {
-        return console.out(&html);
+        return console.out(html);
     }
     let name = inert(&file.to_string_lossy());
     std::fs::write(file, html).map_err(|source| CliError::Write { path: name.clone(), source })?;
-    console.note(&format!("{name} contains the change: {}", page.overview.summary));
+    console.note(&format!("{name} contains {content}"));
     Ok(())
 }

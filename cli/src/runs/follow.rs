@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use plangate_core::config::DocumentKind;
+use plangate_core::failure::FailureReason;
 use plangate_core::ids::RunId;
 use plangate_core::run::Run;
 use plangate_core::run::lifecycle::Status;
@@ -16,7 +17,7 @@ use crate::api::configuration::document;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{actor, age, inert, moment, span, time_of_day};
+use crate::format::{actor, age, inert, moment, shell_word, span, time_of_day};
 use crate::output::console::Console;
 use crate::output::interrupt::Interruptible;
 use crate::output::style::{Paint, Tone};
@@ -221,6 +222,11 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     }
     let next = match &run.failure {
         // The engine's own message is printed above, so the next step is not the log.
+        Some(failure) if failure.reason == FailureReason::ApplyErrored && error.is_some() => Some(format!(
+            "correct the cause and propose again; for the same configuration, use `plangate propose --again {}`; to go back, use `plangate rollback {}`",
+            run.id,
+            shell_word(&inert(run.workspace_name()))
+        )),
         Some(_) if error.is_some() => Some(format!(
             "correct the cause and propose again; for the same configuration, use `plangate propose --again {}`",
             run.id

@@ -94,7 +94,7 @@ fn decided(run: &Run) -> String {
 
 /// The number of resources that a run changes: `+2 ~1 -1`. A replacement counts as created and destroyed, as in the
 /// summary of the engine.
-fn size(run: &Run) -> String {
+pub(crate) fn size(run: &Run) -> String {
     let Some(projection) = &run.projection else {
         return if run.status == Status::NoChanges { "none" } else { "-" }.to_owned();
     };

@@ -25,6 +25,12 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     }
     if let Some(holder) = &queue.holder {
         lines.push(format!("waits for {}", holder_text(holder, now)));
+        if view.run.urgent().is_some() && holder.status != Status::Applying {
+            lines.push(format!(
+                "that run keeps the lock; an approver can free it with `plangate cancel {}`",
+                holder.run
+            ));
+        }
     }
     lines.extend(position(queue).map(|position| format!("position {position} in the queue")));
     if view.run.status == Status::AwaitingApproval && queue.length > 0 {

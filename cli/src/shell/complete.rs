@@ -52,8 +52,11 @@ fn with_names(command: Command) -> Command {
         "watch" | "cancel" => Candidates::Open,
         _ => Candidates::Newest,
     };
+    let is_transfer = command.get_name() == "transfer";
     let command = command.mut_args(|argument| match argument.get_id().as_str() {
-        "run" | "derived_from" | "again" => argument.add(ArgValueCompleter::new(move |text: &OsStr| runs(text, offer))),
+        "run" | "derived_from" | "again" | "to" if !is_transfer => {
+            argument.add(ArgValueCompleter::new(move |text: &OsStr| runs(text, offer)))
+        }
         "workspace" => argument.add(ArgValueCompleter::new(workspaces)),
         _ => argument,
     });

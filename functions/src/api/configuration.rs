@@ -105,6 +105,12 @@ pub(crate) async fn put(
     warnings.extend(configure::reviewer_warning(&document));
     warnings.extend(configure::account_warning(&document, context.administrator));
     warnings.extend(grant_warnings(context, &document).await);
+    if let Ok(known) = grant_warnings::KnownPeople::load(context.store, &[kind]).await {
+        warnings.extend(known.warning(&document));
+    }
+    if committed && kind == DocumentKind::Group && request.etag.is_some() {
+        warnings.extend(after_removal(context, caller, kind).await);
+    }
     match too_few_approvers::warnings(context.store, Some(&document), context.now).await {
         Ok(found) => warnings.extend(found),
         // The document is written, so the answer must not fail.
@@ -127,11 +133,7 @@ pub(crate) async fn delete(
     let document = outcome.document.ok_or_else(|| Refusal::new(Reason::Internal, "the document is missing"))?;
     let mut warnings = Vec::new();
     if outcome.committed && matches!(kind, DocumentKind::Grant | DocumentKind::Principal) {
-        match revocation::warnings(context.store, context.store, &context.rules, caller, context.now).await {
-            Ok(found) => warnings = found,
-            // The document is deleted, so the answer must not fail.
-            Err(error) => tracing::warn!(%error, "it is not known which approvals have lapsed"),
-        }
+        warnings = after_removal(context, caller, kind).await;
     }
     let answer = DocumentAnswer {
         committed: outcome.committed,
@@ -140,6 +142,21 @@ pub(crate) async fn delete(
         ..DocumentAnswer::of(document)
     };
     Ok(HttpAnswer::of(200, &answer)?)
+}
+
+/// What follows from taking rights away. The document is written, so the answer must not fail.
+async fn after_removal(context: &RequestContext<'_>, caller: &Caller, kind: DocumentKind) -> Vec<String> {
+    let found = async {
+        let mut found = revocation::warnings(context.store, context.store, &context.rules, caller, context.now).await?;
+        if kind == DocumentKind::Principal {
+            found.extend(revocation::remaining_keys(context.store, caller).await?);
+        }
+        Ok::<_, Error>(found)
+    };
+    found.await.unwrap_or_else(|error| {
+        tracing::warn!(%error, "it is not known which approvals have lapsed");
+        vec!["open approvals and keys could not be checked".to_owned()]
+    })
 }
 
 /// `POST /v1/{kind}s/{id}/transfer`.

@@ -104,6 +104,7 @@ pub(crate) async fn propose(
             None => proposer.unknown_person = context.format.allows(Feature::UnknownPerson),
         }
     }
+    propose::permit_urgent(caller, &request, &proposer)?;
     if request.origin == Origin::Drift {
         let message = "only plangate's own schedule starts drift checks; propose a plan-only run instead";
         return Err(Refusal::new(Reason::InvalidRequest, message).into());

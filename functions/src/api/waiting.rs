@@ -33,7 +33,7 @@ pub(crate) async fn add_to(
     let store = PrefetchedStore::of(context.store, &keys).await?;
     let lock = LockRow::load(&store, &view.run.workspace).await?;
     view.frozen = freeze_state::views(&store, &lock).await?;
-    if view.run.kind == Kind::Applicable {
+    if view.run.keeps_hours() {
         view.apply_hours = apply_hours::view(&store, &view.run.workspace, context.now).await?;
     }
     // Without a freeze and within the hours, nobody waits for a free lock.
@@ -48,7 +48,7 @@ pub(crate) async fn add_to(
 /// Adds the hours of applies to the queued runs of a list.
 pub(crate) async fn add_hours(context: &RequestContext<'_>, runs: &mut [RunView]) -> Result<(), Error> {
     let mut known = BTreeMap::new();
-    for view in runs.iter_mut().filter(|view| view.run.status == Status::Queued) {
+    for view in runs.iter_mut().filter(|view| view.run.status == Status::Queued && view.run.keeps_hours()) {
         let workspace = &view.run.workspace;
         if !known.contains_key(workspace) {
             known.insert(workspace.clone(), apply_hours::view(context.store, workspace, context.now).await?);

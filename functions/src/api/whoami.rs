@@ -2,15 +2,14 @@
 //! what they know already.
 
 use plangate_control::access::{CallerIdentity, identify, not_permitted};
+use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};
-use plangate_core::config::principal::IamMatch;
+use plangate_core::config::grant::GrantSpec;
+use plangate_core::config::principal::{IamMatch, SINGLE_SIGN_ON};
 use plangate_wire::{Reason, WhoamiAnswer};
 
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
-
-/// The beginning of the names of roles whose sessions IAM Identity Center names.
-const SINGLE_SIGN_ON: &str = "AWSReservedSSO_";
 
 pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) -> Result<HttpAnswer, Error> {
     let arn = event.identity().ok_or_else(not_permitted)?;
@@ -20,6 +19,7 @@ pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) ->
         bot: false,
         first_administrator: false,
         grants: Vec::new(),
+        groups: Vec::new(),
         iam: None,
     };
     // Users of IAM are nobody to plangate, because they have long-lived keys.
@@ -29,7 +29,10 @@ pub(crate) async fn whoami(context: &RequestContext<'_>, event: &HttpRequest) ->
                 answer.person = Some(caller.person().clone());
                 answer.bot = caller.is_bot();
                 answer.first_administrator = caller.is_first_administrator();
-                answer.grants = caller.grants().cloned().collect();
+                // Every client expects a person in a grant.
+                let own = |grant: &GrantSpec| GrantSpec { person: answer.person.clone(), group: None, ..grant.clone() };
+                answer.grants = caller.grants().map(own).collect();
+                answer.groups = groups_of(context.store, caller.person()).await?;
             }
             Err(Error::Refused(Refusal { reason: Reason::NotPermitted, .. })) => {}
             Err(error) => return Err(error),

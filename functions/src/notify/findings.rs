@@ -1,4 +1,4 @@
-//! Messages about what a run has found: a state change outside plangate, new drift, or a lock that remained on the state. Each is
+//! Messages about what a run has found: a state change outside plangate, new drift, a lock that remained on the state, or a plan that expires soon. Each is
 //! posted once.
 
 use plangate_control::Error;
@@ -25,7 +25,8 @@ impl<C> Notifier<'_, C> {
         C: AsyncFn() -> Result<M, CallError>,
     {
         let drift = run.drift.as_ref().is_some_and(DriftStatus::is_news);
-        if run.external_change().is_none() && !drift && run.remaining_state_lock().is_none() {
+        let reminds = notices::needs_reminder(self.store, run, self.now).await?;
+        if run.external_change().is_none() && !drift && !reminds && run.remaining_state_lock().is_none() {
             return Ok(());
         }
         let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
@@ -37,7 +38,8 @@ impl<C> Notifier<'_, C> {
             (Topic::Drift(&run.id), Message::drift),
             (Topic::StateLock(&run.id), Message::state_lock),
         ];
-        for (topic, message_of) in messages {
+        let reminder = reminds.then_some((Topic::Reminder(&run.id), Message::reminder as MessageOf));
+        for (topic, message_of) in messages.into_iter().chain(reminder) {
             let Some(message) = message_of(&subject) else { continue };
             if notices::find(self.store, topic).await?.is_some_and(|notice| notice.shown.is_some()) {
                 continue;

@@ -159,6 +159,8 @@ impl CommandExecutor<'_> {
                     repeats: first.map(RepeatedRun::of).or_else(|| rejected.clone()),
                     makes_current: accepts && plan.status == Status::NoChanges,
                     rollback: false,
+                    undoes_drift: false,
+                    urgent: None,
                 };
                 let changed_by =
                     people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();

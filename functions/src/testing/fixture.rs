@@ -114,6 +114,8 @@ impl<S: Store> Fixture<S> {
             request_id: format!("request-{number}").parse().unwrap(),
             make_current: false,
             rollback: false,
+            undo_drift: false,
+            urgent: None,
             workspace,
             kind: Kind::Applicable,
             bundle,

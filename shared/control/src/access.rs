@@ -1,10 +1,11 @@
 //! The identity and the permissions of a caller, from the configuration of plangate alone (`R45`, `R50`).
 
+pub(crate) mod groups;
 pub(crate) mod namespaces;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::future::try_join_all;
+use futures_util::future::{try_join, try_join_all};
 use plangate_core::config::grant::{Action, GrantSpec, Scope};
 use plangate_core::config::principal::{ForgeMatch, IamMatch, PrincipalSpec, SlackMatch};
 use plangate_core::ids::{Person, WorkspaceId};
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, Write};
-use crate::table::keys::{forge_identity_key, grants_partition, identity_key, slack_identity_key};
+use crate::table::keys::{forge_identity_key, grant_key, grants_partition, identity_key, slack_identity_key};
 use crate::table::rows;
 
 /// The IAM identity of a request: an assumed role, as API Gateway passes it.
@@ -282,10 +283,13 @@ pub(crate) async fn person_of_role(store: &dyn Store, account: &str, role: &str)
     }
 }
 
-/// The grants of a person that have not ended at `now`.
+/// The grants of a person and of the person's groups that have not ended at `now`.
 pub(crate) async fn grants_of(store: &dyn Store, person: &Person, now: Timestamp) -> Result<Vec<HeldGrant>, Error> {
-    let items = store.partition(&grants_partition(person), "", usize::MAX).await?;
+    let partition = grants_partition(person);
+    let own = async { Ok::<_, Error>(store.partition(&partition, "", usize::MAX).await?) };
+    let (items, of_groups) = try_join(own, groups::grants_of(store, person)).await?;
     let mut grants: Vec<GrantSpec> = items.iter().map(rows::read).collect::<Result<_, _>>()?;
+    grants.extend(of_groups);
     grants.retain(|grant| !grant.has_ended(now));
     let names: BTreeSet<&String> = grants.iter().flat_map(|grant| &grant.namespaces).collect();
     let lists = try_join_all(names.iter().map(|name| namespaces::workspaces(store, name))).await?;
@@ -337,7 +341,7 @@ pub(crate) fn first_administrator() -> Result<Person, Error> {
         .map_err(|_| Error::RecordInvalid { what: "a person", error: "the administrator".to_owned() })
 }
 
-/// The writes that index a grant by its person.
+/// The writes that index a grant by its person, or with those of groups.
 pub(crate) async fn grant_writes(
     store: &dyn Store,
     id: &str,
@@ -345,12 +349,12 @@ pub(crate) async fn grant_writes(
     new: &GrantSpec,
 ) -> Result<Vec<Write>, Error> {
     let mut writes = Vec::new();
-    let key = Key::new(grants_partition(&new.person), id);
+    let key = grant_key(id, new.person.as_ref());
     let mut item = Item::new(key.clone(), rows::write("a grant", new)?);
     item.version = store.get(&key).await?.map_or(0, |item| item.version);
     writes.push(Write::Put(item));
     if let Some(old) = old.filter(|old| old.person != new.person) {
-        let key = Key::new(grants_partition(&old.person), id);
+        let key = grant_key(id, old.person.as_ref());
         if let Some(item) = store.get(&key).await? {
             writes.push(Write::Delete(key, item.version));
         }

@@ -2,9 +2,10 @@
 
 pub(crate) mod live_workspaces;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_core::config::grant::{Action, GrantSpec};
+use plangate_core::config::group::GroupSpec;
 use plangate_core::config::profile::ProfileUse;
 use plangate_core::config::source::Source;
 use plangate_core::config::workspace::WorkspaceSpec;
@@ -134,6 +135,37 @@ pub(crate) async fn stored(store: &dyn Store, keys: &[Key]) -> Result<Vec<Stored
         }
     }
     Ok(found)
+}
+
+/// The groups that these grants name, read consistently. A corrupt one is left out: it gives no rights, and must not stop other people.
+pub(crate) async fn groups_in(
+    store: &dyn Store,
+    grants: &[GrantSpec],
+) -> Result<BTreeMap<DocumentId, GroupSpec>, Error> {
+    let ids = Vec::from_iter(grants.iter().filter_map(|grant| grant.group.as_ref()).collect::<BTreeSet<_>>());
+    let mut found = BTreeMap::new();
+    for ids in ids.chunks(MOST_KEYS) {
+        let keys: Vec<Key> = ids.iter().map(|id| config_key(DocumentKind::Group, id.as_str())).collect();
+        for (id, item) in ids.iter().zip(store.get_all(&keys).await?) {
+            let group = item.and_then(|item| serde_json::from_value(view(&item).ok()?.spec).ok());
+            found.extend(group.map(|group| ((*id).clone(), group)));
+        }
+    }
+    Ok(found)
+}
+
+/// The ids of the groups of a person. The list that this reads can lag.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn groups_of(store: &dyn Store, person: &Person) -> Result<Vec<DocumentId>, Error> {
+    let items = store.list(&config_list(DocumentKind::Group), None, false, usize::MAX).await?;
+    let own = items.iter().filter_map(|item| {
+        let document = view(item).ok()?;
+        let group: GroupSpec = serde_json::from_value(document.spec).ok()?;
+        document.id.parse().ok().filter(|_| group.members.contains(person))
+    });
+    Ok(own.collect())
 }
 
 /// A page of the documents of a kind, in the order of their ids, after the id `after`.
@@ -360,16 +392,19 @@ pub async fn judged_limits(store: &dyn Store, run: &Run) -> Option<Limits> {
 pub async fn approvers(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Person>, Error> {
     let document = get(store, DocumentKind::Workspace, run.workspace.as_str()).await?;
     let namespace = document.map(|document| document.namespace).unwrap_or_default();
-    let mut found = BTreeSet::new();
+    let mut allowing = Vec::new();
     let mut grants = Pages::of(DocumentKind::Grant);
     for _ in 0..5 {
         for document in grants.next(store).await? {
             let grant: GrantSpec = parse_spec("a grant", document.spec)?;
             if !grant.has_ended(now) && grant.allows_on(Action::Approve, &run.workspace, &namespace) {
-                found.insert(grant.person);
+                allowing.push(grant);
             }
         }
     }
+    let groups = groups_in(store, &allowing).await?;
+    let mut found: BTreeSet<Person> =
+        allowing.iter().flat_map(|grant| grant.people(|id| groups.get(id))).cloned().collect();
     if let Some(listed) = run.approvers() {
         let can_sign = listed.people();
         found.retain(|person| can_sign.contains(person));

@@ -83,7 +83,7 @@ coded_enum! {
         /// Another process holds the claim, so it has applied this plan or will apply it, or has excluded an apply.
         ClaimTaken = "claim-taken" => "check the other task of this run",
         /// The engine started to apply the plan and failed.
-        ApplyErrored = "apply-errored" => "read the apply log, and propose again for the remaining changes; a part of the change may have been made",
+        ApplyErrored = "apply-errored" => "read the apply log, and propose again for the remaining changes, or go back with `plangate rollback WORKSPACE`; a part of the change may have been made",
         /// The apply task ended before it took the claim, so nothing was applied.
         ApplyNotStarted = "apply-not-started" => "read the apply log, and propose again; nothing was changed",
         /// The apply task took the claim and left no result, so it is unknown what was applied.

@@ -34,6 +34,8 @@ pub enum Feature {
     LapsedApprovals,
     Provenance,
     TeamRules,
+    Operations,
+    SlackOnly,
     ProviderTargets,
     PlanSetup,
     CapacityWait,
@@ -62,6 +64,8 @@ impl Feature {
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),
+            Self::Operations => (RecordFormat::V3, "an urgent run, or one that undoes drift"),
+            Self::SlackOnly => (RecordFormat::V3, "a principal without `iam`"),
             Self::LapsedApprovals => (RecordFormat::V2, "the failure `approvals-lapsed`"),
             Self::Provenance => (RecordFormat::V3, "recording where a run comes from"),
             Self::TeamRules => {

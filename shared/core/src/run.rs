@@ -685,12 +685,12 @@ impl Run {
     }
 
     /// Whether the reviewer is asked about the run: it is eligible according to `outcome`, its workspace allows automatic
-    /// approval (`R31`, `R34`), everybody behind its pull request is known, and no approval has to be signed. `kind` is a parameter, because
+    /// approval (`R31`, `R34`), it is no exception, everybody behind its pull request is known, and no approval has to be signed. `kind` is a parameter, because
     /// announcements take it from the run's first event.
     #[must_use]
     pub fn is_to_be_reviewed(&self, kind: Kind, outcome: &GuardrailRecord) -> bool {
         let allowed = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
-        let needs_people = self.proposer.has_unknown_author() || self.approvers().is_some();
+        let needs_people = self.proposer.has_unknown_author() || self.approvers().is_some() || self.is_exception();
         allowed && kind == Kind::Applicable && outcome.eligible && !needs_people
     }
 
@@ -719,8 +719,18 @@ impl Run {
             && reviewed
             && self.required_approvals.is_empty()
             && self.approvers().is_none()
+            && !self.is_exception()
             && self.guardrails.as_ref().and_then(Eligible::recorded).is_some()
             && self.pinned.as_ref().is_some_and(|pinned| pinned.spec.approves_automatically())
+    }
+
+    /// Whether the run waits for a decision, and its plan has reached the last quarter of its life.
+    #[must_use]
+    pub fn expires_soon(&self, now: Timestamp) -> bool {
+        let is_late = |plan: &PlanRecord| {
+            now.seconds_until(plan.expires_at) <= plan.received_at.seconds_until(plan.expires_at) / 4
+        };
+        self.status == Status::AwaitingApproval && !self.plan_expired(now) && self.plan.as_ref().is_some_and(is_late)
     }
 
     /// Whether the plan has expired at `now` (`R13`). False for a run without a plan.

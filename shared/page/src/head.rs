@@ -77,7 +77,7 @@ fn write_times(html: &mut Html, part: &RunPart<'_>) {
 }
 
 /// A time in UTC. The script writes it in the reader's time zone.
-fn time(html: &mut Html, at: Timestamp) {
+pub(crate) fn time(html: &mut Html, at: Timestamp) {
     let text = at.to_string();
     html.raw("<time").attribute("datetime", &text).raw(">");
     html.text(&text.replace('T', " ").replace('Z', " UTC")).raw("</time>\n");

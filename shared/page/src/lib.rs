@@ -1,4 +1,4 @@
-//! A change as one HTML file, for browsers.
+//! A change, or the status of all workspaces, as one HTML file, for browsers.
 //!
 //! The file needs nothing from elsewhere, and its content security policy permits nothing else. Its script only folds, filters
 //! and searches, so everything can be read without it. Text of a plan is escaped by the only function that writes text
@@ -8,6 +8,7 @@ mod change;
 mod head;
 mod lines;
 mod markup;
+mod status;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -18,6 +19,7 @@ use plangate_core::run::Run;
 use plangate_core::time::Timestamp;
 
 use markup::Html;
+pub use status::{StatusEntry, StatusPage, StatusSection};
 
 const STYLE: &str = include_str!("page.css");
 const SCRIPT: &str = include_str!("page.js");

@@ -1,7 +1,9 @@
-//! What a run has noticed, as messages of their own (`R54`): that the state was changed outside of the gate, drift, and a lock that
-//! remained on the state. They are made of identifiers, counts and the projection.
+//! What a run has noticed, as messages of their own (`R54`): that the state was changed outside of the gate, drift, a lock that
+//! remained on the state, and a plan that expires soon. They are made of identifiers, counts and the projection.
 
+use plangate_core::display::moment_utc;
 use plangate_core::overview::Overview;
+use plangate_core::run::approvers::in_words;
 use plangate_core::run::drift::DriftStatus;
 use plangate_core::run::state_tracker::ObservedState;
 use plangate_core::state::StateIdentity;
@@ -60,6 +62,20 @@ impl Message {
         Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
     }
 
+    /// Reminds of a run whose plan expires soon. It has no buttons, because it does not show the change.
+    #[must_use]
+    pub fn reminder(subject: &Subject<'_>) -> Option<Self> {
+        let run = subject.run;
+        let expires_at = run.plan.as_ref()?.expires_at;
+        let mut fields = vec![workspace(subject), field("Proposed by", &run.proposer.to_string())];
+        fields.push(field("Expires", &moment_utc(expires_at)));
+        fields.extend(run.missing_approvals().map(|missing| field("Must approve", &in_words(&missing))));
+        let headline = "A plan expires soon";
+        let text = format!("Decide in the earlier message, or with `plangate approve {}`.", run.id);
+        let blocks = vec![header(headline), json!({ "type": "section", "fields": fields }), section(&text)];
+        Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
+    }
+
     /// Tells what is new of drift, if the run has found something new.
     #[must_use]
     pub fn drift(subject: &Subject<'_>) -> Option<Self> {
@@ -103,9 +119,14 @@ impl Message {
             blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run)]].concat());
             let see = if whole { "" } else { "It is too large for a message. " };
             let next = match run.derived_from.as_ref().filter(|_| !changed.is_empty()) {
-                Some(applied) => format!("plan. To use the new outputs, propose the configuration again: `plangate propose --again {applied}`."),
-                None => "drift. To undo it, apply the configuration; to keep it, change the configuration, propose it, and make it \
-                    current with `--again RUN --make-current`. The next message follows when the drift changes.".to_owned(),
+                Some(applied) => format!(
+                    "plan. To use the new outputs, propose the configuration again: `plangate propose --again {applied}`."
+                ),
+                None => format!(
+                    "drift. Undo it with `plangate drift undo {0}`. To keep it, change the configuration, and run \
+                     `plangate drift accept {0}` in its folder. The next message follows when the drift changes.",
+                    run.workspace
+                ),
             };
             blocks.push(section(&format!("{see}`plangate show {}` shows the whole {next}", run.id)));
         }

@@ -6,7 +6,7 @@ use plangate_core::ids::{Person, RequestId, RunId, WorkspaceId};
 use plangate_core::overview::Waiting;
 use plangate_core::projection::FORMAT;
 use plangate_core::run::approvers::MissingApproval;
-use plangate_core::run::purpose::Purpose;
+use plangate_core::run::purpose::{Message, Purpose};
 use plangate_core::run::{Origin, PurgeRecord, Run};
 use plangate_core::schema;
 use plangate_core::schema_type;
@@ -49,9 +49,15 @@ pub struct ProposeRequest {
     /// Whether the run makes the bundle of `derived_from`, which has ended without changes, the current configuration.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub make_current: bool,
-    /// Whether the commit is an ancestor of the workspace's current one. A person then decides.
+    /// Whether the configuration is older than the workspace's current one. A person then decides.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub rollback: bool,
+    /// Whether the run repeats `derived_from` to undo drift. A person then decides.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub undo_drift: bool,
+    /// The reason for an urgent run. It needs the action `urgent` and another approver, comes first in the queue, and ignores the hours of applies.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub urgent: Option<Message>,
     /// Applicable runs of other workspaces that have to succeed before this one is planned. It holds no lock until then.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_WORKSPACES))]

@@ -2,7 +2,7 @@
 
 use plangate_core::config::grant::GrantSpec;
 use plangate_core::config::principal::IamMatch;
-use plangate_core::ids::Person;
+use plangate_core::ids::{DocumentId, Person};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -21,9 +21,12 @@ pub struct WhoamiAnswer {
     /// Whether the caller has the role that administers before there are any principals.
     #[serde(default)]
     pub first_administrator: bool,
-    /// The grants of the person.
+    /// The grants of the person, also those of groups.
     #[serde(default)]
     pub grants: Vec<GrantSpec>,
+    /// The groups of the person.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub groups: Vec<DocumentId>,
     /// The entry in `iam` with which a principal names exactly this identity. None: a principal cannot name it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub iam: Option<IamMatch>,

@@ -24,6 +24,15 @@ pub struct WorkspaceStatus {
     /// The last run that somebody has proposed. Drift checks do not count.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub last_run: Option<LastRun>,
+    /// The last apply, if it has failed.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub failed_apply: Option<RunId>,
+    /// The check that has found drift, unless a run was applied since the last check.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub drift: Option<RunId>,
+    /// The first of the drift checks that fail now.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub failed_check: Option<RunId>,
 }
 
 /// The last run of a workspace.

@@ -32,6 +32,9 @@ pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError>
             let bot = if answer.bot { " (a bot)" } else { "" };
             sheet.heading(&format!("{person}{bot}"));
             sheet.row("identity", &inert(&answer.identity));
+            if !answer.groups.is_empty() {
+                sheet.row("groups", &answer.groups.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "));
+            }
             add_rights(&mut sheet, &answer);
         }
         None => {

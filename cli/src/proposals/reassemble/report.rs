@@ -9,6 +9,7 @@ use plangate_core::ids::RunId;
 use plangate_core::overview::{self, Judged};
 use plangate_core::reassembly::Stop;
 use plangate_core::run::Run;
+use plangate_core::run::lifecycle::Status;
 use plangate_core::types::FindingRecord;
 use serde::Serialize;
 
@@ -59,6 +60,9 @@ pub(super) fn explained(findings: &[FindingRecord]) -> Vec<String> {
 #[derive(Debug, Serialize)]
 pub(super) struct Report {
     run: RunId,
+    /// Whether that run holds the lock, so that the corrected proposal would wait behind it.
+    #[serde(skip)]
+    holds_lock: bool,
     /// Whether the last plan is eligible.
     pub(super) passes: bool,
     /// Whether the workspace lets pipelines suggest the variant.
@@ -81,6 +85,7 @@ impl Report {
     pub(super) fn new(run: &Run, variants: Variants) -> Self {
         Self {
             run: run.id.clone(),
+            holds_lock: run.status == Status::AwaitingApproval,
             passes: false,
             suggest: variants == Variants::Suggest,
             reason: None,
@@ -148,7 +153,8 @@ impl Report {
             } else {
                 "commit this change, or repeat the command with `--write`"
             };
-            return console.out(&format!("\nnext: {next}\n"));
+            let cancel = format!(". Free the lock for the new run with `plangate cancel {}`", self.run);
+            return console.out(&format!("\nnext: {next}{}\n", if self.holds_lock { &cancel } else { "" }));
         };
         console.out(&format!("{}\n", console.paint.tone(Tone::Wait, &format!("no variant passes: {reason}"))))?;
         explained(&self.open).iter().try_for_each(|finding| console.out(&format!("  {finding}\n")))?;

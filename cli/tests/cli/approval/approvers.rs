@@ -215,3 +215,22 @@ fn a_list_that_cannot_be_read_is_never_an_empty_one() {
     );
     assert_eq!((said.code, said.err.contains("AccessDeniedException")), (1, true), "{said:?}");
 }
+
+#[test]
+fn several_lists_are_changed_and_signed_together() {
+    let (team, other) = (Team::new(), tempfile::tempdir().unwrap());
+    std::fs::copy(team.folder.path().join("1.json"), other.path().join("1.json")).unwrap();
+    let both = |person: &str, command: &str, more: &[&str]| {
+        let said = team.homes[person].run(
+            None,
+            &[&["approvers", command, other.path().to_str().unwrap(), team.path()], more].concat(),
+            &[],
+        );
+        assert_eq!(said.code, 0, "{said:?}");
+        said.err
+    };
+    both("ana", "change", &["--remove", "ben", "--add", &team.file("cleo")]);
+    both("ana", "sign", &["--yes"]);
+    assert_eq!(both("ben", "sign", &["--yes"]).matches("aws ssm put-parameter").count(), 2);
+    assert_eq!(team.people(), ["ana", "cleo"]);
+}

@@ -100,8 +100,7 @@ pub(crate) async fn decide_with(
         let workspace = row.run.workspace.clone();
         store.prefetch(&[lock_key(&workspace), config_key(DocumentKind::Workspace, workspace.as_str())]).await?;
         let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
-        let distinct =
-            spec.distinct_approver || row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.distinct_approver);
+        let distinct = spec.distinct_approver || row.run.excludes_proposers();
         if let Some(refusal) = refusal(&row.run, caller, &decision, distinct, now).or(verified.err()) {
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(with_approvers(&store, caller, &row.run, refusal).await?.into());
@@ -166,7 +165,9 @@ async fn never_applied(
     policy: &DocumentId,
     now: Timestamp,
 ) -> Result<Option<Refusal>, Error> {
-    let Some(from) = applies_from(store, policy, now).await?.filter(|from| run.plan_expired(*from)) else {
+    let Some(from) =
+        applies_from(store, policy, now).await?.filter(|from| run.keeps_hours() && run.plan_expired(*from))
+    else {
         return Ok(None);
     };
     let expires_at = run.plan.as_ref().map(|plan| plan.expires_at);
@@ -314,7 +315,7 @@ fn refusal(run: &Run, caller: &Caller, decision: &DecisionRecord, distinct: bool
         let message = format!("`{}` is a bot, and only a person may approve", caller.person());
         return Some(Refusal::new(Reason::DistinctApproverRequired, message));
     }
-    let conflict = run.proposer.conflict(caller.person()).filter(|_| distinct && decision.choice == Choice::Approve);
+    let conflict = run.conflict(caller.person()).filter(|_| distinct && decision.choice == Choice::Approve);
     conflict.map(|message| Refusal::new(Reason::DistinctApproverRequired, message))
 }
 

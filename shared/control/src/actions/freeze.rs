@@ -26,9 +26,9 @@ use crate::table::keys::runs_list;
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow, RunRow};
-use crate::waiting::apply_hours::queue_must_wait;
+use crate::waiting::apply_hours::{Admits, queue_admits};
 use crate::waiting::freeze_state::{GlobalFreezeRow, already_frozen};
-use crate::waiting::queue::{grant_to_next, wake, wake_holder};
+use crate::waiting::queue::{QueueEntry, grant_to_next, wake, wake_holder};
 
 /// How many of a workspace's newest runs are resumed when a freeze is lifted. The sweeper resumes the others.
 const RESUMED: usize = 100;
@@ -171,7 +171,14 @@ async fn for_each_workspace<F: Future<Output = Result<(), Error>>>(
 pub(crate) async fn resume(context: &StepContext<'_>, workspace: &WorkspaceId, function: &str) -> Result<bool, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     let lock = LockRow::load(store, workspace).await?;
-    if lock.lock.lock != LockState::Free || queue_must_wait(store, &lock, now).await? {
+    if lock.lock.lock != LockState::Free {
+        return Ok(false);
+    }
+    let may_begin = match queue_admits(store, &lock, now).await? {
+        Admits::Urgent => QueueEntry::first(store, workspace, 1).await?.iter().any(QueueEntry::is_urgent),
+        admits => admits == Admits::All,
+    };
+    if !may_begin {
         return Ok(false);
     }
     let lock = rewrite_lock(store, workspace, Some(&Actor::gate(function)), None, now).await?;

@@ -44,6 +44,26 @@ pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -
     Ok(())
 }
 
+/// Requires that `caller` may propose the run as urgent, if it is. A second person must approve it, so the first has to be known.
+///
+/// # Errors
+/// The caller may not, or the run cannot be urgent.
+pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Proposer) -> Result<(), Refusal> {
+    if request.urgent.is_none() {
+        return Ok(());
+    }
+    let (reason, message) = if !caller.may(Action::Urgent, Some(&request.workspace)) {
+        (Reason::NotPermitted, "an urgent run needs the action `urgent` in a grant, besides `propose`")
+    } else if request.kind != Kind::Applicable {
+        (Reason::InvalidRequest, "a plan-only run waits for no queue and no hours, so it cannot be urgent")
+    } else if caller.is_bot() && (proposer.on_behalf_of.is_none() || proposer.unknown_person) {
+        (Reason::InvalidRequest, "for an urgent run, a bot must name a person with a principal in `on_behalf_of`")
+    } else {
+        return Ok(());
+    };
+    Err(Refusal::new(reason, message))
+}
+
 /// The runs in `after` of a request, if `caller` may name them.
 ///
 /// # Errors
@@ -127,6 +147,10 @@ pub(crate) async fn propose_as(
         let (mut proposer, mut provenance) = (proposer.clone(), provenance.clone());
         let first = repeated(store, request).await?;
         provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
+        if request.urgent.is_some() || request.undo_drift {
+            context.format.require(Feature::Operations)?;
+            (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), request.undo_drift);
+        }
         if request.make_current {
             context.format.require(Feature::Provenance)?;
             require_no_changes(request, first.as_ref())?;
@@ -286,7 +310,8 @@ pub(crate) async fn record(
     };
     let mut chain = ChainRow::fresh(Chain::Run(run.clone()));
     let (proposer, purpose) = (proposer.clone(), purpose.cloned().map(Box::new));
-    chain.append(now, actor, EventKind::RunProposed { kind, bundle: digest, proposer, origin, purpose })?;
+    let urgent = new.urgent().cloned();
+    chain.append(now, actor, EventKind::RunProposed { kind, bundle: digest, proposer, origin, purpose, urgent })?;
     let mut ledger = ChainRow::of_workspace(store, workspace).await?;
     ledger.append(now, actor, EventKind::RunOpened { run: run.clone() })?;
     limits::count_proposal(&mut ledger, &new.proposer, actor)?;

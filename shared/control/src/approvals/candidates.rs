@@ -1,12 +1,13 @@
 //! Who could approve a run. The lists that this reads can lag, so it never decides that an approval counts.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::{Action, GrantSpec};
+use plangate_core::config::group::GroupSpec;
 use plangate_core::config::principal::PrincipalSpec;
 use plangate_core::failure::FailureReason;
-use plangate_core::ids::{Person, WorkspaceId};
+use plangate_core::ids::{DocumentId, Person, WorkspaceId};
 use plangate_core::protocol::receipt::PhaseFailure;
 use plangate_core::run::approvers::{in_words, missing};
 use plangate_core::run::{Run, failure};
@@ -20,9 +21,13 @@ use crate::error::Error;
 use crate::ports::store::Store;
 use crate::table::keys::config_list;
 
-/// The grants of people who have a principal and are no bots.
+/// The people who have a principal and are no bots, and the grants.
 #[derive(Debug)]
-pub struct Candidates(Vec<GrantSpec>);
+pub struct Candidates {
+    people: BTreeSet<Person>,
+    grants: Vec<GrantSpec>,
+    groups: BTreeMap<DocumentId, GroupSpec>,
+}
 
 impl Candidates {
     /// Reads the grants that hold at `now`.
@@ -35,8 +40,9 @@ impl Candidates {
             principals.into_iter().filter(|one| !one.bot).map(|one| one.person).collect();
         people.insert(first_administrator()?);
         let mut grants: Vec<GrantSpec> = specs(store, DocumentKind::Grant).await?;
-        grants.retain(|grant| !grant.has_ended(now) && people.contains(&grant.person));
-        Ok(Self(grants))
+        grants.retain(|grant| !grant.has_ended(now) && grant.actions.contains(&Action::Approve));
+        let groups = documents::groups_in(store, &grants).await?;
+        Ok(Self { people, grants, groups })
     }
 
     /// The people who may approve in a workspace.
@@ -46,8 +52,9 @@ impl Candidates {
     pub async fn of(&self, store: &dyn Store, workspace: &WorkspaceId) -> Result<BTreeSet<Person>, Error> {
         let document = documents::get(store, DocumentKind::Workspace, workspace.as_str()).await?;
         let namespace = document.map(|document| document.namespace).unwrap_or_default();
-        let grants = self.0.iter().filter(|grant| grant.allows_on(Action::Approve, workspace, &namespace));
-        Ok(grants.map(|grant| grant.person.clone()).collect())
+        let grants = self.grants.iter().filter(|grant| grant.allows_on(Action::Approve, workspace, &namespace));
+        let named = grants.flat_map(|grant| grant.people(|id| self.groups.get(id)));
+        Ok(named.filter(|person| self.people.contains(*person)).cloned().collect())
     }
 }
 
@@ -60,7 +67,7 @@ async fn specs<T: DeserializeOwned>(store: &dyn Store, kind: DocumentKind) -> Re
 /// Whether the run would be approved if everybody agreed.
 pub(crate) async fn can_be_approved(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
     let mut people = Candidates::load(store, now).await?.of(store, &run.workspace).await?;
-    let distinct = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.distinct_approver);
+    let distinct = run.excludes_proposers();
     let signers = run.approvers().map(|listed| listed.people());
     people.retain(|person| {
         !(distinct && run.proposer.includes(person)) && signers.as_ref().is_none_or(|all| all.contains(person))

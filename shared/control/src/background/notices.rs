@@ -5,7 +5,7 @@ use plangate_core::audit::EventKind;
 use plangate_core::audit::measure::{Measurement, Metric};
 use plangate_core::digest::Digest;
 use plangate_core::ids::{ChangeId, RunId};
-use plangate_core::run::{Actor, Surface};
+use plangate_core::run::{Actor, Run, Surface};
 use plangate_core::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -61,6 +61,8 @@ pub enum Topic<'a> {
     Drift(&'a RunId),
     /// The lock that remained on the state after the run's apply.
     StateLock(&'a RunId),
+    /// The reminder that the run's plan expires soon.
+    Reminder(&'a RunId),
     /// The end of the run, as a private message to its proposer.
     Proposer(&'a RunId),
     /// A change of the configuration with this digest, from its request for a second person to its end. The same change again has the same
@@ -78,6 +80,7 @@ impl<'a> Topic<'a> {
             | Self::ExternalChange(run)
             | Self::Drift(run)
             | Self::StateLock(run)
+            | Self::Reminder(run)
             | Self::Proposer(run) => Some(run),
             Self::Change(..) => None,
         }
@@ -90,6 +93,7 @@ impl<'a> Topic<'a> {
             Self::Together(run) => notice_key(run.as_str(), "TOGETHER"),
             Self::Drift(run) => notice_key(run.as_str(), "DRIFT"),
             Self::StateLock(run) => notice_key(run.as_str(), "LOCK"),
+            Self::Reminder(run) => notice_key(run.as_str(), "REMINDER"),
             Self::Proposer(run) => notice_key(run.as_str(), "PROPOSER"),
             Self::Change(change, digest) => notice_key(change.as_str(), &digest.hex()),
         }
@@ -131,6 +135,16 @@ pub async fn find(store: &dyn Store, topic: Topic<'_>) -> Result<Option<Notice>,
     let Some(item) = store.get(&topic.key()).await? else { return Ok(None) };
     let stored: StoredNotice = rows::read(&item)?;
     Ok(Some(stored.notice))
+}
+
+/// Whether the plan of a run expires soon, Slack has asked for a decision, and has not reminded yet.
+///
+/// # Errors
+/// The table does not answer, or a notice is corrupt.
+pub async fn needs_reminder(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
+    Ok(run.expires_soon(now)
+        && find(store, Topic::Run(&run.id)).await?.is_some_and(|notice| notice.posted.is_some())
+        && find(store, Topic::Reminder(&run.id)).await?.is_none_or(|notice| notice.shown.is_none()))
 }
 
 /// Takes the lease of a message. `channel` is where a new message will be posted. The caller reads the run or the

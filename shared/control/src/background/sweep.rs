@@ -1,5 +1,5 @@
 //! The sweeper: concludes runs whose execution has ended, resumes runs whose wake-up call was lost, and starts executions that
-//! were never started. It also begins the hours of applies: no other process waits for them.
+//! were never started. It also begins the hours of applies and causes reminders: no other process waits for a time.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,12 +15,13 @@ use tracing::field::Empty;
 
 use crate::actions::cancel::cancel_if_open;
 use crate::actions::freeze::resume;
+use crate::background::notices::needs_reminder;
 use crate::background::open_run_stats::OpenRunStats;
 use crate::configuration::configure::retirement::DELETED;
 use crate::context::StepContext;
 use crate::documents::was_deleted;
 use crate::error::Error;
-use crate::ports::store::{Key, Store};
+use crate::ports::store::{Key, Store, StoreError};
 use crate::ports::tasks::Tasks;
 use crate::ports::workflow::Execution;
 use crate::steps::conclude::conclude;
@@ -233,6 +234,13 @@ async fn sweep_run(
             if let Some(token) = token_of_lost_event(tasks, run, now).await? {
                 workflow.wake(&token).await?;
                 return Ok(SweptRun::Woken);
+            }
+            if needs_reminder(store, run, now).await? {
+                // `notify` follows the table's stream, so the next version of the record wakes it. So does that of another writer.
+                return match store.transact(vec![row.put()?]).await {
+                    Ok(()) | Err(StoreError::Conflict) => Ok(SweptRun::Unchanged),
+                    Err(error) => Err(error.into()),
+                };
             }
             // The run was granted the lock or approved, or a freeze was lifted, or its plan has expired. A wake-up call for a
             // running execution has no effect. Runs that must still wait for the end of a freeze or for the hours are not resumed.

@@ -78,7 +78,8 @@ impl Administrators {
         }
         for document in documents::all(store, DocumentKind::Grant).await? {
             let grant: GrantSpec = parse_spec("a grant", document.spec)?;
-            let administers = grant.actions.contains(&Action::Administer) && found.people.contains(&grant.person);
+            let is_known = grant.person.as_ref().is_some_and(|person| found.people.contains(person));
+            let administers = grant.actions.contains(&Action::Administer) && is_known;
             found.grants.extend(administers.then_some(grant));
         }
         for item in store.partition(ADMINISTRATORS, "", usize::MAX).await? {
@@ -95,12 +96,12 @@ impl Administrators {
 
     /// An administrator, if there is one.
     pub(crate) fn any(&self) -> Option<&Person> {
-        self.grants.first().map(|grant| &grant.person)
+        self.grants.first()?.person.as_ref()
     }
 
     /// Whether somebody else has ended all rights of this administrator.
     pub(crate) fn has_removed(&self, person: &Person, now: Timestamp) -> bool {
-        let administers = |grant: &GrantSpec| grant.person == *person && !grant.has_ended(now);
+        let administers = |grant: &GrantSpec| grant.person.as_ref() == Some(person) && !grant.has_ended(now);
         self.former.contains_key(person) && !self.grants.iter().any(administers)
     }
 
@@ -122,7 +123,9 @@ impl Administrators {
 /// What each person administers with these grants.
 fn administered<'a>(grants: impl Iterator<Item = &'a GrantSpec>) -> BTreeMap<&'a Person, Administered> {
     let mut administered: BTreeMap<&Person, Administered> = BTreeMap::new();
-    grants.for_each(|grant| administered.entry(&grant.person).or_default().add(grant));
+    for (person, grant) in grants.filter_map(|grant| Some((grant.person.as_ref()?, grant))) {
+        administered.entry(person).or_default().add(grant);
+    }
     administered
 }
 
@@ -141,8 +144,8 @@ pub(crate) async fn writes(
     let Some(before) = before.filter(|_| rules.second_person) else { return Ok(Vec::new()) };
     let mut ending: BTreeMap<Person, Administered> = BTreeMap::new();
     let mut add = |grant: GrantSpec| {
-        if grant.actions.contains(&Action::Administer) {
-            ending.entry(grant.person.clone()).or_default().add(&grant);
+        if let Some(person) = grant.person.clone().filter(|_| grant.actions.contains(&Action::Administer)) {
+            ending.entry(person).or_default().add(&grant);
         }
     };
     let mut loaded = None;
@@ -173,7 +176,7 @@ pub(crate) async fn writes(
     };
     let mut writes = Vec::new();
     for (person, administered) in ending {
-        let is_only_one = administrators.grants.iter().all(|grant| grant.person == person);
+        let is_only_one = administrators.grants.iter().all(|grant| grant.person.as_ref() == Some(&person));
         if is_only_one && writer.person() == Some(&person) || !administrators.knows(&person) {
             continue;
         }

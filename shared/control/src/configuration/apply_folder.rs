@@ -134,6 +134,8 @@ impl Folder<'_> {
     ) -> Result<(), Error> {
         let now = self.context.now;
         let mut former_bytes = 0;
+        let kinds: Vec<DocumentKind> = changes.iter().map(|change| change.write.kind).collect();
+        let known = grant_warnings::KnownPeople::load(accepted, &kinds).await?;
         for change in changes {
             let mut result = result(change);
             if let Some(after) = &change.after {
@@ -143,6 +145,7 @@ impl Folder<'_> {
                     Err(error) => return Err(error),
                 }
                 result.warnings.extend(grant_warnings::warnings(accepted, after, now).await?);
+                result.warnings.extend(known.warning(after));
             }
             if let (Some(before), true) = (&change.before, self.request.validate_only) {
                 former_bytes += before.spec.to_string().len();
@@ -153,12 +156,16 @@ impl Folder<'_> {
         if !changes.is_empty() {
             answer.warnings = too_few_approvers::warnings(accepted, None, now).await?;
         }
-        let is_about_people =
-            |change: &DraftChange| matches!(change.write.kind, DocumentKind::Grant | DocumentKind::Principal);
+        let is_about_people = |change: &DraftChange| {
+            matches!(change.write.kind, DocumentKind::Grant | DocumentKind::Principal | DocumentKind::Group)
+        };
         if changes.iter().any(|change| is_about_people(change) && change.before.is_some()) {
             answer
                 .warnings
                 .extend(revocation::warnings(self.context.store, accepted, self.rules, self.caller, now).await?);
+        }
+        if changes.iter().any(|change| change.write.kind == DocumentKind::Principal && change.after.is_none()) {
+            answer.warnings.extend(revocation::remaining_keys(accepted, self.caller).await?);
         }
         if self.request.validate_only {
             self.add_effects(answer, accepted, changes).await?;

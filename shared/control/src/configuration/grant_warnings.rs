@@ -1,16 +1,19 @@
 //! Warnings about grants that give more than people expect, or nothing.
 
+use std::collections::BTreeSet;
+
 use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::{Action, GrantSpec};
-use plangate_core::config::principal::PrincipalSpec;
+use plangate_core::config::group::GroupSpec;
+use plangate_core::config::principal::{IamMatch, PrincipalSpec, SINGLE_SIGN_ON};
 use plangate_core::ids::Person;
 use plangate_core::time::Timestamp;
 use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::access::grants_of;
 use crate::access::namespaces;
+use crate::access::{first_administrator, grants_of};
 use crate::documents;
 use crate::error::Error;
 use crate::ports::store::Store;
@@ -26,13 +29,15 @@ pub async fn warnings(store: &dyn Store, document: &Document, now: Timestamp) ->
             None => Ok(Vec::new()),
         },
         DocumentKind::Principal => {
-            let Some(principal) = spec_of::<PrincipalSpec>(document.spec.clone()).filter(|principal| principal.bot)
-            else {
-                return Ok(Vec::new());
-            };
+            let Some(principal) = spec_of::<PrincipalSpec>(document.spec.clone()) else { return Ok(Vec::new()) };
+            let mut warnings = shared_roles(&principal);
+            if !principal.bot {
+                return Ok(warnings);
+            }
             let grants = grants_of(store, &principal.person, now).await?;
             let administers = grants.iter().any(|grant| grant.spec.actions.contains(&Action::Administer));
-            Ok(administers.then(|| bot_administers(&principal.person)).into_iter().collect())
+            warnings.extend(administers.then(|| bot_administers(&principal.person)));
+            Ok(warnings)
         }
         DocumentKind::Workspace | DocumentKind::Policy | DocumentKind::Group | DocumentKind::Profile => Ok(Vec::new()),
     }
@@ -43,14 +48,17 @@ async fn of_grant(store: &dyn Store, grant: &GrantSpec, now: Timestamp) -> Resul
         return Ok(vec![format!("the grant has ended at {until} and gives no rights")]);
     }
     let mut warnings = Vec::new();
-    if grant.actions.contains(&Action::Administer) && is_bot(store, &grant.person).await? {
-        warnings.push(bot_administers(&grant.person));
+    if let Some(person) = &grant.person
+        && grant.actions.contains(&Action::Administer)
+        && is_bot(store, person).await?
+    {
+        warnings.push(bot_administers(person));
     }
     match &grant.limits {
         Some(limits) if limits.profiles.is_empty() && limits.kinds.contains(&DocumentKind::Workspace) => {
             warnings.push(format!(
-                "`{}` can choose the policy, the approvers and the roles of its workspaces; name `profiles` in `limits` to fix them",
-                grant.person
+                "{} can choose the policy, the approvers and the roles of its workspaces; name `profiles` in `limits` to fix them",
+                grant.holder()
             ));
         }
         Some(_) => {}
@@ -63,6 +71,60 @@ async fn of_grant(store: &dyn Store, grant: &GrantSpec, now: Timestamp) -> Resul
         }
     }
     Ok(warnings)
+}
+
+fn shared_roles(principal: &PrincipalSpec) -> Vec<String> {
+    let shared = principal.iam.iter().filter(|iam| iam.role.starts_with(SINGLE_SIGN_ON) && iam.session.is_none());
+    let warning = |IamMatch { role, .. }: &IamMatch| {
+        format!(
+            "every user of the role `{role}` without a principal acts and is recorded as `{}`; add the person's user name as `session`",
+            principal.person
+        )
+    };
+    shared.map(warning).collect()
+}
+
+/// The people that have a principal, to find misspelt names.
+#[derive(Debug, Default)]
+pub struct KnownPeople(BTreeSet<Person>);
+
+impl KnownPeople {
+    /// Reads the principals if one of these kinds of documents names people.
+    ///
+    /// # Errors
+    /// The table does not answer.
+    pub async fn load(store: &dyn Store, kinds: &[DocumentKind]) -> Result<Self, Error> {
+        if !kinds.iter().any(|kind| matches!(kind, DocumentKind::Grant | DocumentKind::Group)) {
+            return Ok(Self::default());
+        }
+        Self::all(store).await
+    }
+
+    pub(crate) async fn all(store: &dyn Store) -> Result<Self, Error> {
+        let principals = documents::all(store, DocumentKind::Principal).await?;
+        let people = principals.into_iter().filter_map(|one| Some(spec_of::<PrincipalSpec>(one.spec)?.person));
+        Ok(Self(people.chain([first_administrator()?]).collect()))
+    }
+
+    pub(crate) fn has(&self, person: &Person) -> bool {
+        self.0.contains(person)
+    }
+
+    /// The warning about a grant or a group that names people without a principal.
+    #[must_use]
+    pub fn warning(&self, document: &Document) -> Option<String> {
+        const NAMED: usize = 10;
+        let mut people = match document.kind {
+            DocumentKind::Grant => Vec::from_iter(spec_of::<GrantSpec>(document.spec.clone())?.person),
+            DocumentKind::Group => spec_of::<GroupSpec>(document.spec.clone())?.members,
+            _ => return None,
+        };
+        people.retain(|person| !self.has(person));
+        let mut names: Vec<String> = people.iter().take(NAMED).map(|person| format!("`{person}`")).collect();
+        names.extend((people.len() > NAMED).then(|| format!("{} more", people.len() - NAMED)));
+        (!names.is_empty())
+            .then(|| format!("no principal is {}; check the spelling, or add the principal", names.join(", ")))
+    }
 }
 
 fn bot_administers(person: &Person) -> String {

@@ -16,7 +16,7 @@ use plangate_core::ids::WorkspaceId;
 use plangate_core::time::Timestamp;
 use serde::de::DeserializeOwned;
 
-use crate::access::{first_administrator, grants_of, person_of_role};
+use crate::access::{first_administrator, grants_of, groups, person_of_role};
 use crate::documents::live_workspaces::{is_any_live, is_live, live_among};
 use crate::documents::{self, StoredDocument, parse_spec};
 use crate::error::Error;
@@ -38,9 +38,9 @@ pub(crate) async fn effects(
         (Some(DocumentKind::Principal), _) => of_principal(store, before, after, now).await,
         (Some(DocumentKind::Workspace), Some(after)) => of_workspace(store, before, after).await,
         (Some(DocumentKind::Policy), Some(after)) => of_policy(store, before, after).await,
-        (Some(DocumentKind::Grant), Some(after)) => of_grant(store, before, after, now).await,
+        (Some(DocumentKind::Grant), Some(after)) => of_grant(store, readable(before), &spec(after)?, now).await,
         (Some(DocumentKind::Group), Some(after)) if is_any_live(store).await? => {
-            Ok(new_members(&after.id, readable(before).as_ref(), &spec(after)?))
+            of_group(store, before, after, now).await
         }
         // A profile only has an effect when a workspace is written. Deleting documents loosens nothing.
         _ => Ok(Vec::new()),
@@ -84,13 +84,32 @@ async fn of_principal(
     Ok(effects)
 }
 
-async fn of_grant(
+/// The new members, and the rights that they get with the group.
+async fn of_group(
     store: &dyn Store,
     before: Option<&StoredDocument>,
     after: &StoredDocument,
     now: Timestamp,
 ) -> Result<Vec<Effect>, Error> {
-    let grant: GrantSpec = spec(after)?;
+    let mut effects = new_members(&after.id, readable(before).as_ref(), &spec(after)?);
+    if effects.is_empty() {
+        return Ok(effects);
+    }
+    for grant in groups::all_grants(store).await? {
+        if grant.group.as_ref().is_some_and(|group| group.as_str() == after.id) {
+            let rights = of_grant(store, None, &grant, now).await?.into_iter();
+            effects.extend(rights.map(|right| Effect { text: format!("the new members of {}", right.text), ..right }));
+        }
+    }
+    Ok(effects)
+}
+
+async fn of_grant(
+    store: &dyn Store,
+    before: Option<GrantSpec>,
+    grant: &GrantSpec,
+    now: Timestamp,
+) -> Result<Vec<Effect>, Error> {
     if !is_any_live(store).await? {
         return Ok(Vec::new());
     }
@@ -111,7 +130,7 @@ async fn of_grant(
             live.insert(id, (name_of(&workspace)?, workspace.namespace));
         }
     }
-    Ok(new_rights(readable(before).as_ref(), &grant, &Live { any: true, named: live }, now))
+    Ok(new_rights(before.as_ref(), grant, &Live { any: true, named: live }, now))
 }
 
 async fn of_policy(

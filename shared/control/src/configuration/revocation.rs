@@ -1,12 +1,14 @@
 //! Taking rights away. If a change also gives rights and has to wait for a second person, what it takes away is written first.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_approval::PublicKey;
 use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::{Action, GrantSpec, Scope};
 use plangate_core::config::group::GroupSpec;
 use plangate_core::config::principal::PrincipalSpec;
 use plangate_core::time::Timestamp;
+use plangate_core::types::Kind;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -14,11 +16,15 @@ use crate::access::{Caller, may_still_approve, namespaces};
 use crate::configuration::administrators::Administrators;
 use crate::configuration::configure;
 use crate::configuration::document_write::{ConfigurationRules, Content, DocumentWrite, Outcome, Writer};
+use crate::configuration::grant_warnings::KnownPeople;
 use crate::context::StepContext;
 use crate::documents;
 use crate::error::Error;
 use crate::ports::store::{MOST_KEYS, Store};
+use crate::table::keys::run_key;
 use crate::table::rows::RunRow;
+use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::workspace_overview::last_runs;
 
 /// What the old and the new version of a document both allow.
 enum Common {
@@ -98,7 +104,7 @@ async fn of_grants(store: &dyn Store, (before, after): (GrantSpec, GrantSpec)) -
     kept.actions = shared(&before.actions, &after.actions);
     kept.until = before.until.into_iter().chain(after.until).min();
     kept.limits = kept.limits.filter(|_| kept.actions.contains(&Action::Configure));
-    if before.person != after.person || kept.validate().is_err() {
+    if !before.has_holder_of(&after) || kept.validate().is_err() {
         return Ok(Common::Nothing);
     }
     Ok(if kept == before { Common::Everything } else { Common::Part(json!(kept)) })
@@ -156,4 +162,41 @@ pub async fn warnings(
         }
     }
     Ok(warnings.into_iter().collect())
+}
+
+/// The keys of people without a principal in lists of approvers, which plangate cannot change. Only the runner can read a list, so this
+/// goes by the last run and the last apply of each workspace.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn remaining_keys(store: &dyn Store, caller: &Caller) -> Result<Vec<String>, Error> {
+    let known = KnownPeople::all(store).await?;
+    let mut workspaces = documents::workspaces(store).await?;
+    workspaces.retain(|workspace| caller.may(Action::Read, Some(workspace)) || caller.may(Action::Administer, None));
+    let histories = ApplyHistory::load_all(store, &Vec::from_iter(&workspaces)).await?;
+    let last = last_runs(store, &workspaces).await?;
+    let runs: BTreeSet<_> =
+        histories.iter().filter_map(ApplyHistory::latest).chain(last.values().map(|run| &run.id)).collect();
+    // Ids grow with time, so the newest plan of a workspace comes first.
+    let keys: Vec<_> = runs.into_iter().rev().map(run_key).collect();
+    let mut seen = BTreeSet::new();
+    let mut places = BTreeMap::<_, Vec<String>>::new();
+    for keys in keys.chunks(MOST_KEYS) {
+        for RunRow { run, .. } in store.get_all(keys).await?.iter().flatten().flat_map(RunRow::from_item) {
+            if run.kind != Kind::Applicable || run.plan.is_none() || !seen.insert(run.workspace.clone()) {
+                continue;
+            }
+            for one in run.approvers().iter().flat_map(|list| &list.approvers).filter(|one| !known.has(&one.person)) {
+                let key = one.key.parse::<PublicKey>().map(|key| key.fingerprint()).unwrap_or_default();
+                places.entry((one.person.clone(), key)).or_default().push(format!("`{}`", run.workspace_name()));
+            }
+        }
+    }
+    let warning = |((person, key), names): (_, Vec<String>)| {
+        format!(
+            "the key {key} of `{person}` is in the list of approvers of {}, as of the last plan; remove it with `plangate approvers change`",
+            names.join(", ")
+        )
+    };
+    Ok(places.into_iter().map(warning).collect())
 }

@@ -59,7 +59,7 @@ pub async fn warnings(store: &dyn Store, written: Option<&Document>, now: Timest
         };
         let who = |action: Action| -> BTreeSet<&Person> {
             let allows = |grant: &&GrantSpec| grant.allows_on(action, &id, &document.namespace);
-            grants.values().filter(allows).map(|grant| &grant.person).collect()
+            grants.values().filter(allows).flat_map(|grant| grant.people(|id| groups.get(id.as_str()))).collect()
         };
         let (approvers, proposers) = (who(Action::Approve), who(Action::Propose));
         for rule in &policy.approvals {

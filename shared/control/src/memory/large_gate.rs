@@ -146,7 +146,7 @@ pub async fn fill(
         let at = now.minus_seconds(QUEUED).plus_seconds(number);
         let run = Run { queued_as: Some(position), ..like(&queued, &busy, at, number) };
         writes.extend(run_writes(&run, at)?);
-        writes.push(QueueEntry::append(&busy, position, &run.id)?);
+        writes.push(QueueEntry::append(&run, position)?);
         locked(&workflow.executions).insert(run.id.clone(), Execution::Running);
         last_queued = Some(run.id);
     }
@@ -186,7 +186,8 @@ fn run_writes(run: &Run, changed_at: Timestamp) -> Result<Vec<Write>, Error> {
     run.updated_at = changed_at;
     let mut chain = ChainRow::fresh(Chain::Run(run.id.clone()));
     let (kind, bundle, proposer, origin) = (run.kind, run.bundle.digest, run.proposer.clone(), run.origin);
-    let proposed = EventKind::RunProposed { kind, bundle, proposer, origin, purpose: run.purpose.clone() };
+    let proposed =
+        EventKind::RunProposed { kind, bundle, proposer, origin, purpose: run.purpose.clone(), urgent: None };
     chain.append(run.proposed_at, &Actor::gate("api"), proposed)?;
     if run.status.is_terminal() {
         run.ended_at = Some(changed_at);

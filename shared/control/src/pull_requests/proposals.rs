@@ -152,6 +152,8 @@ async fn propose_bundle_of(
         purpose: plan.purpose.as_deref().cloned(),
         make_current: provenance.makes_current,
         rollback: false,
+        undo_drift: false,
+        urgent: None,
         after: after.to_vec(),
     };
     let after = earlier(context, caller, &proposal).await?;

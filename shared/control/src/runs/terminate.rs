@@ -14,7 +14,7 @@ use crate::limits;
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
 use crate::table::keys::{
-    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_entry_key, readers_key, state_tracker_key,
+    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, state_tracker_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
@@ -123,7 +123,7 @@ pub(crate) async fn terminate(
         writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
     }
     if let (Status::Queued, Some(position)) = (before, row.run.queued_as) {
-        writes.push(Write::Delete(queue_entry_key(&workspace, position), 1));
+        writes.push(Write::Delete(queue_key_of(&row.run, position), 1));
     }
     let mut lock_granted = false;
     // Every run that was ever granted the lock has a fence, whatever its record says about its kind now.

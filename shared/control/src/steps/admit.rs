@@ -1,6 +1,6 @@
 //! Step `admit`: an applicable run takes its workspace's lock or a place in its queue, a plan-only run needs neither (`R3`).
 //! While a freeze is active no run is admitted: applicable runs are queued, plan-only runs stay `proposed`. Outside of the hours
-//! of applies, applicable runs are queued too. A run that comes after others stays `proposed` until they have succeeded.
+//! of applies, applicable runs are queued too, unless they are urgent. A run that comes after others stays `proposed` until they have succeeded.
 
 use plangate_core::audit::EventKind;
 use plangate_core::config::DocumentKind;
@@ -21,7 +21,7 @@ use crate::table::keys::{config_key, lock_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{LockRow, RunRow};
-use crate::waiting::apply_hours::{queue_must_wait, run_must_wait};
+use crate::waiting::apply_hours::{Admits, queue_admits, run_must_wait};
 use crate::waiting::earlier_runs::{self, Earlier};
 use crate::waiting::freeze_state::active_freeze;
 use crate::waiting::queue::QueueEntry;
@@ -100,14 +100,17 @@ async fn admit_proposed(
         writes.push(lock.check());
     } else {
         // Without a last position, no run was ever queued.
-        let is_next = lock.lock.tail == 0 || QueueEntry::first(store, &workspace, 1).await?.is_empty();
-        if lock.lock.lock != LockState::Free || !is_next || queue_must_wait(store, &lock, now).await? {
+        let is_urgent = row.run.urgent().is_some();
+        let is_behind = |first: &QueueEntry| is_urgent && !first.is_urgent();
+        let is_next = lock.lock.tail == 0 || QueueEntry::first(store, &workspace, 1).await?.iter().all(is_behind);
+        let is_admitted = |admits| admits == Admits::All || admits == Admits::Urgent && is_urgent;
+        if lock.lock.lock != LockState::Free || !is_next || !is_admitted(queue_admits(store, &lock, now).await?) {
             lock.lock.tail += 1;
             let position = lock.lock.tail;
             row.run.queued_as = Some(position);
             row.run.step(Status::Queued, now)?;
             row.wait_with(token, now);
-            writes.push(QueueEntry::append(&workspace, position, &row.run.id)?);
+            writes.push(QueueEntry::append(&row.run, position)?);
             writes.push(lock.put()?);
             let queued = EventKind::RunQueued { place: position };
             writes.extend(row.put_with_event(store, now, &Actor::gate("admit"), queued).await?);

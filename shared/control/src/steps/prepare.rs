@@ -61,7 +61,7 @@ pub async fn prepare(context: &StepContext<'_>, run: &RunId) -> Result<TaskParam
             return Err(Error::Frozen);
         }
         let policy = documents::stored_policy(&store, &spec.policy).await?;
-        if row.run.kind == Kind::Applicable && apply_hours::are_over(&policy, now)? {
+        if row.run.keeps_hours() && apply_hours::are_over(&policy, now)? {
             return Err(Error::Frozen);
         }
         let (policy, pin_policy) = documents::pin_policy(&store, &policy).await?;

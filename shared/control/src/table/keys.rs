@@ -8,9 +8,9 @@ use plangate_core::config::workspace::StateLocation;
 use plangate_core::digest::Digest;
 use plangate_core::ids::{ChangeId, Person, RequestId, RunId, WorkspaceId};
 use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::Actor;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::purpose::{CommitId, RepositoryName};
+use plangate_core::run::{Actor, Run};
 use plangate_core::time::Timestamp;
 
 use crate::ports::store::Key;
@@ -120,7 +120,18 @@ pub(crate) fn workspace_partition(workspace: &WorkspaceId) -> String {
 /// What the sort keys of queue entries begin with.
 pub(crate) const QUEUE: &str = "Q#";
 
-/// The key of an entry of a workspace's queue.
+/// What those of urgent runs begin with. They sort before all others.
+pub(crate) const URGENT: &str = "Q#-";
+
+/// The key of the entry of a run in its workspace's queue.
+pub(crate) fn queue_key_of(run: &Run, position: u64) -> Key {
+    match run.urgent() {
+        Some(_) => Key::new(workspace_partition(&run.workspace), format!("{URGENT}{position:020}")),
+        None => queue_entry_key(&run.workspace, position),
+    }
+}
+
+/// The key of the entry of a run that is not urgent.
 #[must_use]
 pub fn queue_entry_key(workspace: &WorkspaceId, position: u64) -> Key {
     Key::new(workspace_partition(workspace), format!("{QUEUE}{position:020}"))
@@ -308,6 +319,14 @@ pub(crate) fn forge_identity_key(host: &str, user: u64) -> Key {
 /// The partition with the grants of a person.
 pub(crate) fn grants_partition(person: &Person) -> String {
     format!("GRANTED#{person}")
+}
+
+/// The partition with the grants of all groups. A group has more members than a transaction has items, so they cannot be indexed by member.
+pub(crate) const GROUP_GRANTS: &str = "GRANTED#groups/all";
+
+/// The key of a grant in the partition of its person, or in that of the groups.
+pub(crate) fn grant_key(id: &str, person: Option<&Person>) -> Key {
+    Key::new(person.map_or_else(|| GROUP_GRANTS.to_owned(), grants_partition), id)
 }
 
 /// The partition that lists the documents of a namespace, for grants that name it. The name of a person has no `/`.

@@ -19,7 +19,7 @@ use crate::table::keys::config_key;
 const HOUR: u32 = 3600;
 
 /// Limits applies to these hours of each day, in UTC. The tests begin at 05:00.
-async fn limit(world: &World, from: &str, to: &str) {
+pub(super) async fn limit(world: &World, from: &str, to: &str) {
     let days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
     let hours = json!({ "time_zone": "UTC", "windows": [{ "days": days, "from": from, "to": to }] });
     world.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "apply_hours": hours })).await;

@@ -174,6 +174,8 @@ impl Busy {
             request_id: format!("request-{number}").parse().unwrap(),
             make_current: false,
             rollback: false,
+            undo_drift: false,
+            urgent: None,
             workspace: workspace.clone(),
             kind,
             bundle,

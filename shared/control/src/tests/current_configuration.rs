@@ -21,7 +21,13 @@ use crate::table::rows::RunRow;
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// Proposes a bundle at the second `number`, with further fields of the request.
-async fn proposes(world: &World, person: &str, number: u8, bundle: &str, mut request: Value) -> Result<RunId, Error> {
+pub(super) async fn proposes(
+    world: &World,
+    person: &str,
+    number: u8,
+    bundle: &str,
+    mut request: Value,
+) -> Result<RunId, Error> {
     let (digest, now) = (Digest::of(bundle.as_bytes()), at(number.into()));
     world.objects.replace(&bundle_key(&world.workspace, &digest), bundle.as_bytes());
     let fields = json!({ "request_id": format!("proposal-{number}"), "workspace": world.workspace, "kind": "applicable", "bundle": digest });

@@ -40,11 +40,11 @@ async fn try_lift(world: &World, scope: Option<&WorkspaceId>, id: &str) -> Resul
     lift(&world.context(at(8)), &world.caller("administrator").await, scope, &because(id)).await
 }
 
-async fn frozen(world: &World) {
+pub(super) async fn frozen(world: &World) {
     try_freeze(world, Some(&world.workspace), "freeze-1").await.unwrap();
 }
 
-async fn lifted(world: &World) {
+pub(super) async fn lifted(world: &World) {
     try_lift(world, Some(&world.workspace), "lift-1").await.unwrap();
 }
 

@@ -24,4 +24,5 @@ mod refused_callers;
 mod reviews;
 pub(crate) mod schedule;
 mod state_tracker;
+mod urgent;
 pub(crate) mod world;

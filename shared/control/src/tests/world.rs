@@ -286,6 +286,8 @@ impl World {
             request_id: format!("request-{number}-{}", now.unix_seconds()).parse().unwrap(),
             make_current: false,
             rollback: false,
+            undo_drift: false,
+            urgent: None,
             workspace: self.workspace.clone(),
             kind,
             bundle,

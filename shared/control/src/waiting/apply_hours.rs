@@ -10,7 +10,6 @@ use plangate_core::guardrails::policy::Policy;
 use plangate_core::ids::{DocumentId, WorkspaceId};
 use plangate_core::run::Run;
 use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
 use plangate_wire::ApplyHoursView;
 
 use crate::documents::{find_workspace, stored_policy};
@@ -53,20 +52,31 @@ pub(crate) async fn applies_from(
     Ok(calendar_of(store, policy).await?.and_then(|calendar| calendar.applies_from(now)))
 }
 
-/// Whether a freeze or the hours keep the queue of a workspace waiting. Its lock was read before.
+/// Which queued runs may get the lock.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Admits {
+    All,
+    /// Outside of the hours.
+    Urgent,
+    /// During a freeze.
+    Nothing,
+}
+
+/// Which runs of a workspace's queue a freeze or the hours let through. Its lock was read before.
 ///
 /// A policy that cannot be read keeps no run in the queue: the next run fails with it, and the present one can end.
-pub(crate) async fn queue_must_wait(store: &dyn Store, lock: &LockRow, now: Timestamp) -> Result<bool, Error> {
+pub(crate) async fn queue_admits(store: &dyn Store, lock: &LockRow, now: Timestamp) -> Result<Admits, Error> {
     let policy = readable(find_workspace(store, &lock.lock.workspace).await)?.map(|spec| spec.policy);
     let mut keys = vec![global_freeze_key()];
     keys.extend(policy.as_ref().map(|id| config_key(DocumentKind::Policy, id.as_str())));
     let store = &PrefetchedStore::of(store, &keys).await?;
     if active_freeze(store, lock).await?.is_some() {
-        return Ok(true);
+        return Ok(Admits::Nothing);
     }
-    let Some(policy) = policy else { return Ok(false) };
+    let Some(policy) = policy else { return Ok(Admits::All) };
     let calendar = readable(calendar_of(store, &policy).await)?;
-    Ok(calendar.is_some_and(|calendar| calendar.plans_from(now).is_some()))
+    let is_closed = calendar.is_some_and(|calendar| calendar.plans_from(now).is_some());
+    Ok(if is_closed { Admits::Urgent } else { Admits::All })
 }
 
 /// The same, or nothing if a document is corrupt.
@@ -82,7 +92,7 @@ fn readable<T>(found: Result<Option<T>, Error>) -> Result<Option<T>, Error> {
 
 /// Whether a freeze or the hours keep a run from being started that was admitted or approved. Its workspace's lock was read before.
 pub(crate) async fn must_wait(store: &dyn Store, lock: &LockRow, run: &Run, now: Timestamp) -> Result<bool, Error> {
-    if run.kind == Kind::PlanOnly {
+    if !run.keeps_hours() {
         return Ok(active_freeze(store, lock).await?.is_some());
     }
     let policy = run.pinned.as_ref().map(|pinned| &pinned.spec.policy);

@@ -16,7 +16,7 @@ use crate::waiting::{apply_hours, freeze_state, queue};
 /// The table does not answer, or an item is corrupt.
 pub async fn waiting(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Waiting, Error> {
     let mut waiting = Waiting::default();
-    if matches!(run.status, Status::AwaitingApproval | Status::Approved) {
+    if run.keeps_hours() && matches!(run.status, Status::AwaitingApproval | Status::Approved) {
         waiting.hours = apply_hours::view(store, &run.workspace, now).await?.map(|hours| hours.status());
     }
     if run.status == Status::AwaitingApproval {

@@ -1,4 +1,4 @@
-//! The queue of a workspace: runs that wait for its lock, in the order of their admission.
+//! The queue of a workspace: runs that wait for its lock, in the order of their admission, and urgent ones first.
 
 use plangate_core::audit::EventKind;
 use plangate_core::ids::{RunId, WorkspaceId};
@@ -10,9 +10,9 @@ use plangate_core::time::Timestamp;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, Store, StoreError, Write};
 use crate::ports::workflow::Workflow;
-use crate::table::keys::{QUEUE, queue_entry_key, workspace_partition};
+use crate::table::keys::{QUEUE, URGENT, queue_key_of, workspace_partition};
 use crate::table::rows::{LockRow, RunRow, read, write};
-use crate::waiting::apply_hours::queue_must_wait;
+use crate::waiting::apply_hours::{Admits, queue_admits};
 
 /// An entry of a workspace's queue in the table.
 #[derive(Debug, Clone)]
@@ -37,8 +37,17 @@ impl QueueEntry {
     }
 
     /// The write that adds `run` to the queue.
-    pub(crate) fn append(workspace: &WorkspaceId, position: u64, run: &RunId) -> Result<Write, Error> {
-        Ok(Write::Put(Item::new(queue_entry_key(workspace, position), write("a queue entry", run)?)))
+    pub(crate) fn append(run: &Run, position: u64) -> Result<Write, Error> {
+        Ok(Write::Put(Item::new(queue_key_of(run, position), write("a queue entry", &run.id)?)))
+    }
+
+    pub(crate) fn is_urgent(&self) -> bool {
+        self.key.sk.starts_with(URGENT)
+    }
+
+    /// Whether its run may get the lock.
+    pub(crate) fn is_admitted(&self, admits: Admits) -> bool {
+        admits == Admits::All || admits == Admits::Urgent && self.is_urgent()
     }
 
     fn delete(&self) -> Write {
@@ -75,7 +84,7 @@ pub async fn count(store: &dyn Store, lock: &Lock, run: Option<&Run>) -> Result<
 /// How many entries without a queued run are removed at once, because a transaction has a limit.
 const REMOVED: usize = 20;
 
-/// Grants the lock to the first queued run, or frees it: during a freeze and outside of the hours of applies no run is admitted.
+/// Grants the lock to the first queued run, or frees it: during a freeze no run is admitted, and outside of the hours of applies only an urgent one.
 /// The queue continues when the freeze is lifted, or when the sweeper finds that the hours have begun. The caller has read
 /// `lock` and writes it in the same transaction.
 ///
@@ -93,13 +102,16 @@ pub(crate) async fn grant_to_next(
     }
     let workspace = lock.lock.workspace.clone();
     let mut queue = QueueEntry::first(store, &workspace, REMOVED).await?;
-    if queue.is_empty() || queue_must_wait(store, lock, now).await? {
+    let admits = if queue.is_empty() { Admits::Nothing } else { queue_admits(store, lock, now).await? };
+    queue.retain(|entry| entry.is_admitted(admits));
+    if queue.is_empty() {
         lock.lock.lock = LockState::Free;
         return Ok(Vec::new());
     }
     let mut next = first_queued(store, &queue).await?;
     if next.is_none() && queue.len() == REMOVED {
         queue = QueueEntry::first(store, &workspace, usize::MAX).await?;
+        queue.retain(|entry| entry.is_admitted(admits));
         next = first_queued(store, &queue).await?;
     }
     let skipped = next.as_ref().map_or(queue.len(), |(position, _)| *position);

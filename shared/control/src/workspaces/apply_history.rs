@@ -158,6 +158,8 @@ impl ApplyHistory {
         let is_same =
             |one: &Apply| one.bundle == run.bundle.digest || commit.is_some() && one.commit.as_ref() == commit;
         run.is_rollback()
+            // The urgent run has overtaken this one, which would undo the fix.
+            || latest.urgent().is_some() && run.urgent().is_none() && run.first_proposed_at() <= latest.proposed_at
             || self.stored.reserved_for.is_some() && run.commit() != latest.commit()
             || run.repeats().is_some_and(|first| first.since <= latest.first_proposed_at())
             || self.stored.applies.iter().any(is_same)

@@ -1,4 +1,4 @@
-//! What a list of workspaces shows besides their documents: lock, freezes and last run. The number of reads grows with the workspaces, a
+//! What a list of workspaces shows besides their documents: lock, freezes, last run, failed apply and drift. The number of reads grows with the workspaces, a
 //! hundred at a time, and not with their runs.
 
 use std::collections::BTreeMap;
@@ -14,9 +14,11 @@ use serde::de::DeserializeOwned;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
-use crate::table::keys::{chain_head_key, lock_key, state_tracker_key};
-use crate::table::rows::{self, ChainRow};
+use crate::table::keys::{apply_history_key, chain_head_key, drift_key, lock_key, run_key, state_tracker_key};
+use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
+use crate::workspaces::apply_history::ApplyHistory;
+use plangate_core::run::drift::Drift;
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
 const LAST_RUN: &str = "last_run";
@@ -39,8 +41,10 @@ pub async fn statuses(
     let gate_is_frozen = GlobalFreezeRow::load(store).await?.freeze.frozen.is_some();
     let locks = read(store, workspaces, lock_key).await?;
     let last_runs = last_runs(store, workspaces).await?;
+    let mut problems = problems(store, workspaces).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
+        let Problems { failed_apply, drift, failed_check } = problems.remove(workspace).unwrap_or_default();
         let lock = match locks.get(workspace).map(rows::read::<Lock>) {
             Some(Ok(lock)) => lock,
             None => Lock::fresh(workspace.clone()),
@@ -60,10 +64,55 @@ pub async fn statuses(
             run,
             frozen: own.into_iter().chain(gate_is_frozen.then_some(FreezeScope::Gate)).collect(),
             last_run: last_runs.get(workspace).cloned(),
+            failed_apply,
+            drift,
+            failed_check,
         };
         found.insert(workspace.clone(), status);
     }
     Ok(found)
+}
+
+/// The runs that show what is wrong in a workspace.
+#[derive(Default)]
+struct Problems {
+    failed_apply: Option<RunId>,
+    drift: Option<RunId>,
+    failed_check: Option<RunId>,
+}
+
+/// The problems of workspaces. Records of runs are read only where there may be one.
+async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTreeMap<WorkspaceId, Problems>, Error> {
+    let (trackers, histories, drifts) = futures_util::future::try_join3(
+        read(store, workspaces, state_tracker_key),
+        read(store, workspaces, apply_history_key),
+        read(store, workspaces, drift_key),
+    )
+    .await?;
+    let mut suspects = Vec::new();
+    for workspace in workspaces {
+        let current = trackers.get(workspace).and_then(parsed::<StateTracker>).and_then(|tracker| tracker.applied);
+        let history = ApplyHistory::of(histories.get(workspace), current).unwrap_or_default();
+        let drift = drifts.get(workspace).and_then(parsed::<Drift>);
+        let has_finding = drift.as_ref().is_some_and(|drift| drift.finding.is_some());
+        let latest = history.latest().filter(|latest| has_finding || history.current.as_ref() != Some(*latest));
+        suspects.push((workspace, latest.cloned(), drift));
+    }
+    let applies: Vec<RunId> = suspects.iter().filter_map(|(_, latest, _)| latest.clone()).collect();
+    let applies = read(store, &applies, run_key).await?;
+    let problems = suspects.into_iter().map(|(workspace, latest, drift)| {
+        let latest = latest.and_then(|run| RunRow::from_item(applies.get(&run)?).ok()).map(|row| row.run);
+        let applied_at = latest.as_ref().filter(|run| run.status == Status::Applied).and_then(|run| run.ended_at);
+        let (looked_at, finding, failing) =
+            drift.map_or((None, None, None), |one| (one.looked_at, one.finding, one.failing));
+        let problems = Problems {
+            failed_apply: latest.filter(|run| run.status == Status::Failed).map(|run| run.id),
+            drift: finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run),
+            failed_check: failing.map(|failing| failing.run),
+        };
+        (workspace.clone(), problems)
+    });
+    Ok(problems.collect())
 }
 
 /// The last run of each workspace that has one.

@@ -71,6 +71,9 @@ pub enum EventKind {
         /// Why the run was proposed, if the proposal says so.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         purpose: Option<Box<Purpose>>,
+        /// The reason, if the run is urgent.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        urgent: Option<crate::purpose::Message>,
     },
     /// The run waits, because another run holds the workspace's lock or because of a freeze.
     RunQueued {

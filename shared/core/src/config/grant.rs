@@ -1,4 +1,4 @@
-//! Grants: the actions that a person may take, and in which workspaces.
+//! Grants: the actions that a person or the members of a group may take, and in which workspaces.
 
 use std::collections::BTreeSet;
 
@@ -6,6 +6,7 @@ use schemars::{JsonSchema, json_schema};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize};
 
+use crate::config::group::GroupSpec;
 use crate::config::{DocumentKind, SpecError, plain, require};
 use crate::ids::{DocumentId, Person, WorkspaceId};
 use crate::pattern::Pattern;
@@ -31,6 +32,8 @@ pub enum Action {
     Propose,
     /// Propose runs that destroy everything. It needs [`Self::Propose`] too.
     Destroy,
+    /// Propose urgent runs, which come first and ignore the hours of applies. It needs [`Self::Propose`] too.
+    Urgent,
     /// Approve and reject runs (`R45`).
     Approve,
     /// Change configuration.
@@ -57,7 +60,7 @@ pub enum Star {
     Star,
 }
 
-/// The `spec` of a grant document: what a person may do, and where; at most 65536 bytes.
+/// The `spec` of a grant document: what a person or the members of a group may do, and where; at most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "grant.v1", title = "A grant")]
@@ -73,9 +76,21 @@ pub enum Star {
     schema::has_items("workspaces"),
     schema::has_items("namespaces"),
 ], "properties": { "limits": { "type": "null" } } }))]
+#[schemars(extend("oneOf" = [
+    { "required": ["person"], "properties": { "person": { "type": "string" }, "group": { "type": "null" } } },
+    { "required": ["group"], "properties": {
+        "group": { "type": "string" },
+        "person": { "type": "null" },
+        "actions": { "items": { "not": { "enum": ["administer", "configure"] } } },
+    } },
+]))]
 pub struct GrantSpec {
-    /// The person.
-    pub person: Person,
+    /// The person, unless the grant is for a group.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub person: Option<Person>,
+    /// The group whose members have the rights. It cannot have `administer` or `configure`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub group: Option<DocumentId>,
     /// The workspaces. `*` is every workspace, and the documents that belong to none.
     #[serde(default)]
     #[schemars(length(max = 200))]
@@ -85,7 +100,7 @@ pub struct GrantSpec {
     #[schemars(length(max = MOST_NAMESPACES), inner(length(max = 128), pattern(schema::LINE)), extend("uniqueItems" = true))]
     pub namespaces: Vec<String>,
     /// The actions.
-    #[schemars(length(min = 1, max = 8))]
+    #[schemars(length(min = 1, max = 9))]
     pub actions: Vec<Action>,
     /// The last day of the grant in UTC, or the time at which it ends. Without it, the grant has no end.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "time_or_last_day")]
@@ -128,6 +143,11 @@ impl GrantSpec {
     /// # Errors
     /// A list is empty or too long, or the limits do not fit the actions.
     pub fn validate(&self) -> Result<(), SpecError> {
+        require("person", self.person.is_some() != self.group.is_some(), "is set, or else `group`, and not both")?;
+        // The rule of the second person remembers each administrator by name.
+        let changes_rules = self.actions.iter().any(|action| matches!(action, Action::Administer | Action::Configure));
+        let rule = "of a group are neither `administer` nor `configure`: give these to each person";
+        require("actions", self.group.is_none() || !changes_rules, rule)?;
         let least = usize::from(self.namespaces.is_empty());
         require("workspaces", (least..=200).contains(&self.workspaces.len()), "has 1 to 200 entries")?;
         let namespaces: BTreeSet<&String> = self.namespaces.iter().collect();
@@ -135,7 +155,7 @@ impl GrantSpec {
         require("namespaces", namespaces.len() == self.namespaces.len(), "names each namespace once")?;
         let is_name = |name: &&String| plain(name, 128);
         require("namespaces", namespaces.iter().all(is_name), "has names of 1 to 128 characters")?;
-        require("actions", (1..=8).contains(&self.actions.len()), "has 1 to 8 entries")?;
+        require("actions", (1..=9).contains(&self.actions.len()), "has 1 to 9 entries")?;
         let configures = self.actions.contains(&Action::Configure);
         let Some(limits) = &self.limits else {
             return require("limits", !configures, "is needed by the action `configure`");
@@ -143,6 +163,29 @@ impl GrantSpec {
         require("limits", configures, "is only for the action `configure`")?;
         require("workspaces", self.workspaces.is_empty(), "is empty if the grant has `configure`: use `namespaces`")?;
         limits.validate()
+    }
+
+    /// The person, or the members of the group, which `find` looks up.
+    pub fn people<'a>(&'a self, find: impl FnOnce(&DocumentId) -> Option<&'a GroupSpec>) -> &'a [Person] {
+        match &self.group {
+            Some(group) => find(group).map_or(&[], |group| &group.members),
+            None => self.person.as_slice(),
+        }
+    }
+
+    /// The person or the group, for messages.
+    #[must_use]
+    pub fn holder(&self) -> String {
+        match (&self.person, &self.group) {
+            (Some(person), _) => format!("`{person}`"),
+            (None, group) => format!("the group `{}`", group.as_ref().map_or("", DocumentId::as_str)),
+        }
+    }
+
+    /// Whether both grants are for the same person, or for the same group.
+    #[must_use]
+    pub fn has_holder_of(&self, other: &Self) -> bool {
+        (&self.person, &self.group) == (&other.person, &other.group)
     }
 
     /// Whether the grant has ended.
@@ -233,6 +276,20 @@ mod tests {
         assert!(of(serde_json::json!({ "workspaces": ["*"] })).allows_in_namespace(Action::Propose, "payments"));
         let star = of(serde_json::json!({ "namespaces": ["*"] }));
         assert!(!star.allows_in_namespace(Action::Propose, "payments"), "a namespace can have this name");
+    }
+
+    #[test]
+    fn a_grant_names_a_person_or_a_group_and_no_group_administers() {
+        let invalid = |person: Option<&str>, group: Option<&str>, action: &str| {
+            let spec =
+                serde_json::json!({ "person": person, "group": group, "workspaces": ["*"], "actions": [action] });
+            grant(spec).unwrap().validate().err().map(|error| error.field)
+        };
+        assert_eq!(invalid(None, Some("team"), "urgent"), None);
+        assert_eq!(invalid(None, None, "read"), Some("person"));
+        assert_eq!(invalid(Some("ana"), Some("team"), "read"), Some("person"));
+        assert_eq!(invalid(None, Some("team"), "administer"), Some("actions"));
+        assert_eq!(invalid(None, Some("team"), "configure"), Some("actions"));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Groups: people whose approval a policy can ask for. A group gives its members no rights.
+//! Groups: people that a grant or a policy can name.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -6,14 +6,13 @@ use serde::{Deserialize, Serialize};
 use crate::config::{SpecError, require};
 use crate::ids::Person;
 
-/// The `spec` of a group document: people whose approval a policy can ask for; at most 65536 bytes. A group gives no
-/// rights.
+/// The `spec` of a group document: people that a grant or a policy can name; at most 65536 bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "group.v1", title = "A group")]
 pub struct GroupSpec {
     /// The people.
-    #[schemars(length(max = 200))]
+    #[schemars(length(max = 1000))]
     pub members: Vec<Person>,
 }
 
@@ -23,6 +22,6 @@ impl GroupSpec {
     /// # Errors
     /// The list is too long.
     pub fn validate(&self) -> Result<(), SpecError> {
-        require("members", self.members.len() <= 200, "has at most 200 entries")
+        require("members", self.members.len() <= 1000, "has at most 1000 entries")
     }
 }

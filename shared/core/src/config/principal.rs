@@ -7,6 +7,9 @@ use crate::config::{SpecError, require, slack_id};
 use crate::ids::Person;
 use crate::schema;
 
+/// The beginning of the names of roles whose sessions IAM Identity Center names.
+pub const SINGLE_SIGN_ON: &str = "AWSReservedSSO_";
+
 /// An IAM identity, as it appears in a request.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -61,7 +64,8 @@ pub struct ForgeMatch {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "principal.v1", title = "A principal")]
 #[schemars(extend("anyOf" = [
-    { "properties": { "iam": { "minItems": 1 } } },
+    schema::has_items("iam"),
+    schema::has_items("slack"),
     schema::has_items("forge"),
 ]))]
 #[schemars(extend("if" = schema::all_true(&["bot"])))]
@@ -72,7 +76,8 @@ pub struct PrincipalSpec {
     /// Whether this is a bot. A bot may name the person on whose behalf it proposes.
     #[serde(default)]
     pub bot: bool,
-    /// The IAM identities. Authors of pull requests who never use plangate themselves need none.
+    /// The IAM identities. People who only use Slack or pull requests need none.
+    #[serde(default)]
     #[schemars(length(max = 20))]
     pub iam: Vec<IamMatch>,
     /// The Slack users. A bot has none.
@@ -93,7 +98,8 @@ impl PrincipalSpec {
     pub fn validate(&self) -> Result<(), SpecError> {
         require("person", self.person != Person::gate(), "is not `plangate`, which is the gate itself")?;
         require("iam", self.iam.len() <= 20, "has at most 20 entries")?;
-        require("iam", !(self.iam.is_empty() && self.forge.is_empty()), "has 1 to 20 entries, or `forge` has one")?;
+        let is_empty = self.iam.is_empty() && self.slack.is_empty() && self.forge.is_empty();
+        require("iam", !is_empty, "has 1 to 20 entries, or `slack` or `forge` has one")?;
         for each in &self.iam {
             let account = each.account.len() == 12 && each.account.bytes().all(|b| b.is_ascii_digit());
             require("iam.account", account, "has twelve digits")?;
@@ -103,7 +109,7 @@ impl PrincipalSpec {
             };
             require("iam.role", name(&each.role), "is a role's name without its path")?;
             require("iam.session", each.session.as_deref().is_none_or(name), "is a session's name")?;
-            let pinned = each.session.is_none() || each.role.starts_with("AWSReservedSSO_");
+            let pinned = each.session.is_none() || each.role.starts_with(SINGLE_SIGN_ON);
             require("iam.session", pinned, "is only for roles of IAM Identity Center, `AWSReservedSSO_...`")?;
             let id = |text: &str| (16..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric());
             require("iam.role_id", each.role_id.as_deref().is_none_or(id), "is a role's unique id")?;
@@ -155,7 +161,7 @@ mod tests {
             PrincipalSpec { bot, slack, ..ana("ana", None) }
         };
         principal("T024BE7LD", "U024BE7LH", false).validate().unwrap();
-        principal("E024BE7LD", "W024BE7LH", false).validate().unwrap();
+        PrincipalSpec { iam: Vec::new(), ..principal("E024BE7LD", "W024BE7LH", false) }.validate().unwrap();
         assert_eq!(principal("T024BE7LD", "U024BE7LH", true).validate().unwrap_err().field, "slack");
         for (team, user, field) in [
             ("acme", "U024BE7LH", "slack.team"),

@@ -14,7 +14,7 @@ use crate::protocol::approvers::ApproversSummary;
 use crate::run::Run;
 use crate::run::approvers::in_words;
 use crate::run::lifecycle::Status;
-use crate::run::purpose::Purpose;
+use crate::run::purpose::{Message, Purpose};
 use crate::time::Timestamp;
 use crate::types::Kind;
 
@@ -69,7 +69,9 @@ pub struct Waiting {
 /// where, who and why, and what a decision means. Each surface adds the name of the workspace, and whether it shows everything.
 #[must_use]
 pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], waiting: Waiting) -> Vec<Fact> {
-    let mut facts = dangers(run, overview, findings);
+    let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
+    let mut facts = Vec::from_iter(run.urgent().map(urgent));
+    facts.extend(dangers(run, overview, findings));
     facts.extend(provenance(run));
     if let Some(overview) = overview {
         facts.extend(overview.common_updates().into_iter().map(|text| Fact::new("changes", text, Weight::Plain)));
@@ -143,7 +145,8 @@ fn provenance(run: &Run) -> Vec<Fact> {
             (Some(by), status) => (format!("{status}, and rejected by {by} before"), Weight::Danger),
             (None, status) => (status.to_string(), Weight::Notice),
         };
-        facts.push(Fact::new("repeats", format!("{}: {end}", first.run), weight));
+        let aim = if run.undoes_drift() { "; this run undoes drift" } else { "" };
+        facts.push(Fact::new("repeats", format!("{}: {end}{aim}", first.run), weight));
     }
     let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
     if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {

@@ -1,11 +1,12 @@
 //! Where a run comes from: by its provenance, or else by the claims in its purpose.
 
 use crate::guardrails::Reason;
-use crate::purpose::{CommitId, PullRequestId};
+use crate::purpose::{CommitId, Message, PullRequestId};
 use crate::run::Run;
 use crate::run::lifecycle::Status;
 use crate::run::provenance::{PullRequestSource, RepeatedRun};
 use crate::time::Timestamp;
+use crate::types::Kind;
 
 /// How long the forge's answer about an approved run counts, in seconds.
 const VERIFIED_SECONDS: u32 = 120;
@@ -75,6 +76,30 @@ impl Run {
     pub fn is_rollback(&self) -> bool {
         self.provenance.as_ref().is_some_and(|provenance| provenance.rollback)
             || self.findings().iter().any(|finding| finding.reason == Reason::Rollback.code())
+    }
+
+    /// The reason, if the run is urgent.
+    #[must_use]
+    pub fn urgent(&self) -> Option<&Message> {
+        self.provenance.as_ref()?.urgent.as_ref()
+    }
+
+    /// Whether the hours of applies hold for the run.
+    #[must_use]
+    pub fn keeps_hours(&self) -> bool {
+        self.kind == Kind::Applicable && self.urgent().is_none()
+    }
+
+    /// Whether the run was proposed to undo drift.
+    #[must_use]
+    pub fn undoes_drift(&self) -> bool {
+        self.provenance.as_ref().is_some_and(|provenance| provenance.undoes_drift)
+    }
+
+    /// Whether the run was proposed as an exception from routine work, which is never approved automatically.
+    #[must_use]
+    pub fn is_exception(&self) -> bool {
+        self.provenance.as_ref().is_some_and(|one| one.urgent.is_some() || one.rollback || one.undoes_drift)
     }
 
     /// Whether the run is approved, and its forge has to be asked again before the apply.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::{Person, RunId};
 use crate::projection::PlanDifference;
-use crate::purpose::{CommitId, PullRequestId};
+use crate::purpose::{CommitId, Message, PullRequestId};
 use crate::run::lifecycle::Status;
 use crate::time::Timestamp;
 
@@ -25,6 +25,12 @@ pub struct Provenance {
     /// Whether the proposal, or a run that it repeats, is known to be older than the current configuration.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub rollback: bool,
+    /// Whether the run applies the current configuration again, to undo drift.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub undoes_drift: bool,
+    /// The reason, if the run was proposed as urgent. It then comes first in the queue, and ignores the hours of applies.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub urgent: Option<Message>,
 }
 
 /// The pull request of a run, as its forge describes it.

@@ -158,7 +158,7 @@ impl Library {
                 Some(workspace) => grant.allows_on(action, &workspace.id, workspace.namespace),
                 None => grant.allows(action, None),
             };
-            place_of(&grant.person) == Some(person) && !grant.has_ended(now()) && allows
+            grant.person.as_ref().and_then(place_of) == Some(person) && !grant.has_ended(now()) && allows
         })
     }
 

@@ -56,7 +56,7 @@ impl Configuration {
     }
 
     fn has_rights(&self, documents: &Documents, person: &Person) -> bool {
-        self.library.grants(documents).any(|grant| grant.person == *person)
+        self.library.grants(documents).any(|grant| grant.person.as_ref() == Some(person))
     }
 
     fn compare_principals(

@@ -15,7 +15,7 @@ use plangate_core::config::loosening::{
 use plangate_core::config::principal::PrincipalSpec;
 use plangate_core::config::workspace::WorkspaceSpec;
 use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{DocumentId, Person, WorkspaceId};
+use plangate_core::ids::{DocumentId, WorkspaceId};
 use plangate_core::time::Timestamp;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -34,8 +34,8 @@ struct Comparison<'a> {
     workspaces: BTreeMap<WorkspaceId, (String, String)>,
     /// The workspaces that keep their policy, by its id.
     users: BTreeMap<DocumentId, BTreeMap<WorkspaceId, String>>,
-    /// The grants of each person afterwards.
-    grants: BTreeMap<Person, Vec<GrantSpec>>,
+    /// The grants of each person and group afterwards.
+    grants: BTreeMap<String, Vec<GrantSpec>>,
     now: Timestamp,
 }
 
@@ -96,7 +96,7 @@ impl<'a> Comparison<'a> {
         }
         for document in all(after, DocumentKind::Grant).await? {
             if let Some(grant) = spec::<GrantSpec>(Some(&document.spec)) {
-                grants.entry(grant.person.clone()).or_default().push(grant);
+                grants.entry(grant.holder()).or_default().push(grant);
             }
         }
         Ok(Self { before: Draft::of(before), after, workspaces, users, grants, now })
@@ -138,7 +138,7 @@ impl<'a> Comparison<'a> {
     fn of_grant(&self, before: Option<&GrantSpec>, after: Option<&GrantSpec>) -> Vec<Effect> {
         let new = after.map(|after| new_rights(before, after, &self.named(after), self.now));
         let ended = before.map(|before| {
-            let grants = self.grants.get(&before.person).map(Vec::as_slice).unwrap_or_default();
+            let grants = self.grants.get(&before.holder()).map(Vec::as_slice).unwrap_or_default();
             ended_rights(before, grants, &self.named(before), self.now)
         });
         new.into_iter().chain(ended).flatten().collect()

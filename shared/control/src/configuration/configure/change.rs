@@ -105,6 +105,9 @@ impl Change {
         if self.after.is_none() || self.before().into_iter().chain(&self.after).any(StoredDocument::is_managed) {
             format.require(Feature::ManagedDocuments)?;
         }
+        if self.after.iter().any(|after| after.kind == DocumentKind::Principal && after.spec.get("iam").is_none()) {
+            format.require(Feature::SlackOnly)?;
+        }
         let (Some(after), Some(shapes)) = (&self.after, Shapes::back_to(Release::of_format(format)).last()) else {
             return Ok(());
         };

@@ -1,5 +1,7 @@
 //! What still uses a document that somebody wants to delete.
 
+use std::collections::BTreeSet;
+
 use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::GrantSpec;
 use plangate_core::config::principal::PrincipalSpec;
@@ -8,10 +10,12 @@ use plangate_wire::Reason;
 use serde::Serialize;
 use serde_json::Value;
 
+use crate::access::groups;
 use crate::documents::{StoredDocument, all, parse_spec};
 use crate::error::{Error, Refusal};
-use crate::ports::store::Store;
-use crate::table::keys::grants_partition;
+use crate::ports::store::{Item, Store};
+use crate::table::keys::{GROUP_GRANTS, grants_partition};
+use crate::table::rows;
 
 /// How many users a message names.
 const NAMED: usize = 5;
@@ -31,6 +35,10 @@ pub(super) struct User {
 impl User {
     pub(super) fn run(id: &RunId) -> Self {
         Self { kind: "run", id: id.to_string(), name: id.to_string() }
+    }
+
+    fn named(kind: DocumentKind, id: String) -> Self {
+        Self { kind: kind.as_str(), name: id.clone(), id }
     }
 
     fn document(document: &StoredDocument) -> Self {
@@ -65,8 +73,12 @@ pub(super) async fn check_document(store: &dyn Store, document: &StoredDocument)
         }
         DocumentKind::Group => {
             let rules = |spec: &Value| spec.get("approvals").and_then(Value::as_array).cloned().unwrap_or_default();
-            find(store, DocumentKind::Policy, |user| rules(&user.spec).iter().any(|rule| names(rule, "/group", id)))
-                .await?
+            let asks = |user: &StoredDocument| rules(&user.spec).iter().any(|rule| names(rule, "/group", id));
+            let mut users = find(store, DocumentKind::Policy, asks).await?;
+            let grants = store.partition(GROUP_GRANTS, "", usize::MAX).await?.into_iter();
+            let is_user = |item: &Item| rows::read::<Value>(item).is_ok_and(|grant| names(&grant, "/group", id));
+            users.extend(grants.filter(is_user).map(|item| User::named(DocumentKind::Grant, item.key.sk)));
+            users
         }
         DocumentKind::Profile => {
             let is_of = |user: &StoredDocument| user.profile.as_ref().is_some_and(|used| used.profile.as_str() == id);
@@ -100,8 +112,8 @@ fn allows_profile(grant: &Value, id: &str) -> bool {
         .is_some_and(|limits| limits.profiles.iter().map(DocumentId::as_str).any(|profile| profile == id))
 }
 
-/// The grants of the principal's person, unless another principal is this person too. A later person with the same name would get these
-/// grants.
+/// The grants of the principal's person and the groups that give it rights, unless another principal is this person too. A later person with the same name would get these
+/// rights.
 async fn grants_of_principal(store: &dyn Store, principal: &StoredDocument) -> Result<Vec<User>, Error> {
     let spec: PrincipalSpec = parse_spec("a principal", principal.spec.clone())?;
     let person = spec.person.as_str();
@@ -110,6 +122,8 @@ async fn grants_of_principal(store: &dyn Store, principal: &StoredDocument) -> R
         return Ok(Vec::new());
     }
     let grants = store.partition(&grants_partition(&spec.person), "", usize::MAX).await?;
-    let user = |id: String| User { kind: DocumentKind::Grant.as_str(), name: id.clone(), id };
-    Ok(grants.into_iter().map(|item| user(item.key.sk)).collect())
+    let groups: BTreeSet<_> =
+        groups::grants_of(store, &spec.person).await?.into_iter().filter_map(|grant| grant.group).collect();
+    let groups = groups.iter().map(|id| User::named(DocumentKind::Group, id.to_string()));
+    Ok(grants.into_iter().map(|item| User::named(DocumentKind::Grant, item.key.sk)).chain(groups).collect())
 }

@@ -19,8 +19,8 @@ use crate::configuration::configure::spec::{Spec, parsed};
 use crate::configuration::configure::{in_use, reservations, retirement};
 use crate::documents::{list_workspace, parse_spec};
 use crate::error::{Error, Refusal};
-use crate::ports::store::{Key, Store, Write};
-use crate::table::keys::{config_key, grants_partition, state_value};
+use crate::ports::store::{Store, Write};
+use crate::table::keys::{config_key, grant_key, state_value};
 
 /// The writes for a document that becomes `spec`.
 pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -> Result<Vec<Write>, Error> {
@@ -43,6 +43,9 @@ pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -
         }
         Spec::Grant(new) => {
             let mut writes = access::grant_writes(store, id, parsed(before).as_ref(), new).await?;
+            if let Some(group) = &new.group {
+                writes.push(exists(store, DocumentKind::Group, group.as_str()).await?);
+            }
             let profiles: BTreeSet<&str> =
                 new.limits.iter().flat_map(|limits| &limits.profiles).map(DocumentId::as_str).collect();
             for profile in profiles {
@@ -82,7 +85,7 @@ pub(super) async fn of_deletion(
         }
         DocumentKind::Grant => {
             let spec: GrantSpec = parse_spec("a grant", spec)?;
-            let key = Key::new(grants_partition(&spec.person), id);
+            let key = grant_key(id, spec.person.as_ref());
             Ok(store.get(&key).await?.map(|item| Write::Delete(key, item.version)).into_iter().collect())
         }
         DocumentKind::Principal => {

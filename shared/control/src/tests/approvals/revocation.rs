@@ -1,6 +1,7 @@
 //! People leave, and lose rights.
 
 use plangate_core::config::DocumentKind;
+use plangate_core::config::grant::Action;
 use plangate_core::failure::FailureReason;
 use plangate_core::run::Choice;
 use plangate_core::types::Kind;
@@ -8,6 +9,7 @@ use plangate_wire::{ChangeChoice, ChangeDecisionRequest, DocumentDelete};
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant};
 
+use crate::access::{Caller, identify_slack};
 use crate::configuration::document_write::ConfigurationRules;
 use crate::configuration::{apply_folder, change_document, held_changes, revocation};
 use crate::documents::get;
@@ -59,6 +61,39 @@ async fn an_approval_lapses_with_the_grant_or_the_identity_of_any_approver() {
         assert!(world.authorize(&run, at(9)).await.is_err());
         assert_eq!(world.check_ended(&run).await.failure.unwrap().reason, FailureReason::ApprovalsLapsed);
     }
+}
+
+#[tokio::test]
+async fn a_member_has_the_rights_of_the_group_until_leaving_it() {
+    let world = World::new().await;
+    let slack = json!([{ "team": "T123", "user": "U123" }]);
+    world.put(DocumentKind::Principal, "dora", json!({ "person": "dora", "slack": slack })).await;
+    world.put(DocumentKind::Group, "team", json!({ "members": ["bob", "dora"] })).await;
+    world
+        .put(DocumentKind::Grant, "bob", json!({ "group": "team", "namespaces": ["default"], "actions": ["approve"] }))
+        .await;
+    delete(&world, DocumentKind::Grant, "cleo").await;
+    let may = |caller: Caller| caller.may(Action::Approve, Some(&world.workspace));
+    assert!(may(identify_slack(&world, "T123", "U123", at(1)).await.unwrap()) && !may(world.caller("cleo").await));
+
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&run).await;
+    let named = crate::documents::approvers(&world, &world.run(&run).await, at(7)).await.unwrap();
+    assert_eq!(json!(named), json!(["bob", "dora"]));
+    world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+    for (kind, id, user) in
+        [(DocumentKind::Group, "team", "the grant `bob`"), (DocumentKind::Principal, "bob", "the group `team`")]
+    {
+        let (etag, caller) = (get(&world, kind, id).await.unwrap().unwrap().etag, world.caller("administrator").await);
+        let request =
+            DocumentDelete { etag, request_id: format!("in-use-{id}").parse().unwrap(), validate_only: false };
+        let refused =
+            change_document::delete(&world.context(at(8)), &RULES, &caller, kind, id, &request).await.unwrap_err();
+        assert!(refused.to_string().contains(user), "{refused}");
+    }
+    world.put(DocumentKind::Group, "team", json!({ "members": ["dora"] })).await;
+    assert!(world.authorize(&run, at(9)).await.is_err());
+    assert_eq!(world.check_ended(&run).await.failure.unwrap().reason, FailureReason::ApprovalsLapsed);
 }
 
 #[tokio::test]

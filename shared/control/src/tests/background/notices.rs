@@ -7,7 +7,9 @@ use plangate_core::ids::RunId;
 use plangate_core::types::Kind;
 
 use crate::background::notices::{Lease, LeasedNotice, Topic, acquire, find, record_failure, release};
+use crate::background::sweep::sweep;
 use crate::error::Error;
+use crate::table::rows::RunRow;
 use crate::tests::world::{Faults, World, at};
 
 fn lease(by: &str, now: u32) -> Lease<'_> {
@@ -94,4 +96,28 @@ async fn a_failure_recorded_by_whoever_died_at_once_is_not_recorded_twice() {
         release(&world, held, problem, at(101)).await.unwrap();
         assert_eq!(failures(&world.chain(Chain::Run(run)).await), ["timeout"]);
     }
+}
+
+#[tokio::test]
+async fn the_sweeper_writes_a_run_again_until_slack_has_reminded_of_its_plan() {
+    let world = World::new().await;
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&run).await;
+    let is_written = async |seconds: u32| {
+        let before = RunRow::load(&world, &run).await.unwrap();
+        sweep(&world.context(at(seconds)), &world.tasks).await.unwrap();
+        let after = RunRow::load(&world, &run).await.unwrap();
+        assert_eq!((after.run, after.token), (before.run, before.token));
+        after.version > before.version
+    };
+    let post = async |topic| {
+        let mut leased = acquire(&world, topic, "C1", Lease { by: "notify", at: at(6), seconds: 60 }).await.unwrap();
+        (leased.notice.posted, leased.notice.shown) = (Some("1.2".to_owned()), Some(Digest::of(b"message")));
+        release(&world, leased, None, at(6)).await.unwrap();
+    };
+    assert!(!is_written(3000).await, "Slack has no message about the run");
+    post(Topic::Run(&run)).await;
+    assert_eq!([is_written(2600).await, is_written(2800).await, is_written(4000).await], [false, true, false]);
+    post(Topic::Reminder(&run)).await;
+    assert!(!is_written(3000).await);
 }

@@ -235,3 +235,25 @@ async fn nobody_becomes_somebody_else_by_losing_an_identity() {
         "the session `eve` of the role `AWSReservedSSO_ops` in the account 111122223333 acts as `team`, because it belongs to nobody else any more"
     );
 }
+
+#[tokio::test]
+async fn a_new_member_waits_with_the_rights_of_the_group_and_so_does_a_grant_for_another_group() {
+    let world = World::new().await;
+    let members = |members: &[&str]| Some(json!({ "members": members }));
+    let grant = |group: &str| {
+        Some(json!({ "group": group, "workspaces": [world.workspace], "actions": ["propose", "urgent"] }))
+    };
+    world.at_once(Group, "on-call", members(&["ana", "bob"])).await;
+    world.at_once(Group, "everybody", members(&["ana", "bob", "cleo"])).await;
+    world.at_once(Grant, "night", grant("on-call")).await;
+    world.applied_run(1).await;
+    let effects = world.waits(Group, "on-call", members(&["ana", "bob", "cleo"])).await;
+    assert!(effects.starts_with("`cleo` can use the grants"), "{effects}");
+    assert!(
+        effects
+            .ends_with("the new members of the group `on-call` can propose runs and propose urgent runs in `payments`"),
+        "{effects}"
+    );
+    assert!(world.waits(Grant, "night", grant("everybody")).await.starts_with("the group `everybody` can"));
+    world.at_once(Group, "on-call", members(&["ana"])).await;
+}

@@ -73,7 +73,7 @@ pub fn new_members(id: &str, before: Option<&GroupSpec>, after: &GroupSpec) -> V
     if new.is_empty() {
         return Vec::new();
     }
-    let text = format!("{} can give the approvals of the group `{id}`", listed(&new));
+    let text = format!("{} can use the grants and give the approvals of the group `{id}`", listed(&new));
     vec![Effect { kind: EffectKind::WeakerPolicy, workspace: None, text }]
 }
 

@@ -9,9 +9,10 @@ use crate::ids::WorkspaceId;
 use crate::time::Timestamp;
 
 /// The actions with which people change infrastructure or configuration. Reading loosens nothing.
-const CONTROL: [(Action, &str); 5] = [
+const CONTROL: [(Action, &str); 6] = [
     (Action::Propose, "propose runs"),
     (Action::Destroy, "propose to destroy everything"),
+    (Action::Urgent, "propose urgent runs"),
     (Action::Approve, "approve runs"),
     (Action::Administer, "change the configuration"),
     (Action::Configure, "change the configuration within limits"),
@@ -57,11 +58,11 @@ impl Area<'_> {
 /// taken back.
 #[must_use]
 pub fn new_rights(before: Option<&GrantSpec>, after: &GrantSpec, live: &Live, now: Timestamp) -> Vec<Effect> {
-    let GrantSpec { person, until, limits, .. } = after;
+    let GrantSpec { until, limits, .. } = after;
     if after.has_ended(now) {
         return Vec::new();
     }
-    let before = before.filter(|before| before.person == *person && !before.has_ended(now));
+    let before = before.filter(|before| before.has_holder_of(after) && !before.has_ended(now));
     let has = |action: Action, area: &Area<'_>| {
         before.is_some_and(|grant| {
             grant.actions.contains(&action)
@@ -74,7 +75,7 @@ pub fn new_rights(before: Option<&GrantSpec>, after: &GrantSpec, live: &Live, no
     let effect = |(workspace, rights)| Effect {
         kind: EffectKind::NewRight,
         workspace,
-        text: format!("`{person}` can {rights}{end}"),
+        text: format!("{} can {rights}{end}", after.holder()),
     };
     rights_without(after, live, has).into_iter().map(effect).collect()
 }
@@ -86,13 +87,13 @@ pub fn ended_rights(before: &GrantSpec, after: &[GrantSpec], live: &Live, now: T
         return Vec::new();
     }
     let has = |action: Action, area: &Area<'_>| {
-        let gives = |grant: &GrantSpec| grant.person == before.person && grant.actions.contains(&action);
+        let gives = |grant: &GrantSpec| grant.has_holder_of(before) && grant.actions.contains(&action);
         after.iter().any(|grant| gives(grant) && !grant.has_ended(now) && area.is_covered_by(grant))
     };
     let effect = |(workspace, rights)| Effect {
         kind: EffectKind::EndedRight,
         workspace,
-        text: format!("`{}` can no longer {rights}", before.person),
+        text: format!("{} can no longer {rights}", before.holder()),
     };
     rights_without(before, live, has).into_iter().map(effect).collect()
 }

@@ -76,8 +76,11 @@ impl ApplyProgress {
         let named = self.stages.keys().map(String::as_str).filter(|address| !half.contains(address));
         let (failed, done): (Vec<&str>, Vec<&str>) =
             named.partition(|address| self.stages.get(*address) == Some(&Stage::Unfinished));
-        let lines = [("done", done), ("failed", failed), ("not begun", not_begun)];
-        let mut text: String = lines.iter().map(|(label, all)| format!("{label:<10} {}\n", list(all))).collect();
+        // A condition or an output fails after the change of its resource is complete.
+        let failed =
+            if failed.is_empty() { "no change of a resource; see the error".to_owned() } else { list(&failed) };
+        let lines = [("done", list(&done)), ("failed", failed), ("not begun", list(&not_begun))];
+        let mut text: String = lines.iter().map(|(label, all)| format!("{label:<10} {all}\n")).collect();
         if !half.is_empty() {
             text += &format!("destroyed and not created again: {}\n", list(&Vec::from_iter(half)));
         }

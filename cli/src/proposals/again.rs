@@ -1,11 +1,11 @@
-//! `plangate propose --again RUN`
+//! Proposes an ended run again: `propose --again`, `rollback` and `drift`.
 
 use http::Method;
 use plangate_core::ids::RunId;
-use plangate_core::run::Run;
 use plangate_core::run::purpose::{Message, Purpose};
+use plangate_core::run::{Origin, Run};
 use plangate_core::types::Kind;
-use plangate_wire::{BundleAnswer, BundleRequest, ProposeRequest, RunsAnswer};
+use plangate_wire::{BundleAnswer, BundleRequest, ProposeRequest, RunView, RunsAnswer};
 
 use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};
@@ -16,7 +16,7 @@ use crate::format::{inert, moment};
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 
-/// The proposal of an ended run, for another run: the same configuration and values, kind, options and purpose.
+/// The request of `propose --again`.
 ///
 /// # Errors
 /// The run has not ended, or its bundle was deleted.
@@ -29,7 +29,25 @@ pub(super) fn request(
 ) -> Result<ProposeRequest, CliError> {
     let id = &find(api, console, Some(run), Candidates::Newest)?;
     let view = api.run(id)?;
-    let run = view.run;
+    let request = repetition(api, &view, message)?;
+    if let Some(later) = applied_after(api, &view.run) {
+        console.note(&format!("note: {later} was applied after {id} was proposed, so this plan can undo its changes"));
+    }
+    Ok(ProposeRequest {
+        kind: if args.make_current { Kind::Applicable } else { request.kind },
+        make_current: args.make_current,
+        origin: args.origin.into(),
+        on_behalf_of: args.on_behalf_of.clone(),
+        ..request
+    })
+}
+
+/// The proposal of an ended run, for another run: the same configuration and values, kind, options and purpose.
+///
+/// # Errors
+/// The run has not ended, or its bundle was deleted.
+pub(super) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>) -> Result<ProposeRequest, CliError> {
+    let (run, id) = (view.run.clone(), &view.run.id);
     if !run.status.is_terminal() {
         let status = run.status;
         return Err(CliError::Usage(format!(
@@ -39,29 +57,28 @@ pub(super) fn request(
     let bundle = BundleRequest { workspace: run.workspace.clone(), digest: run.bundle.digest, bytes: run.bundle.bytes };
     let stored: BundleAnswer = api.send(&Method::POST, &["v1", "bundles"], &bundle, RetryPolicy::Idempotent)?;
     if !stored.present {
-        let why = match view.bundle_purged {
+        let why = match &view.bundle_purged {
             Some(purged) => format!("was purged at {}: {}", moment(purged.at), inert(&purged.reason)),
             None => "is not stored any more".to_owned(),
         };
         let next = "check out its commit and propose the folder";
         return Err(CliError::Usage(format!("the configuration of {id} {why}; {next}")));
     }
-    if let Some(later) = applied_after(api, &run) {
-        console.note(&format!("note: {later} was applied after {id} was proposed, so this plan can undo its changes"));
-    }
     let former = run.purpose.map(|purpose| *purpose).unwrap_or_default();
     let purpose = Purpose { message: message.or(former.message), ..former };
     Ok(ProposeRequest {
         request_id: random_ids::request_id()?,
         workspace: run.workspace,
-        kind: if args.make_current { Kind::Applicable } else { run.kind },
-        make_current: args.make_current,
+        kind: run.kind,
+        make_current: false,
         rollback: false,
+        undo_drift: false,
+        urgent: None,
         after: Vec::new(),
         bundle: run.bundle.digest,
-        origin: args.origin.into(),
+        origin: Origin::Person,
         derived_from: Some(run.id),
-        on_behalf_of: args.on_behalf_of.clone(),
+        on_behalf_of: None,
         options: run.options,
         purpose: (!purpose.is_empty()).then_some(purpose),
     })

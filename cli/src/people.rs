@@ -1,0 +1,6 @@
+//! `plangate people`
+
+mod identity_store;
+pub(crate) mod import;
+pub(crate) mod remove;
+mod slack_users;

@@ -1,0 +1,141 @@
+//! `plangate status`: all workspaces at a glance. It reads lists, so the number of requests does not grow with each workspace.
+
+mod entries;
+mod order;
+
+use std::path::Path;
+
+use plangate_core::config::grant::Action;
+use plangate_core::run::lifecycle::Status;
+use plangate_page::{StatusEntry, StatusPage, StatusSection};
+use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer};
+use serde::Serialize;
+
+use self::entries::{Entry, Reader};
+use crate::api::Api;
+use crate::api::configuration::workspaces_with_status;
+use crate::clock;
+use crate::error::CliError;
+use crate::exit::Exit;
+use crate::format::{count, inert};
+use crate::output::console::Console;
+use crate::output::sheet::Sheet;
+use crate::output::style::Tone;
+use crate::runs::change::write_html;
+use crate::runs::run_list::{self, RunFilter};
+
+/// How many runs in progress are listed, besides all that wait for approval. A queue alone can have a thousand.
+const IN_PROGRESS: usize = 200;
+/// How many ended runs the page has.
+const RECENT: usize = 50;
+/// The most columns that names of workspaces push the texts aside.
+const NAME_WIDTH: usize = 24;
+
+const WAITING: &str = "Waits for you";
+const PROBLEMS: &str = "Needs attention";
+const OPEN: &str = "In progress";
+
+/// The output with `--json`.
+#[derive(Serialize)]
+struct Overview {
+    workspaces: usize,
+    waiting: Vec<Entry>,
+    problems: Vec<Entry>,
+    open: Vec<Entry>,
+    /// Whether `open` has all runs in progress.
+    complete: bool,
+}
+
+/// Shows what waits for the caller, what runs, and what is wrong.
+///
+/// # Errors
+/// The API refuses or does not respond, or the page cannot be written.
+pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> Result<Exit, CliError> {
+    let me: WhoamiAnswer = api.get(&["v1", "whoami"], &[])?;
+    let workspaces = workspaces_with_status(api)?;
+    let undecided = runs(api, |status| status == Status::AwaitingApproval, usize::MAX)?.runs;
+    let moving = runs(api, |status| status != Status::AwaitingApproval && !status.is_terminal(), IN_PROGRESS)?;
+    let reader = Reader::new(&me, &workspaces, clock::now()?);
+
+    let (mine, others): (Vec<_>, Vec<_>) = undecided.iter().partition(|view| reader.can_approve(&view.run));
+    let mut waiting: Vec<Entry> = mine.into_iter().map(|view| reader.run(view, "approve")).collect();
+    if me.grants.iter().any(|grant| grant.actions.contains(&Action::Administer)) {
+        match api.get::<ChangesAnswer>(&["v1", "configuration", "changes"], &[]) {
+            Ok(answer) => waiting.extend(answer.changes.iter().filter_map(|change| reader.change(change))),
+            Err(error) if error.is(Reason::NoSuchRoute) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    let open = others.into_iter().map(|view| reader.run(view, "show"));
+    let overview = Overview {
+        workspaces: workspaces.len(),
+        waiting,
+        problems: reader.problems(undecided.iter().chain(&moving.runs).map(|view| &view.run.id).collect()),
+        open: open.chain(moving.runs.iter().map(|view| reader.run(view, "watch"))).collect(),
+        complete: moving.cursor.is_none(),
+    };
+    match html {
+        Some(file) => {
+            let recent: Vec<Entry> =
+                runs(api, Status::is_terminal, RECENT)?.runs.iter().map(|view| reader.run(view, "show")).collect();
+            let order = order::entries(&workspaces, reader.now);
+            let sections = vec![
+                section("waiting", WAITING, &overview.waiting),
+                section("problems", PROBLEMS, &overview.problems),
+                section("open", OPEN, &overview.open),
+                section("recent", "Recent runs", &recent),
+                section("order", "Workspaces in order", &order),
+            ];
+            let (summary, name) =
+                (overview.summary(), me.person.as_ref().map_or(me.identity.as_str(), |person| person.as_str()));
+            let page = StatusPage { summary: &summary, reader: name, at: reader.now, sections };
+            write_html(console, file, &page.html(), &format!("the status: {summary}"))?;
+        }
+        None if console.json => console.out_json(&overview)?,
+        None => console.out(&overview.text(console))?,
+    }
+    Ok(Exit::Success)
+}
+
+fn runs(api: &Api<'_>, is_wanted: impl Fn(Status) -> bool, most: usize) -> Result<RunsAnswer, CliError> {
+    let statuses = Status::ALL.iter().filter(|status| is_wanted(**status)).map(|status| status.as_str().to_owned());
+    run_list::list(api, &RunFilter { statuses: statuses.collect(), ..RunFilter::default() }, most)
+}
+
+fn section<'a>(id: &'static str, heading: &'static str, entries: &'a [Entry]) -> StatusSection<'a> {
+    let entries = entries.iter().map(|one| StatusEntry { name: &one.name, text: &one.text, next: one.next.as_deref() });
+    StatusSection { id, heading, entries: entries.collect() }
+}
+
+impl Overview {
+    fn summary(&self) -> String {
+        format!(
+            "{}: {} for you to decide, {}, {}{} in progress",
+            count(self.workspaces as u64, "workspace"),
+            self.waiting.len(),
+            count(self.problems.len() as u64, "problem"),
+            if self.complete { "" } else { "more than " },
+            count(self.open.len() as u64, "run")
+        )
+    }
+
+    fn text(&self, console: &Console) -> String {
+        let sections = [
+            (WAITING, &self.waiting, Tone::Wait),
+            (PROBLEMS, &self.problems, Tone::Bad),
+            (OPEN, &self.open, Tone::Strong),
+        ];
+        let names = sections.iter().flat_map(|(_, entries, _)| *entries).map(|one| one.name.chars().count());
+        let mut sheet = Sheet::new(console.paint, names.max().unwrap_or(0).min(NAME_WIDTH) + 1);
+        for (heading, entries, tone) in sections.into_iter().filter(|(_, entries, _)| !entries.is_empty()) {
+            let heading = sheet.tone(tone, heading);
+            sheet.heading(&heading);
+            for entry in entries {
+                sheet.row(&inert(&entry.name), &inert(&entry.text));
+                entry.next.iter().for_each(|next| sheet.row("", &format!("next: {}", inert(next))));
+            }
+        }
+        sheet.heading(&self.summary());
+        sheet.into_text()
+    }
+}

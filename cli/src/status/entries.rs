@@ -1,0 +1,184 @@
+//! The entries of the status: runs, changes of the configuration, and problems of workspaces, each with its next step.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_core::config::grant::Action;
+use plangate_core::ids::RunId;
+use plangate_core::run::Run;
+use plangate_core::run::approvers::in_words;
+use plangate_core::run::lifecycle::Status;
+use plangate_core::time::Timestamp;
+use plangate_wire::{ChangeStatus, ChangeView, Document, FreezeScope, RunView, WhoamiAnswer};
+use serde::Serialize;
+
+use crate::format::{age, count, shell_word, short_moment};
+use crate::runs::run_table::size;
+
+/// One line of the status. Its texts are not escaped yet.
+#[derive(Debug, Serialize)]
+pub(super) struct Entry {
+    /// The name of the workspace, or what else it is about.
+    pub(super) name: String,
+    /// A stable word: the status of a run, or the kind of a problem.
+    pub(super) state: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) run: Option<RunId>,
+    pub(super) text: String,
+    /// The command for the next step.
+    pub(super) next: Option<String>,
+}
+
+/// The name of a workspace.
+pub(super) fn name_of(workspace: &Document) -> &str {
+    workspace.spec.get("name").and_then(|name| name.as_str()).unwrap_or(&workspace.id)
+}
+
+/// The caller, and the workspaces that the caller may read.
+pub(super) struct Reader<'a> {
+    me: &'a WhoamiAnswer,
+    workspaces: BTreeMap<&'a str, &'a Document>,
+    pub(super) now: Timestamp,
+}
+
+impl<'a> Reader<'a> {
+    pub(super) fn new(me: &'a WhoamiAnswer, workspaces: &'a [Document], now: Timestamp) -> Self {
+        Self { me, workspaces: workspaces.iter().map(|one| (one.id.as_str(), one)).collect(), now }
+    }
+
+    /// Whether the caller's approval would bring a waiting run further.
+    pub(super) fn can_approve(&self, run: &Run) -> bool {
+        let (Some(me), Some(workspace)) = (&self.me.person, self.workspaces.get(run.workspace.as_str())) else {
+            return false;
+        };
+        let is_distinct =
+            run.excludes_proposers() || workspace.spec.get("distinct_approver").is_none_or(|value| value != false);
+        let is_excluded =
+            self.me.bot || is_distinct && run.proposer.includes(me) || run.agreed().any(|name| name == me.as_str());
+        let is_missing = run.missing_approvals().is_none_or(|missing| {
+            missing.iter().any(|one| one.group.as_ref().is_none_or(|group| self.me.groups.contains(group)))
+        });
+        self.me.grants.iter().any(|grant| grant.allows_on(Action::Approve, &run.workspace, &workspace.namespace))
+            && run.approvers().is_none_or(|listed| listed.people().contains(me))
+            && is_missing
+            && !is_excluded
+    }
+
+    /// A run, with the command `verb` as its next step.
+    pub(super) fn run(&self, view: &RunView, verb: &str) -> Entry {
+        let run = &view.run;
+        let proposer = run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person);
+        let mut parts = vec![run.status.as_str().replace('_', " ")];
+        parts.extend(run.failure.as_ref().map(|failure| failure.reason.code().to_owned()));
+        parts.extend(run.projection.is_some().then(|| size(run)));
+        let ago = age(run.proposed_at.seconds_until(self.now));
+        parts.push(if run.looks_for_drift() {
+            format!("drift check {ago} ago")
+        } else {
+            format!("by {proposer} {ago} ago")
+        });
+        parts.extend(
+            view.apply_hours
+                .and_then(|hours| hours.plans_from)
+                .map(|from| format!("waits until {}", short_moment(from, self.now))),
+        );
+        parts.extend(
+            (!view.missing_approvals.is_empty()).then(|| format!("needs {}", in_words(&view.missing_approvals))),
+        );
+        let plan = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval);
+        parts.extend(plan.map(|plan| format!("expires in {}", age(self.now.seconds_until(plan.expires_at)))));
+        let why = run.urgent().or_else(|| run.purpose.as_ref()?.message.as_ref());
+        let why = why.map(|message| format!(": {}", message.subject())).unwrap_or_default();
+        Entry {
+            name: self
+                .workspaces
+                .get(run.workspace.as_str())
+                .map_or(run.workspace_name(), |one| name_of(one))
+                .to_owned(),
+            state: run.status.as_str(),
+            run: Some(run.id.clone()),
+            text: format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", ")),
+            next: Some(format!("plangate {verb} {}", run.id)),
+        }
+    }
+
+    /// A change of the configuration, if it waits for a second person and is not the caller's.
+    pub(super) fn change(&self, change: &ChangeView) -> Option<Entry> {
+        let me = self.me.person.as_ref();
+        let is_own = change.by.person() == me || change.on_behalf_of.as_ref() == me;
+        (change.status == ChangeStatus::Waiting && !is_own).then(|| Entry {
+            name: "configuration".to_owned(),
+            state: "change-waiting",
+            run: None,
+            text: format!("{} by {}", count(change.documents.len() as u64, "changed document"), change.by.name()),
+            next: Some(format!("plangate config accept {}", change.id)),
+        })
+    }
+
+    /// The problems of all workspaces, by their names. A lock is none if one of the `listed` runs holds it.
+    pub(super) fn problems(&self, listed: BTreeSet<&RunId>) -> Vec<Entry> {
+        let mut found: Vec<Entry> = self.workspaces.values().flat_map(|one| problems_of(one, &listed)).collect();
+        found.sort_by(|one, other| one.name.cmp(&other.name));
+        let mut statuses = self.workspaces.values().filter_map(|one| one.status.as_ref());
+        let gate = statuses.any(|status| status.frozen.contains(&FreezeScope::Gate)).then(|| Entry {
+            name: "all workspaces".to_owned(),
+            state: "frozen",
+            run: None,
+            text: "frozen; `plangate gate` has the reason".to_owned(),
+            next: Some("plangate unfreeze --gate --reason TEXT".to_owned()),
+        });
+        gate.into_iter().chain(found).collect()
+    }
+}
+
+fn problems_of(workspace: &Document, listed: &BTreeSet<&RunId>) -> Vec<Entry> {
+    let name = name_of(workspace);
+    // A command would take a name that begins with a hyphen for an option.
+    let word = shell_word(if name.starts_with('-') { &workspace.id } else { name });
+    let details = format!("workspace get {word}");
+    let mut found = Vec::new();
+    let mut add = |state, run: Option<&RunId>, text: String, next: &str| {
+        found.push(Entry {
+            name: name.to_owned(),
+            state,
+            run: run.cloned(),
+            text,
+            next: Some(format!("plangate {next}")),
+        });
+    };
+    let Some(status) = &workspace.status else {
+        add("unknown", None, "the status is unknown".to_owned(), &details);
+        return found;
+    };
+    let is_quarantined = status.lock == "quarantined";
+    match &status.run {
+        Some(run) if is_quarantined => {
+            add("quarantined", Some(run), format!("locked, because the result of {run} is unknown"), &details)
+        }
+        Some(run) if !listed.contains(run) => add("locked", Some(run), format!("locked by {run}"), &details),
+        _ => {}
+    }
+    if status.frozen.contains(&FreezeScope::Workspace) {
+        add(
+            "frozen",
+            None,
+            format!("frozen; `plangate {details}` has the reason"),
+            &format!("unfreeze {word} --reason TEXT"),
+        );
+    }
+    if let Some(run) = status.failed_apply.as_ref().filter(|_| !is_quarantined) {
+        let text = format!("the last apply has failed; propose a correction, or use `plangate rollback {word}`");
+        add("apply-failed", Some(run), text, &format!("show {run}"));
+    }
+    let last = status.last_run.as_ref().filter(|last| last.status == Status::Failed);
+    if let Some(run) = last.map(|last| &last.id).filter(|run| status.failed_apply.as_ref() != Some(*run)) {
+        add("failed", Some(run), "the last run has failed".to_owned(), &format!("show {run}"));
+    }
+    if let Some(run) = &status.drift {
+        let text = format!("has drifted, see `plangate show {run}`; `plangate drift accept {word}` keeps the drift");
+        add("drifted", Some(run), text, &format!("drift undo {word}"));
+    }
+    if let Some(run) = &status.failed_check {
+        add("drift-check-failed", Some(run), "drift checks fail".to_owned(), &format!("show {run}"));
+    }
+    found
+}

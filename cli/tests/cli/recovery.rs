@@ -1,0 +1,59 @@
+//! The run to which `plangate rollback` returns.
+
+use plangate_core::digest::Digest;
+use plangate_core::ids::RunId;
+use plangate_core::run::Run;
+use plangate_core::run::lifecycle::Status;
+use serde_json::{Value, json};
+
+use crate::gate::{Gate, ok};
+use crate::runs::{now, run, workspace_id};
+
+/// The run that was proposed as `number`, got the lock as `fence`, and has applied a bundle.
+fn applied(number: u8, fence: u64, bundle: &str) -> Run {
+    let mut run = Run { id: RunId::new(now().plus_seconds(number.into()), [0; 10]), fence, ..run(Status::Applied) };
+    run.bundle.digest = Digest::of(bundle.as_bytes());
+    run
+}
+
+/// The proposal of a rollback after these runs, or the error.
+fn rollback(runs: &[Run], arguments: &[&str]) -> Result<Value, String> {
+    let runs: Vec<Run> = runs.iter().rev().cloned().collect();
+    let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {
+        ("GET", "/v1/runs") => ok(&json!({ "runs": runs })),
+        ("POST", "/v1/bundles") => ok(&json!({ "present": true })),
+        ("POST", "/v1/runs") => ok(&json!({ "run": run(Status::Proposed) })),
+        (_, path) => ok(&json!({ "run": runs.iter().find(|run| path.ends_with(run.id.as_str())) })),
+    });
+    let said = gate.run(&[&["rollback", workspace_id().as_str()], arguments].concat());
+    gate.seen_at("POST", "/v1/runs").first().map(|request| request.json()).ok_or(said.err)
+}
+
+#[test]
+fn the_default_is_the_last_good_configuration_in_the_order_of_the_applies() {
+    let failed = Run { status: Status::Failed, ..applied(3, 3, "c") };
+    let unapplied = Run { apply: None, ..failed.clone() };
+    let mut replacing = applied(1, 1, "a");
+    replacing.options.replace.push("a.b".to_owned());
+    for (runs, expected) in [
+        (vec![replacing, applied(2, 2, "b"), applied(3, 3, "b")], 0),
+        (vec![applied(1, 1, "a"), applied(2, 2, "b"), failed], 1),
+        (vec![applied(1, 1, "a"), applied(2, 2, "b"), unapplied], 0),
+        (vec![applied(1, 1, "a"), applied(2, 3, "overtaken"), applied(3, 2, "urgent")], 2),
+    ] {
+        let (request, run) = (rollback(&runs, &[]).unwrap(), &runs[expected]);
+        assert_eq!((&request["derived_from"], &request["bundle"]), (&json!(run.id), &json!(run.bundle.digest)));
+        assert_eq!((&request["rollback"], request.get("options")), (&json!(true), None));
+    }
+}
+
+#[test]
+fn without_a_safe_default_the_run_must_be_named_and_applied() {
+    let back = Run { provenance: serde_json::from_value(json!({ "rollback": true })).unwrap(), ..applied(3, 3, "a") };
+    let rejected = Run { status: Status::Rejected, apply: None, ..applied(4, 4, "d") };
+    let runs = [applied(1, 1, "a"), applied(2, 2, "b"), back, rejected];
+    assert!(rollback(&runs, &[]).unwrap_err().contains("was a rollback itself"));
+    assert!(rollback(&runs[..1], &[]).unwrap_err().contains("no recent apply had another configuration"));
+    assert!(rollback(&runs, &["--to", runs[3].id.as_str()]).unwrap_err().contains("has not applied a configuration"));
+    assert_eq!(rollback(&runs, &["--to", runs[1].id.as_str(), "--urgent", "down"]).unwrap()["urgent"], "down");
+}

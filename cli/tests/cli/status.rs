@@ -1,0 +1,100 @@
+//! `plangate status`
+
+use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::run::lifecycle::Status;
+use serde_json::{Value, json};
+
+use crate::gate::{Gate, ok};
+use crate::runs::{now, run, run_id};
+
+fn id(number: u16) -> WorkspaceId {
+    let [high, low] = number.to_be_bytes();
+    WorkspaceId::new([high, low, 0, 0, 0, 0, 0, 0, 0, 0])
+}
+
+fn workspace(number: u16, name: &str, reads: &[u16], mut status: Value) -> Value {
+    status.as_object_mut().unwrap().entry("lock").or_insert("free".into());
+    let reads: Vec<Value> = reads.iter().map(|source| json!({ "workspace": id(*source) })).collect();
+    json!({ "kind": "workspace", "id": id(number), "namespace": "shop", "owner": "o", "etag": "1", "spec": { "name": name, "reads": reads }, "status": status })
+}
+
+/// A run in the first workspace that waits for approval, with other fields.
+fn waiting(number: u8, fields: Value) -> Value {
+    let mut record = json!(run(Status::AwaitingApproval));
+    (record["id"], record["workspace"]) = (json!(RunId::new(now(), [number; 10])), json!(id(0)));
+    record.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+    record
+}
+
+/// A gate in which `bob` of the group `data` approves.
+fn gate(workspaces: Vec<Value>, waiting: Vec<Value>) -> Gate {
+    Gate::answering(move |request, _| match (request.path(), request.parameter("status").as_deref()) {
+        ("/v1/whoami", _) => {
+            let grant = json!({ "person": "bob", "namespaces": ["shop"], "actions": ["read", "approve"] });
+            ok(&json!({ "identity": "arn", "person": "bob", "groups": ["data"], "grants": [grant] }))
+        }
+        ("/v1/workspaces", Some("true")) => ok(&json!({ "documents": workspaces })),
+        ("/v1/runs", Some("awaiting_approval")) => ok(&json!({ "runs": waiting })),
+        _ => ok(&json!({ "runs": [] })),
+    })
+}
+
+#[test]
+fn a_run_waits_for_me_only_if_my_approval_counts() {
+    let needs = |group: &str| json!({ "required_approvals": [{ "group": group, "people": 1, "reasons": [] }] });
+    let own = json!({ "proposer": { "person": "ci", "arn": "arn", "on_behalf_of": "bob" } });
+    let runs = vec![waiting(1, json!({})), waiting(2, needs("data")), waiting(3, needs("security")), waiting(4, own)];
+    let ids: Vec<Value> = runs.iter().map(|run| run["id"].clone()).collect();
+    let status = gate(vec![workspace(0, "shop", &[], json!({}))], runs).run(&["--json", "status"]).json();
+    let listed =
+        |name: &str| status[name].as_array().unwrap().iter().map(|entry| entry["run"].clone()).collect::<Vec<_>>();
+    assert_eq!((listed("waiting"), listed("open")), (ids[..2].to_vec(), ids[2..].to_vec()));
+    assert_eq!(status["waiting"][0]["next"], format!("plangate approve {}", ids[0].as_str().unwrap()));
+}
+
+#[test]
+fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests() {
+    let run = run_id();
+    let last = json!({ "id": run, "status": "failed", "proposed_at": now() });
+    let problems = [
+        (
+            "a",
+            json!({ "lock": "quarantined", "run": run, "failed_apply": run, "last_run": last }),
+            "quarantined",
+            "workspace get a".to_owned(),
+        ),
+        ("b", json!({ "lock": "held", "run": run }), "locked", "workspace get b".to_owned()),
+        ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "unfreeze 'c; rm' --reason TEXT".to_owned()),
+        ("d", json!({ "failed_apply": run, "last_run": last }), "apply-failed", format!("show {run}")),
+        ("e", json!({ "last_run": last }), "failed", format!("show {run}")),
+        ("f", json!({ "drift": run }), "drifted", "drift undo f".to_owned()),
+        ("g", json!({ "failed_check": run }), "drift-check-failed", format!("show {run}")),
+    ];
+    let mut workspaces: Vec<Value> =
+        (0..).zip(&problems).map(|(at, (name, status, ..))| workspace(at, name, &[], status.clone())).collect();
+    workspaces.extend((7..1000).map(|at| workspace(at, &format!("fine-{at}"), &[], json!({}))));
+    let gate = gate(workspaces, Vec::new());
+    let status = gate.run(&["--json", "status"]).json();
+    assert_eq!(gate.seen().len(), 4);
+    let found: Vec<Value> = status["problems"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|one| json!([one["name"], one["state"], one["next"]]))
+        .collect();
+    assert_eq!(found, problems.map(|(name, _, state, next)| json!([name, state, format!("plangate {next}")])));
+    assert!(
+        gate.run(&["status"]).out.ends_with("1000 workspaces: 0 for you to decide, 7 problems, 0 runs in progress\n")
+    );
+}
+
+#[test]
+fn the_page_lists_workspaces_after_those_that_they_read_and_keeps_names_as_text() {
+    let layers = [("app", &[1, 2][..]), ("cluster", &[2]), ("net<script>", &[]), ("a-loop", &[4]), ("b-loop", &[3])];
+    let workspaces = (0..).zip(layers).map(|(at, (name, reads))| workspace(at, name, reads, json!({}))).collect();
+    let page = gate(workspaces, Vec::new()).run(&["status", "--html", "-"]).out;
+    let names: Vec<&str> = page.split("<div><dt>").skip(1).map(|rest| rest.split_once('<').unwrap().0).collect();
+    assert_eq!(names, ["net&lt;script&gt;", "cluster", "app", "a-loop", "b-loop"]);
+    assert!(page.contains("after net&lt;script&gt;; before app; no run yet"), "{page}");
+    assert_eq!((page.matches("circle").count(), page.matches("<script>").count()), (2, 1));
+}

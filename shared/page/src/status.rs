@@ -1,0 +1,84 @@
+//! The status of all workspaces as a page.
+
+use plangate_core::display::inert;
+use plangate_core::time::Timestamp;
+
+use crate::head::time;
+use crate::markup::Html;
+use crate::{SCRIPT, begin};
+
+/// What the page shows.
+#[derive(Debug, Clone)]
+pub struct StatusPage<'a> {
+    /// The most important numbers, in one line.
+    pub summary: &'a str,
+    /// The person with whose rights it was made.
+    pub reader: &'a str,
+    /// The time at which the page is written.
+    pub at: Timestamp,
+    /// The lists. Empty ones are left out.
+    pub sections: Vec<StatusSection<'a>>,
+}
+
+/// A list with a heading.
+#[derive(Debug, Clone)]
+pub struct StatusSection<'a> {
+    /// A name in small letters, for the filter and the style.
+    pub id: &'static str,
+    /// The heading.
+    pub heading: &'static str,
+    /// The entries.
+    pub entries: Vec<StatusEntry<'a>>,
+}
+
+/// A run, a problem or a workspace.
+#[derive(Debug, Clone, Copy)]
+pub struct StatusEntry<'a> {
+    /// The name of the workspace.
+    pub name: &'a str,
+    /// What there is to know.
+    pub text: &'a str,
+    /// The command for the next step.
+    pub next: Option<&'a str>,
+}
+
+impl StatusPage<'_> {
+    /// The page as an HTML file.
+    #[must_use]
+    pub fn html(&self) -> String {
+        let mut html = Html::new();
+        begin(&mut html, &format!("plangate: {}", self.summary));
+        html.raw("<header>\n<h1>Status</h1>\n<p class=tally>").text(self.summary);
+        html.raw("\n<dl>\n<dt>for<dd>").text(&inert(self.reader)).raw("\n<dt>as of<dd>");
+        time(&mut html, self.at);
+        html.raw("</dl>\n</header>\n<form role=search hidden>\n");
+        html.raw("<input type=search aria-label=Search placeholder=\"Search workspaces, runs and people\" autocomplete=off spellcheck=false>\n");
+        html.raw("<fieldset><legend>Show only</legend>");
+        let sections = || self.sections.iter().filter(|section| !section.entries.is_empty());
+        for section in sections() {
+            html.raw("<label><input type=checkbox value=")
+                .raw(section.id)
+                .raw(">")
+                .raw(section.heading)
+                .raw("</label>");
+        }
+        html.raw("</fieldset>\n<button type=button>Unfold all</button>\n<output></output>\n</form>\n<main>\n");
+        for section in sections() {
+            html.raw("<section id=")
+                .raw(section.id)
+                .raw(">\n<h2>")
+                .raw(section.heading)
+                .raw("</h2>\n<dl class=entries>\n");
+            for entry in &section.entries {
+                html.raw("<div><dt>").text(&inert(entry.name)).raw("</dt> <dd>").text(&inert(entry.text)).raw("</dd>");
+                if let Some(next) = entry.next {
+                    html.raw(" <dd><code>").text(&inert(next)).raw("</code></dd>");
+                }
+                html.raw("</div>\n");
+            }
+            html.raw("</dl>\n</section>\n");
+        }
+        html.raw("</main>\n<script>").raw(SCRIPT).raw("</script>\n");
+        html.finish()
+    }
+}

@@ -1,0 +1,223 @@
+"""A month of a platform team, with a second person for the configuration: people come and leave, and fixes, rollbacks and drift take one command each."""
+
+import json
+import pathlib
+import subprocess
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from gate import Person, gate_of_its_own
+from identity_store import STORE, identity_store
+from local import deploy
+from local.slack import CHANNEL, TEAM, Slack
+from local.stack import ACCOUNT
+from runs import ACTIONS
+from signers import Signers
+from test_apply_hours import closed
+from test_around import by_hand, looks
+from test_outputs import LOCATION, OUTPUTS, using
+from test_slack import APPROVE
+
+ROLE = "AWSReservedSSO_Engineers_0123456789abcdef"
+POLICY = {"schema": "plangate.policy.v1"}
+NETWORK = 'resource "terraform_data" "vpc" {\n  input = "one"\n}\noutput "vpc" {\n  value = terraform_data.vpc.output\n}\n'
+BROKEN = 'resource "terraform_data" "migration" {\n  provisioner "local-exec" {\n    command = "exit 1"\n  }\n}\n'
+
+
+class Team:
+    """The gate, its configuration folder, and IAM Identity Center."""
+
+    def __init__(self, world: Any, folder: pathlib.Path, groups: dict[str, list[str]], store: str) -> None:
+        self.world, self.folder, self.groups, self.store = world, folder, groups, store
+        self.ines, self.ben = world.person("ines"), world.person("ben")
+
+    def engineer(self, name: str) -> Any:
+        return Person(self.world, ROLE, f"{name}@example.com")
+
+    def imports(self) -> Any:
+        """Imports the groups, and applies the folder; gives the answer of the latter."""
+        variables = {"AWS_ENDPOINT_URL_IDENTITYSTORE": self.store, "SLACK_BOT_TOKEN": self.world.slack.token, "SLACK_API_URL": self.world.slack.api}
+        arguments = ["--store", STORE, "--role", f"arn:aws:iam::{ACCOUNT}:role/{ROLE}", *(f"--group={name}" for name in self.groups)]
+        command = [deploy.binary("plangate", "dev"), "people", "import", self.folder, *arguments]
+        done = subprocess.run(command, env=self.ines.environment | variables, capture_output=True, text=True, timeout=120)
+        assert done.returncode == 0 and "warning" not in done.stderr, done.stderr
+        return self.ines.cli("config", "apply", self.folder, "--source", "gate", "--yes", expect=None)
+
+    def writes(self, kind: str, identity: str, spec: dict[str, Any]) -> Any:
+        """Writes a document by hand. The other administrator accepts it if it waits."""
+        document = json.dumps({"id": identity, "namespace": "tests", "owner": "platform", "spec": spec})
+        answer = self.ines.cli(kind, "put", "-", stdin=document, expect=None)
+        assert answer.code in (0, 8), answer
+        if answer.code:
+            self.accepts()
+        return answer.json
+
+    def accepts(self) -> None:
+        """The second administrator does what `status` suggests."""
+        (waiting,) = [one for one in self.ben.cli("status").json["waiting"] if one["state"] == "change-waiting"]
+        self.ben.cli(*waiting["next"].split()[1:], "--yes")
+
+    def problems(self) -> dict[str, Any]:
+        return {one["state"]: one for one in self.ines.cli("status").json["problems"]}
+
+
+@pytest.fixture(scope="module")
+def world() -> Iterator[Any]:
+    with Slack() as slack, gate_of_its_own("month", chat=slack) as world:
+        yield world
+        world.scan_for_secrets()
+
+
+def proposed(shop: Any, answer: Any) -> Any:
+    return shop.run(answer.json["run"]["id"]).wait("awaiting_approval")
+
+
+def approved(run: Any, by: Any, status: str = "applied") -> Any:
+    by.cli("approve", run.id, "--projection", run.digest)
+    assert run.end() == status, run.story()
+    return run
+
+
+def test_the_month(world: Any, workspace: Any, tmp_path: pathlib.Path) -> None:
+    groups = {"Engineers": [f"dev{number}@example.com" for number in range(30)], "On Call": ["dev0@example.com"]}
+    with identity_store(groups) as store:
+        team = Team(world, tmp_path / "gate", groups, store)
+        for name in ("ines", "ben"):
+            world.grant(name, ["*"], ["read", "administer"])
+        world.document("policy", "office", POLICY)
+        reads = {"alice": ("read",)}
+        network = workspace(spec={"secrets": []}, grants=reads)
+        shop = workspace(policy="office", grants=reads, spec={
+            "slack": {"channel": CHANNEL}, "drift_hours": 24, "reads": [{"workspace": network.id, "remote_state": LOCATION}]})
+        network.change(output_readers=[shop.id])
+        thirty_engineers_come(team)
+        world.gate.update(ConfigurationReview="ENABLED")
+        the_shop_reads_the_outputs_of_the_network(team, network, shop)
+        a_failed_apply_is_rolled_back(team, shop)
+        drift_is_undone_and_then_accepted(team, shop)
+        a_fix_is_applied_at_night(team, shop)
+        people_leave(team, network, tmp_path)
+
+
+def thirty_engineers_come(team: Team) -> None:
+    team.folder.mkdir()
+    for group, actions in (("engineers", [*ACTIONS, "read-outputs"]), ("on-call", ["urgent"])):
+        grant = {"kind": "grant", "id": group, "namespace": "tests", "owner": "platform", "spec": {"group": group, "namespaces": ["tests"], "actions": actions}}
+        (team.folder / f"{group}.json").write_text(json.dumps(grant))
+    applied = team.imports()
+    assert (applied.code, len(applied.json["results"])) == (0, 30 + 2 + 2), applied
+    me = team.engineer("dev29").cli("whoami").json
+    assert (me["person"], me["groups"], len(me["grants"])) == ("dev29", ["engineers"], 1)
+    assert "person" not in team.engineer("visitor").cli("whoami").json
+
+    (warning,) = team.writes("grant", "mia", {"person": "mia", "workspaces": ["*"], "actions": ["read", "approve"]})["warnings"]
+    assert warning.startswith("no principal is `mia`")
+    shared = {"person": "mia", "iam": [{"account": ACCOUNT, "role": ROLE}]}
+    assert "acts and is recorded as `mia`" in team.writes("principal", "mia", shared)["warnings"][0]
+    team.writes("principal", "mia", {"person": "mia", "slack": [{"team": TEAM, "user": team.world.slack.user("mia")}]})
+
+
+def the_shop_reads_the_outputs_of_the_network(team: Team, network: Any, shop: Any) -> None:
+    author, reviewer, slack = team.engineer("dev1"), team.engineer("dev2"), team.world.slack
+    network.configure(NETWORK)
+    run = proposed(network, author.cli("propose", network.folder, "-w", network.name))
+    assert [[one["run"] for one in person.cli("status").json["waiting"]] for person in (author, reviewer)] == [[], [run.id]]
+    approved(run, reviewer)
+    assert author.cli("output", network.name, "vpc").json == "one"
+    assert author.cli("state", "list", network.name).json == ["terraform_data.vpc"]
+
+    shop.configure(using(f"{OUTPUTS}.vpc"), "network.tf")
+    run = proposed(shop, author.cli("propose", shop.folder, "-w", shop.name))
+    message = slack.about(run.id)
+    run.edit(lambda record: record["plan"].update(received_at="2026-01-01T00:00:00Z"))  # most of the plan's life is over
+
+    def reminders() -> list[Any]:
+        return [each for each in slack.messages if each.headline == "A plan expires soon"]
+
+    team.world.sweep()
+    slack.wait(reminders, "a reminder")
+    team.world.sweep()
+    slack.press(team.world.gate.api, message, APPROVE, slack.user("mia"))
+    assert (run.end(), run.record["decision"]["by"]["person"]) == ("applied", "mia")
+    slack.wait(lambda: "Approved by mia" in message.text, "the end in Slack")
+    assert [f"plangate approve {run.id}" in each.text for each in reminders()] == [True]
+
+
+def a_failed_apply_is_rolled_back(team: Team, shop: Any) -> None:
+    author, reviewer = team.engineer("dev1"), team.engineer("dev2")
+    shop.renew_secret()
+    shop.configure(BROKEN, "migration.tf")
+    failed = approved(proposed(shop, author.cli("propose", shop.folder, "-w", shop.name)), reviewer, "failed")
+    (shop.folder / "migration.tf").unlink()
+    assert "plangate rollback" in author.cli("show", failed.id).json["run"]["next_step"]
+    assert f"plangate rollback {shop.name}" in team.problems()["apply-failed"]["text"]
+    back = proposed(shop, author.cli("rollback", shop.name))
+    assert "This is a rollback" in team.world.slack.about(back.id).text
+    approved(back, reviewer)
+    state = shop.state()[0].decode()
+    assert "migration" not in state and shop.secret.split()[-1] in state and team.problems() == {}
+
+
+def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:
+    author, reviewer = team.engineer("dev1"), team.engineer("dev2")
+
+    def drifts() -> Any:
+        by_hand(shop, lambda state: state.update(json.loads(json.dumps(state).replace("Summer sale", "Closed"))))
+        check = looks(shop)
+        assert team.problems()["drifted"]["next"] == f"plangate drift undo {shop.name}"
+        return check
+
+    check, slack = drifts(), team.world.slack
+    slack.wait(lambda: any(check.id in each.text and f"plangate drift accept {shop.id}" in each.text for each in slack.messages), "the commands in Slack")
+    approved(proposed(shop, author.cli("drift", "undo", shop.name)), reviewer)
+    assert b"Summer sale" in shop.state()[0] and team.problems() == {}
+
+    drifts()
+    assert author.cli("drift", "accept", shop.name, shop.folder, "--interval=0.2", expect=3).json["run"]["status"] == "planned"
+    shop.edit("Summer sale", "Closed")
+    approved(proposed(shop, author.cli("drift", "accept", shop.name, shop.folder, "--interval=0.2")), reviewer)
+    assert team.problems() == {} and looks(shop).status == "no_changes"
+
+
+def a_fix_is_applied_at_night(team: Team, shop: Any) -> None:
+    on_call, other = team.engineer("dev0"), team.engineer("dev3")
+    team.writes("policy", "office", {**POLICY, "apply_hours": closed()})
+    routine = shop.run(other.cli("propose", shop.folder, "-w", shop.name).json["run"]["id"]).wait("queued")
+    shop.edit("replicas = 2", "replicas = 9")
+    urgently = ("propose", shop.folder, "-w", shop.name, "--urgent", "The shop is overloaded")
+    assert other.cli(*urgently, expect=3).reason == "not-permitted"
+    fix = proposed(shop, on_call.cli(*urgently))
+    assert "Urgent: The shop is overloaded" in team.world.slack.about(fix.id).text
+    assert on_call.cli("approve", fix.id, "--yes", expect=3).reason == "distinct-approver-required"
+    approved(fix, other)
+    team.world.sweep()
+    assert (routine.status, fix.events()[0]["what"]["urgent"]) == ("queued", "The shop is overloaded")
+    assert [one["run"] for one in other.cli("status").json["open"]] == [routine.id]
+
+
+def people_leave(team: Team, network: Any, folder: pathlib.Path) -> None:
+    author, leaver, colleague = team.engineer("dev1"), team.engineer("dev4"), team.engineer("dev5")
+    signers = Signers(network, folder, ["dev4", "dev5", "dev6"], "--require", "2")
+
+    def signs(person: Any, name: str, run: Any, expect: int) -> None:
+        person.cli("approve", run.id, "--yes", "--key", signers.key(name), expect=expect)
+
+    network.edit('"one"', '"two"')
+    run = proposed(network, author.cli("propose", network.folder, "-w", network.name))
+    signs(leaver, "dev4", run, 8)
+    refused = team.ines.cli("people", "remove", "dev4", "--yes", expect=3).json
+    assert "group engineers" in refused["left"] and refused["removed"] == []
+
+    team.groups["Engineers"].remove("dev4@example.com")
+    team.groups["Engineers"].append("new@example.com")
+    applied = team.imports()
+    assert applied.code == 8 and f"the approval of {run.id} by `dev4` no longer counts" in applied.json["warnings"], applied
+    assert any(f"of `dev4` is in the list of approvers of `{network.name}`" in warning for warning in applied.json["warnings"]), applied
+    assert [person.cli("whoami").json.get("person") for person in (leaver, team.engineer("new"))] == [None, None]
+    team.accepts()
+    signs(colleague, "dev5", run, 8)
+    assert [one["decision"]["by"]["person"] for one in run.record["agreements"]] == ["dev5"]
+    assert team.engineer("new").cli("status").json["waiting"] == [], "the newcomer has no key"
+    assert team.ines.cli("people", "remove", "mia", "--yes").json["removed"] == ["grant mia", "principal mia"]
