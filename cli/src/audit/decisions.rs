@@ -83,10 +83,13 @@ impl RunFacts {
     }
 
     fn add_proposal(&mut self, event: &AuditEvent) {
-        let EventKind::RunProposed { proposer, purpose, derived_from, pull_request, .. } = &event.what else { return };
+        let EventKind::RunProposed { proposer, purpose, derived_from, pull_request, urgent, .. } = &event.what else {
+            return;
+        };
         self.proposer = Some(proposer.person.to_string());
         self.on_behalf_of = proposer.on_behalf_of.as_ref().map(ToString::to_string);
         self.derived_from.clone_from(derived_from);
+        self.urgent = urgent.as_ref().map(|reason| reason.subject().to_owned());
         let purpose = purpose.as_deref().cloned().unwrap_or_default();
         self.purpose = purpose.message;
         if let Some(source) = pull_request {

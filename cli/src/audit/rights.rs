@@ -8,6 +8,7 @@ use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::{Action, GrantSpec, Scope};
 use plangate_core::config::group::GroupSpec;
 use plangate_core::config::principal::PrincipalSpec;
+use plangate_core::ids::{DocumentId, Person};
 use plangate_core::time::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -203,7 +204,7 @@ impl People {
 
     /// The people that a grant names, while they had a principal: without one, they could not sign in.
     fn holders<'a>(&'a self, grant: &'a GrantSpec, period: Period) -> Vec<Holder<'a>> {
-        let (person, group): (Option<&str>, Option<&str>) = (Some(grant.person.as_str()), None);
+        let (person, group) = (grant.person.as_ref().map(Person::as_str), grant.group.as_ref().map(DocumentId::as_str));
         let members = group.and_then(|group| self.members.get(group)).into_iter().flatten();
         let members = members.filter_map(|(member, within)| Some((member.as_str(), common(period, *within)?)));
         let with_principal = |(person, period): (&'a str, Period)| {

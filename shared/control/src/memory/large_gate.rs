@@ -146,7 +146,7 @@ pub async fn fill(
         let at = now.minus_seconds(QUEUED).plus_seconds(number);
         let run = Run { queued_as: Some(position), ..like(&queued, &busy, at, number) };
         writes.extend(run_writes(&run, at)?);
-        writes.push(QueueEntry::append(&busy, position, &run.id)?);
+        writes.push(QueueEntry::append(&run, position)?);
         locked(&workflow.executions).insert(run.id.clone(), Execution::Running);
         last_queued = Some(run.id);
     }
@@ -194,6 +194,7 @@ fn run_writes(run: &Run, changed_at: Timestamp) -> Result<Vec<Write>, Error> {
         purpose: run.purpose.clone(),
         derived_from: None,
         pull_request: None,
+        urgent: None,
     };
     chain.append(run.proposed_at, &Actor::gate("api"), proposed)?;
     if run.status.is_terminal() {

@@ -78,6 +78,9 @@ pub enum EventKind {
         /// The pull request that has proposed the run, as its forge described it.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         pull_request: Option<Box<PullRequestSource>>,
+        /// The reason, if the run is urgent.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        urgent: Option<crate::purpose::Message>,
     },
     /// The run waits, because another run holds the workspace's lock or because of a freeze.
     RunQueued {
