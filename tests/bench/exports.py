@@ -71,7 +71,8 @@ class Chain:
 
 def record(chain: Chain, file: pathlib.Path) -> None:
     """Adds the events of an applied run, and writes its projection: it creates ten resources of its own, and updates a common one."""
-    created = [{"actions": ["create"], "address": f"aws_instance.{file.stem}[{index}]", "attributes": {"id": {"after": {"unknown": True}}}} for index in range(10)]
+    unknown = {"id": {"after": {"unknown": True}}}
+    created = [{"actions": ["create"], "address": f"aws_instance.{file.stem}[{index}]", "attributes": unknown} for index in range(10)]
     resources = [{**each, "type": "aws_instance"} for each in (*created, {"actions": ["update"], "address": "aws_instance.web", "attributes": {}})]
     counts = {"create": len(created), "update": 1, "delete": 0, "replace": 0}
     projection = canonical({"counts": counts, "format": 2, "outputs": [], "resources": resources})

@@ -14,10 +14,10 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from auditor import Auditor
 from botocore.exceptions import ClientError
-from gate import gate_of_its_own, wait_until
 
+from auditor import Auditor
+from gate import gate_of_its_own, wait_until
 from local.stack import ACCOUNT, ROOT
 
 pytestmark = pytest.mark.xdist_group("quarter")  # it is played once
@@ -158,7 +158,8 @@ def test_the_five_direct_queries_of_the_manual(world: Any, auditor: Auditor, qua
     assert ["sha256:" + hashlib.sha256(line.encode()).hexdigest() for line in events] == [event["digest"] for event in runs[0].events()]
     assert [line.split("\t")[1:] for line in ended] == [[run.id, run.status] for run in runs]
     assert [line.split("\t")[1:] for line in changes[-3:]] == [
-        ["change-held", quarter.change, "pipeline", "alice"], ["change-accepted", quarter.change, "olga", ""], ["document-changed", "orders-carol", "pipeline", ""]]
+        ["change-held", quarter.change, "pipeline", "alice"], ["change-accepted", quarter.change, "olga", ""],
+        ["document-changed", "orders-carol", "pipeline", ""]]
     assert of_day == [run.id for run in runs if run.record["proposed_at"].startswith(quarter.day)]
     assert f"sha256:{digest[0].split()[0]}" == runs[0].digest
 

@@ -120,7 +120,7 @@ pub(crate) struct AuditEvidence {
     #[arg(value_parser = whole_id, required_unless_present = "sample")]
     #[arg(conflicts_with_all = ["sample", "seed", "from", "to", "workspace"])]
     pub(crate) runs: Vec<RunId>,
-    /// Draw so many of the runs whose apply has begun
+    /// Draw so many of the runs that began to apply
     #[arg(long, value_name = "NUMBER", requires = "seed", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) sample: Option<u32>,
     /// Any text. The same seed draws the same runs

@@ -1,4 +1,4 @@
-//! Reads the chains of an export for a report, and notes those whose digests do not fit.
+//! Reads the chains of an export for a report, and notes the broken ones.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -105,7 +105,7 @@ impl RunFacts {
         self.reported_by = (self.commit.is_some() || self.pull_request.is_some()).then_some(source);
     }
 
-    /// The codes of the findings. An event has only the first hundred, so others can be missing.
+    /// The codes of the findings. An event has only the first hundred, so a code can be missing.
     pub(super) fn findings_text(&self) -> String {
         let codes = Vec::from_iter(self.findings.iter().map(String::as_str)).join(", ");
         if self.findings_total > self.findings.len() as u64 {

@@ -43,7 +43,7 @@ pub(super) enum Selection {
     Sample(Sample),
 }
 
-/// A sample of the runs that were decided in a period, and whose apply has begun.
+/// A sample of the runs that were decided in a period, and began to apply.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Sample {

@@ -16,7 +16,7 @@ use serde::de::DeserializeOwned;
 use super::ledgers::{Ledgers, Version};
 use crate::args::moment::Period;
 
-/// The person who has the role `AdministratorRoleArn` needs no principal.
+/// The name of the role `AdministratorRoleArn` in grants. It needs no principal.
 const FIRST_ADMINISTRATOR: &str = "administrator";
 
 /// What a grant allowed one person in one place.
@@ -180,7 +180,7 @@ struct People {
     members: BTreeMap<String, Vec<(String, Period)>>,
 }
 
-/// A person who could use a grant.
+/// A person with a usable grant.
 struct Holder<'a> {
     person: &'a str,
     bot: bool,

@@ -83,6 +83,7 @@ pub struct Caller {
     grants: Vec<HeldGrant>,
     administrator: bool,
     identified_at: Timestamp,
+    on_behalf_of: Option<Person>,
 }
 
 impl Caller {
@@ -108,6 +109,16 @@ impl Caller {
     #[must_use]
     pub const fn is_bot(&self) -> bool {
         self.bot
+    }
+
+    /// The same caller with the person that it names. Only the claim of a bot counts, and it gives no rights.
+    pub(crate) fn acting_for(&self, person: Option<&Person>) -> Self {
+        Self { on_behalf_of: person.filter(|_| self.bot).cloned(), ..self.clone() }
+    }
+
+    /// The person behind a bot, by its claim.
+    pub(crate) const fn on_behalf_of(&self) -> Option<&Person> {
+        self.on_behalf_of.as_ref()
     }
 
     /// When the caller was identified. The grants are those of this time.
@@ -225,7 +236,16 @@ pub async fn identify(
     };
     let grants = grants_of(store, &person, now).await?;
     let actor = Actor::Person { person: person.clone(), arn: caller.arn.clone() };
-    Ok(Caller { person, identity: caller.arn.clone(), actor, bot, grants, administrator: first, identified_at: now })
+    Ok(Caller {
+        person,
+        identity: caller.arn.clone(),
+        actor,
+        bot,
+        grants,
+        administrator: first,
+        identified_at: now,
+        on_behalf_of: None,
+    })
 }
 
 /// Identifies a Slack user by the ids in a message that Slack has signed. The person has the same permissions as in the API
@@ -246,6 +266,7 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
         grants,
         administrator: false,
         identified_at: now,
+        on_behalf_of: None,
     })
 }
 
@@ -262,7 +283,7 @@ pub async fn identify_forge(store: &dyn Store, host: &str, user: u64, now: Times
     let host = host.to_ascii_lowercase();
     let identity = format!("{user}@{host}");
     let actor = Actor::Forge { person: person.clone(), host, user };
-    Ok(Caller { person, identity, actor, bot, grants, administrator: false, identified_at: now })
+    Ok(Caller { person, identity, actor, bot, grants, administrator: false, identified_at: now, on_behalf_of: None })
 }
 
 /// The person who has an account of GitHub or GitLab.

@@ -59,7 +59,8 @@ pub async fn apply(
     if !DocumentKind::ALL.into_iter().any(|kind| may_write_some(caller, kind)) {
         return Err(not_permitted().into());
     }
-    let folder = Folder::new(context, rules, caller, request)?;
+    let caller = caller.acting_for(request.on_behalf_of.as_ref());
+    let folder = Folder::new(context, rules, &caller, request)?;
     loop {
         match folder.apply(check, until).await {
             // Nothing is written yet, because somebody else has changed the configuration.

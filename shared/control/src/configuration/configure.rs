@@ -161,7 +161,7 @@ async fn attempt(
     if let Some(idempotent) = idempotent {
         writes.push(idempotent.write(&rows::write("a document", &document)?)?);
     }
-    writes.extend(recorded(context, &change, &document, writer.actor()).await?);
+    writes.extend(recorded(context, &change, &document, writer).await?);
     Ok(Attempt::Write(writes, Outcome { committed: true, ..outcome }))
 }
 
@@ -236,11 +236,11 @@ async fn recorded(
     context: &StepContext<'_>,
     change: &Change,
     document: &Document,
-    actor: &Actor,
+    writer: Writer<'_>,
 ) -> Result<Vec<Write>, Error> {
     let mut chain = ChainRow::load(context.store, change.chain()).await?;
-    for event in change.events(&document.etag, context.format) {
-        chain.append(context.now, actor, event)?;
+    for event in change.events(&document.etag, writer, context.format) {
+        chain.append(context.now, writer.actor(), event)?;
     }
     chain.writes()
 }

@@ -336,6 +336,9 @@ pub enum EventKind {
         /// The new namespace. Record formats before 3 have none.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         namespace_after: Option<String>,
+        /// The person behind a pipeline, by its claim. For a change that waited, `change-held` has the person.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        on_behalf_of: Option<Person>,
     },
     /// A configuration document was deleted.
     DocumentDeleted {
@@ -350,6 +353,9 @@ pub enum EventKind {
         /// Its last namespace. Record formats before 3 have none.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         namespace_before: Option<String>,
+        /// The person behind a pipeline, by its claim. For a change that waited, `change-held` has the person.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        on_behalf_of: Option<Person>,
     },
     /// A configuration document got another source. An event about its change can follow.
     DocumentTransferred {
@@ -370,7 +376,7 @@ pub enum EventKind {
         documents: Vec<ChangedDocument>,
         /// What it makes possible: the first 300.
         effects: Vec<Effect>,
-        /// The person for whom a pipeline has asked. This is the claim of the pipeline.
+        /// The person behind a pipeline, by its claim.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         on_behalf_of: Option<Person>,
     },

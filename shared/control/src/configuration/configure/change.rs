@@ -142,7 +142,11 @@ impl Change {
     }
 
     /// The events of the change. `etag` is that of the new version.
-    pub(super) fn events(&self, etag: &str, format: RecordFormat) -> Vec<EventKind> {
+    pub(super) fn events(&self, etag: &str, writer: Writer<'_>, format: RecordFormat) -> Vec<EventKind> {
+        let on_behalf_of = match writer {
+            Writer::Caller(caller) if format.allows(Feature::AuditDetails) => caller.on_behalf_of().cloned(),
+            _ => None,
+        };
         let namespace =
             |document: &StoredDocument| format.allows(Feature::AuditDetails).then(|| document.namespace.clone());
         let (kind, id, before, etag_before) = (self.kind, self.id.clone(), self.before(), self.etag_before());
@@ -153,6 +157,7 @@ impl Change {
                 before: etag,
                 spec_before: before.spec.clone(),
                 namespace_before: namespace(before),
+                on_behalf_of,
             };
             return before.zip(etag_before).map(deleted).into_iter().collect();
         };
@@ -173,6 +178,7 @@ impl Change {
             spec_after: after.spec.clone(),
             namespace_before: before.and_then(namespace),
             namespace_after: namespace(after),
+            on_behalf_of,
         });
         if approves_automatically(after) && !before.is_some_and(approves_automatically) {
             events.push(EventKind::AutomaticApprovalSwitchedOn { after: etag.to_owned() });

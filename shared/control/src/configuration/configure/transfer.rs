@@ -52,7 +52,7 @@ pub async fn transfer(
         let mut writes = vec![write, revision.raise()?, limits::count_writes(store, caller.person(), 1, now).await?];
         writes.push(idempotent.write(&rows::write("a document", &document)?)?);
         writes.extend(indexes(store, rules, &change, caller.actor()).await?);
-        writes.extend(recorded(context, &change, &document, caller.actor()).await?);
+        writes.extend(recorded(context, &change, &document, Writer::Caller(caller)).await?);
         Ok(Attempt::Write(writes, document))
     })
     .await;

@@ -5,6 +5,7 @@ mod interrupted;
 
 use std::time::Duration;
 
+use plangate_core::audit::{Chain, EventKind};
 use plangate_core::config::DocumentKind;
 use plangate_core::ids::WorkspaceId;
 use plangate_wire::{
@@ -236,6 +237,11 @@ async fn what_a_person_must_accept_waits_as_one_change_and_the_rest_is_written()
         .collect();
     let ids: Vec<&str> = documents.iter().map(|document| document.id.as_str()).collect();
     assert_eq!(progress, [(ids[2], false), (ids[0], true), (ids[1], true)]);
+    let written = world.chain(Chain::Workspace(ids[2].parse().unwrap())).await;
+    assert!(
+        matches!(written.first(), Some(EventKind::DocumentChanged { on_behalf_of, .. }) if *on_behalf_of == request.on_behalf_of),
+        "{written:?}"
+    );
     let seen = ConfigurationRequest { digest: answer.digest, ..request.clone() };
     let again = apply(&world.context(at(6)), &RULES, &caller, &seen, &|_| Ok(Vec::new()), until).await.unwrap();
     assert_eq!(again.results, answer.results[1..], "the same change waits");
