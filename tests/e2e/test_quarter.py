@@ -55,7 +55,8 @@ def past_second() -> str:
 def quarter(world: Any, auditor: Auditor, tmp_path_factory: pytest.TempPathFactory) -> Any:
     """A workspace is created, changed after a rejection, and moved to another team. A pipeline asks for the grant of that team."""
     folder = tmp_path_factory.mktemp("quarter")
-    shop = world.workspace(folder / "shop", grants={"alice": ("read", "propose", "urgent")})
+    world.document("policy", "small", {"schema": "plangate.policy.v1", "max_changes": {"total": 3}})
+    shop = world.workspace(folder / "shop", policy="small", grants={"alice": ("read", "propose", "urgent")})
     world.document("group", "leads", {"members": ["bob"]})
     world.document("grant", "leads", {"group": "leads", "namespaces": ["tests"], "actions": ["read", "approve"]})
     commit = committed(shop.folder, "Open the shop (#42)")
@@ -117,8 +118,7 @@ def test_the_report_has_people_source_findings_and_times(auditor: Auditor, quart
     assert created["purpose"].startswith("Open the shop") and (created["urgent"], rejected["derived_from"]) == ("", "")
     assert rejected["reported_by"] == "proposer, with uncommitted changes"
     assert (urgent["derived_from"], urgent["urgent"]) == (quarter.rejected.id, "urgent: The old banner misleads customers")
-    reasons = {finding["reason"] for finding in quarter.created.record["guardrails"]["findings"]}
-    assert reasons and all(reason in created["findings"] for reason in reasons)
+    assert (created["findings"], rejected["findings"]) == ("change-count-exceeded", "")
 
 
 def test_the_changes_of_a_resource_are_found_by_its_address_and_its_id(auditor: Auditor, quarter: Any) -> None:

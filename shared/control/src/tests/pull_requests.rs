@@ -202,6 +202,29 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
 }
 
 #[tokio::test]
+async fn the_first_event_names_the_plan_and_the_pull_request_from_format_3() {
+    let source = json!({ "id": pull_request(7), "commit": COMMIT, "branch": "main",
+        "merged": true, "includes": [] });
+    for (format, is_recorded) in [(2, false), (3, true)] {
+        let world = gate(|_| {}).await;
+        let plan = planned(&world, 1).await;
+        let ana = identify_forge(&world, HOST, account("ana"), at(1)).await.unwrap();
+        let request = ApplyRequest {
+            plan: &plan,
+            changed_by: Vec::new(),
+            has_unknown_person: false,
+            request: request("apply"),
+            after: Vec::new(),
+            provenance: serde_json::from_value(json!({ "pull_request": source })).unwrap(),
+        };
+        let run = apply(&world.context_at_format(format, at(20)), BUCKET, &ana, &request).await.unwrap();
+        let first = json!(world.chain(Chain::Run(run.id)).await[0]);
+        assert_eq!(first.get("derived_from"), is_recorded.then_some(&json!(plan.id)));
+        assert_eq!(first.get("pull_request"), is_recorded.then_some(&source));
+    }
+}
+
+#[tokio::test]
 async fn a_bot_gives_no_commands() {
     let world = gate(|_| {}).await;
     let plan = planned(&world, 1).await;
