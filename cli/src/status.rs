@@ -103,7 +103,7 @@ fn runs(api: &Api<'_>, is_wanted: impl Fn(Status) -> bool, most: usize) -> Resul
 }
 
 fn section<'a>(id: &'static str, heading: &'static str, entries: &'a [Entry]) -> StatusSection<'a> {
-    let entries = entries.iter().map(|one| StatusEntry { name: &one.name, text: &one.text, next: one.next.as_deref() });
+    let entries = entries.iter().map(|one| StatusEntry { name: &one.name, text: &one.text, next: &one.next });
     StatusSection { id, heading, entries: entries.collect() }
 }
 
@@ -132,7 +132,7 @@ impl Overview {
             sheet.heading(&heading);
             for entry in entries {
                 sheet.row(&inert(&entry.name), &inert(&entry.text));
-                entry.next.iter().for_each(|next| sheet.row("", &format!("next: {}", inert(next))));
+                entry.next.iter().for_each(|next| sheet.row("", &format!("  {}", inert(next))));
             }
         }
         sheet.heading(&self.summary());

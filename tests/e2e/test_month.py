@@ -57,7 +57,7 @@ class Team:
     def accepts(self) -> None:
         """The second administrator does what `status` suggests."""
         (waiting,) = [one for one in self.ben.cli("status").json["waiting"] if one["state"] == "change-waiting"]
-        self.ben.cli(*waiting["next"].split()[1:], "--yes")
+        self.ben.cli(*waiting["next"][0].split()[1:], "--yes")
 
     def problems(self) -> dict[str, Any]:
         return {one["state"]: one for one in self.ines.cli("status").json["problems"]}
@@ -152,7 +152,7 @@ def a_failed_apply_is_rolled_back(team: Team, shop: Any) -> None:
     failed = approved(proposed(shop, author.cli("propose", shop.folder, "-w", shop.name)), reviewer, "failed")
     (shop.folder / "migration.tf").unlink()
     assert "plangate rollback" in author.cli("show", failed.id).json["run"]["next_step"]
-    assert f"plangate rollback {shop.name}" in team.problems()["apply-failed"]["text"]
+    assert f"plangate rollback {shop.name}" in team.problems()["apply-failed"]["next"]
     back = proposed(shop, author.cli("rollback", shop.name))
     assert "This is a rollback" in team.world.slack.about(back.id).text
     approved(back, reviewer)
@@ -166,7 +166,7 @@ def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:
     def drifts() -> Any:
         by_hand(shop, lambda state: state.update(json.loads(json.dumps(state).replace("Summer sale", "Closed"))))
         check = looks(shop)
-        assert team.problems()["drifted"]["next"] == f"plangate drift undo {shop.name}"
+        assert team.problems()["drifted"]["next"] == [f"plangate show {check.id}", f"plangate drift undo {shop.name}", f"plangate drift accept {shop.name}"]
         return check
 
     check, slack = drifts(), team.world.slack

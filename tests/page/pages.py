@@ -92,7 +92,8 @@ def of_status(folder: pathlib.Path, count: int) -> pathlib.Path:
                           "purpose": {"message": why}, **fields}
 
     last = {"id": example["id"], "status": "applied", "proposed_at": moment(-3000)}
-    layers = [("network", {"drift": example["id"]}), ("cluster", {"frozen": ["workspace"]}), ("payments-of-the-shop-production", {"failed_apply": example["id"]})]
+    layers = [("network", {"drift": example["id"]}), ("cluster", {"frozen": ["workspace"]}),
+              ("payments-of-the-shop-production", {"failed_apply": example["id"]})]
     named = [*layers, *((f"service-{number}", {}) for number in range(len(layers), count))]
     workspaces = [
         {"kind": "workspace", "id": ids[number], "namespace": "shop", "owner": "o", "etag": "1", "status": {"lock": "free", "last_run": last, **status},

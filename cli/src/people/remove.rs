@@ -1,4 +1,4 @@
-//! `plangate people remove`: takes all rights from a person who has left.
+//! `plangate people remove`: takes all rights from a leaver.
 
 use http::Method;
 use plangate_core::config::DocumentKind;

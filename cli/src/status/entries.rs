@@ -24,8 +24,8 @@ pub(super) struct Entry {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) run: Option<RunId>,
     pub(super) text: String,
-    /// The command for the next step.
-    pub(super) next: Option<String>,
+    /// The commands for the next step.
+    pub(super) next: Vec<String>,
 }
 
 /// The name of a workspace.
@@ -97,7 +97,7 @@ impl<'a> Reader<'a> {
             state: run.status.as_str(),
             run: Some(run.id.clone()),
             text: format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", ")),
-            next: Some(format!("plangate {verb} {}", run.id)),
+            next: vec![format!("plangate {verb} {}", run.id)],
         }
     }
 
@@ -110,7 +110,7 @@ impl<'a> Reader<'a> {
             state: "change-waiting",
             run: None,
             text: format!("{} by {}", count(change.documents.len() as u64, "changed document"), change.by.name()),
-            next: Some(format!("plangate config accept {}", change.id)),
+            next: vec![format!("plangate config accept {}", change.id)],
         })
     }
 
@@ -123,8 +123,8 @@ impl<'a> Reader<'a> {
             name: "all workspaces".to_owned(),
             state: "frozen",
             run: None,
-            text: "frozen; `plangate gate` has the reason".to_owned(),
-            next: Some("plangate unfreeze --gate --reason TEXT".to_owned()),
+            text: "frozen; read why, then lift it".to_owned(),
+            next: vec!["plangate gate".to_owned(), "plangate unfreeze --gate --reason TEXT".to_owned()],
         });
         gate.into_iter().chain(found).collect()
     }
@@ -134,51 +134,59 @@ fn problems_of(workspace: &Document, listed: &BTreeSet<&RunId>) -> Vec<Entry> {
     let name = name_of(workspace);
     // A command would take a name that begins with a hyphen for an option.
     let word = shell_word(if name.starts_with('-') { &workspace.id } else { name });
-    let details = format!("workspace get {word}");
+    let on = |command: &str| format!("plangate {command} {word}");
+    let show = |run: &RunId| format!("plangate show {run}");
     let mut found = Vec::new();
-    let mut add = |state, run: Option<&RunId>, text: String, next: &str| {
-        found.push(Entry {
-            name: name.to_owned(),
-            state,
-            run: run.cloned(),
-            text,
-            next: Some(format!("plangate {next}")),
-        });
+    let mut add = |state, run: Option<&RunId>, text: &str, next: Vec<String>| {
+        found.push(Entry { name: name.to_owned(), state, run: run.cloned(), text: text.to_owned(), next });
     };
     let Some(status) = &workspace.status else {
-        add("unknown", None, "the status is unknown".to_owned(), &details);
+        add("unknown", None, "the status is unknown", vec![on("workspace get")]);
         return found;
     };
     let is_quarantined = status.lock == "quarantined";
     match &status.run {
-        Some(run) if is_quarantined => {
-            add("quarantined", Some(run), format!("locked, because the result of {run} is unknown"), &details)
+        run if is_quarantined => add(
+            "quarantined",
+            run.as_ref(),
+            "locked, because the result of an apply is unknown",
+            vec![on("workspace get")],
+        ),
+        Some(run) if !listed.contains(run) => {
+            add("locked", Some(run), &format!("locked by {run}"), vec![on("workspace get")])
         }
-        Some(run) if !listed.contains(run) => add("locked", Some(run), format!("locked by {run}"), &details),
         _ => {}
     }
     if status.frozen.contains(&FreezeScope::Workspace) {
         add(
             "frozen",
             None,
-            format!("frozen; `plangate {details}` has the reason"),
-            &format!("unfreeze {word} --reason TEXT"),
+            "frozen; read why, then lift it",
+            vec![on("workspace get"), on("unfreeze") + " --reason TEXT"],
         );
     }
     if let Some(run) = status.failed_apply.as_ref().filter(|_| !is_quarantined) {
-        let text = format!("the last apply has failed; propose a correction, or use `plangate rollback {word}`");
-        add("apply-failed", Some(run), text, &format!("show {run}"));
+        add(
+            "apply-failed",
+            Some(run),
+            "the last apply has failed; propose a correction, or go back",
+            vec![show(run), on("rollback")],
+        );
     }
     let last = status.last_run.as_ref().filter(|last| last.status == Status::Failed);
     if let Some(run) = last.map(|last| &last.id).filter(|run| status.failed_apply.as_ref() != Some(*run)) {
-        add("failed", Some(run), "the last run has failed".to_owned(), &format!("show {run}"));
+        add("failed", Some(run), "the last run has failed", vec![show(run)]);
     }
     if let Some(run) = &status.drift {
-        let text = format!("has drifted, see `plangate show {run}`; `plangate drift accept {word}` keeps the drift");
-        add("drifted", Some(run), text, &format!("drift undo {word}"));
+        add(
+            "drifted",
+            Some(run),
+            "has drifted; undo that, or accept it",
+            vec![show(run), on("drift undo"), on("drift accept")],
+        );
     }
     if let Some(run) = &status.failed_check {
-        add("drift-check-failed", Some(run), "drift checks fail".to_owned(), &format!("show {run}"));
+        add("drift-check-failed", Some(run), "drift checks fail", vec![show(run)]);
     }
     found
 }

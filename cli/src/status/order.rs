@@ -1,4 +1,4 @@
-//! The order between workspaces: each comes after those whose outputs it reads.
+//! The order between workspaces: a reader of outputs comes after their source.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ fn sources(workspace: &Document) -> BTreeSet<&str> {
     reads.filter_map(|read| read.get("workspace")?.as_str()).collect()
 }
 
-/// All workspaces by layer and name. Those that read each other in a circle, and their readers, come last.
+/// All workspaces by layer and name. Those that read each other in a circle, and their readers, follow. Unconnected ones come last.
 pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
     let names: BTreeMap<&str, &str> = workspaces.iter().map(|one| (one.id.as_str(), name_of(one))).collect();
     let (mut readers, mut unplaced) = (BTreeMap::<&str, Vec<&str>>::new(), BTreeMap::new());
@@ -35,7 +35,10 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
         }
     }
     let mut sorted: Vec<&Document> = workspaces.iter().collect();
-    sorted.sort_by_key(|one| (layers.get(one.id.as_str()).copied().unwrap_or(usize::MAX), name_of(one)));
+    sorted.sort_by_cached_key(|one| {
+        let is_unconnected = sources(one).is_empty() && !readers.contains_key(one.id.as_str());
+        (is_unconnected, layers.get(one.id.as_str()).copied().unwrap_or(usize::MAX), name_of(one))
+    });
     let entry = |workspace: &Document| {
         let id = workspace.id.as_str();
         let listed = |word: &str, ids: Vec<&str>| {
@@ -57,7 +60,7 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
             Some(last.unwrap_or_else(|| "no run yet".to_owned())),
         ];
         let text = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
-        Entry { name: name_of(workspace).to_owned(), state: "workspace", run: None, text, next: None }
+        Entry { name: name_of(workspace).to_owned(), state: "workspace", run: None, text, next: Vec::new() }
     };
     sorted.into_iter().map(entry).collect()
 }

@@ -49,7 +49,7 @@ fn a_run_waits_for_me_only_if_my_approval_counts() {
     let listed =
         |name: &str| status[name].as_array().unwrap().iter().map(|entry| entry["run"].clone()).collect::<Vec<_>>();
     assert_eq!((listed("waiting"), listed("open")), (ids[..2].to_vec(), ids[2..].to_vec()));
-    assert_eq!(status["waiting"][0]["next"], format!("plangate approve {}", ids[0].as_str().unwrap()));
+    assert_eq!(status["waiting"][0]["next"][0], format!("plangate approve {}", ids[0].as_str().unwrap()));
 }
 
 #[test]
@@ -65,9 +65,9 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
         ),
         ("b", json!({ "lock": "held", "run": run }), "locked", "workspace get b".to_owned()),
         ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "unfreeze 'c; rm' --reason TEXT".to_owned()),
-        ("d", json!({ "failed_apply": run, "last_run": last }), "apply-failed", format!("show {run}")),
+        ("d", json!({ "failed_apply": run, "last_run": last }), "apply-failed", "rollback d".to_owned()),
         ("e", json!({ "last_run": last }), "failed", format!("show {run}")),
-        ("f", json!({ "drift": run }), "drifted", "drift undo f".to_owned()),
+        ("f", json!({ "drift": run }), "drifted", "drift accept f".to_owned()),
         ("g", json!({ "failed_check": run }), "drift-check-failed", format!("show {run}")),
     ];
     let mut workspaces: Vec<Value> =
@@ -80,7 +80,7 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
         .as_array()
         .unwrap()
         .iter()
-        .map(|one| json!([one["name"], one["state"], one["next"]]))
+        .map(|one| json!([one["name"], one["state"], one["next"].as_array().unwrap().last()]))
         .collect();
     assert_eq!(found, problems.map(|(name, _, state, next)| json!([name, state, format!("plangate {next}")])));
     assert!(

@@ -12,7 +12,7 @@ use crate::{SCRIPT, begin};
 pub struct StatusPage<'a> {
     /// The most important numbers, in one line.
     pub summary: &'a str,
-    /// The person with whose rights it was made.
+    /// The reader. The page has what this person may read.
     pub reader: &'a str,
     /// The time at which the page is written.
     pub at: Timestamp,
@@ -38,8 +38,8 @@ pub struct StatusEntry<'a> {
     pub name: &'a str,
     /// What there is to know.
     pub text: &'a str,
-    /// The command for the next step.
-    pub next: Option<&'a str>,
+    /// The commands for the next step.
+    pub next: &'a [String],
 }
 
 impl StatusPage<'_> {
@@ -71,7 +71,7 @@ impl StatusPage<'_> {
                 .raw("</h2>\n<dl class=entries>\n");
             for entry in &section.entries {
                 html.raw("<div><dt>").text(&inert(entry.name)).raw("</dt> <dd>").text(&inert(entry.text)).raw("</dd>");
-                if let Some(next) = entry.next {
+                for next in entry.next {
                     html.raw(" <dd><code>").text(&inert(next)).raw("</code></dd>");
                 }
                 html.raw("</div>\n");

@@ -62,7 +62,7 @@ impl Message {
         Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
     }
 
-    /// Reminds of a run whose plan expires soon. It has no buttons, because it does not show the change.
+    /// Reminds that the plan of a run expires soon. It has no buttons, because it does not show the change.
     #[must_use]
     pub fn reminder(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;

@@ -147,6 +147,10 @@ pub(crate) async fn propose_as(
         let (mut proposer, mut provenance) = (proposer.clone(), provenance.clone());
         let first = repeated(store, request).await?;
         provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
+        if request.rollback && first.is_some() {
+            // Without the mark, a rollback to an old run could be approved automatically.
+            context.format.require(Feature::TeamRules)?;
+        }
         if request.urgent.is_some() || request.undo_drift {
             context.format.require(Feature::Operations)?;
             (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), request.undo_drift);

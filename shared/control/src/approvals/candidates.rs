@@ -21,7 +21,7 @@ use crate::error::Error;
 use crate::ports::store::Store;
 use crate::table::keys::config_list;
 
-/// The people who have a principal and are no bots, and the grants.
+/// The people with a principal, without bots, and the grants that allow approvals.
 #[derive(Debug)]
 pub struct Candidates {
     people: BTreeSet<Person>,

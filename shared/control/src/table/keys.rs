@@ -120,7 +120,7 @@ pub(crate) fn workspace_partition(workspace: &WorkspaceId) -> String {
 /// What the sort keys of queue entries begin with.
 pub(crate) const QUEUE: &str = "Q#";
 
-/// What those of urgent runs begin with. They sort before all others.
+/// What those of urgent runs begin with. They sort first.
 pub(crate) const URGENT: &str = "Q#-";
 
 /// The key of the entry of a run in its workspace's queue.

@@ -17,10 +17,15 @@ use crate::actions::cancel::cancel;
 use crate::background::sweep::{sweep, sweep_one};
 use crate::context::StepContext;
 use crate::error::Error;
-use crate::ports::store::{Item, Key, Store, StoreError};
+use crate::ports::store::{Item, Key, Store, StoreError, Write};
 use crate::ports::workflow::Execution;
 use crate::steps::admit::{Admission, admit};
 use crate::steps::conclude::conclude;
+use crate::table::keys::queue_entry_key;
+
+fn entry_by_hand(world: &World, position: u64, run: &RunId) -> Write {
+    Write::Put(Item::new(queue_entry_key(&world.workspace, position), format!("\"{run}\"")))
+}
 
 #[tokio::test]
 async fn the_second_run_waits_and_is_given_the_lock_when_the_first_ends() {
@@ -105,11 +110,7 @@ async fn a_place_that_nobody_waits_in_keeps_nobody_waiting() {
     let (first, second) = (world.propose(Kind::Applicable, 1).await, world.propose(Kind::Applicable, 2).await);
     world.admit(&first).await.unwrap();
     let stranger = RunId::new(at(0), [77; 10]);
-    world
-        .store
-        .transact(vec![crate::waiting::queue::QueueEntry::append(&world.workspace, 0, &stranger).unwrap()])
-        .await
-        .unwrap();
+    world.store.transact(vec![entry_by_hand(&world, 0, &stranger)]).await.unwrap();
     world.admit(&second).await.unwrap();
     world.conclude(&first, None).await.unwrap();
     assert_eq!(world.lock().await, LockState::Held { run: second });
@@ -127,7 +128,7 @@ async fn many_places_that_nobody_waits_in_keep_nobody_waiting() {
     world.store.transact(vec![lock.put().unwrap()]).await.unwrap();
     for place in 1..=70 {
         let stranger = RunId::new(at(0), [place; 10]);
-        let write = crate::waiting::queue::QueueEntry::append(&world.workspace, place.into(), &stranger).unwrap();
+        let write = entry_by_hand(&world, place.into(), &stranger);
         world.store.transact(vec![write]).await.unwrap();
     }
     world.admit(&second).await.unwrap();

@@ -88,7 +88,7 @@ pub struct GrantSpec {
     /// The person, unless the grant is for a group.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub person: Option<Person>,
-    /// The group whose members have the rights. It cannot have `administer` or `configure`.
+    /// A group, to give the rights to all its members. It cannot have `administer` or `configure`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub group: Option<DocumentId>,
     /// The workspaces. `*` is every workspace, and the documents that belong to none.

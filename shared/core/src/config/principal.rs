@@ -7,7 +7,7 @@ use crate::config::{SpecError, require, slack_id};
 use crate::ids::Person;
 use crate::schema;
 
-/// The beginning of the names of roles whose sessions IAM Identity Center names.
+/// How the names of roles of IAM Identity Center begin. It sets the names of their sessions.
 pub const SINGLE_SIGN_ON: &str = "AWSReservedSSO_";
 
 /// An IAM identity, as it appears in a request.
@@ -76,7 +76,7 @@ pub struct PrincipalSpec {
     /// Whether this is a bot. A bot may name the person on whose behalf it proposes.
     #[serde(default)]
     pub bot: bool,
-    /// The IAM identities. People who only use Slack or pull requests need none.
+    /// The IAM identities. For Slack or pull requests alone, a person needs none.
     #[serde(default)]
     #[schemars(length(max = 20))]
     pub iam: Vec<IamMatch>,
