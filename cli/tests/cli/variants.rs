@@ -61,6 +61,9 @@ fn gate(first: Run, toggles: Value, passing: Digest) -> Gate {
                 let mut run = first.clone();
                 if proposed.bundle == passing {
                     run = judged(passing, &[]);
+                    if first.findings().iter().all(|finding| finding.address.as_deref() == Some("taken.back")) {
+                        run = Run { guardrails: None, ..recorded(Status::NoChanges) };
+                    }
                 }
                 answer(run)
             }
@@ -103,6 +106,22 @@ fn a_variant_that_passes_is_shown_as_a_change_of_the_variable_file() {
     let report: Value = serde_json::from_str(&said.out).unwrap();
     assert_eq!((&report["passes"], &report["suggest"]), (&json!(true), &json!(false)), "{report}");
     assert_eq!(fs::read_to_string(before.path().join("terraform.tfvars")).unwrap(), changed);
+}
+
+#[test]
+fn the_result_names_a_run_that_holds_the_lock_and_a_toggle_that_takes_the_change_back() {
+    let (before, after) = (configuration(), configuration());
+    write(after.path(), "terraform.tfvars", "# the shop\npublic = false # for tests\n");
+    let cancel = format!("`plangate cancel {}`", run_id());
+    for (address, expected) in
+        [("aws_db_instance.main", cancel.as_str()), ("taken.back", "nothing is left of the change")]
+    {
+        let first =
+            Run { status: Status::AwaitingApproval, ..judged(digest(before.path()), &[("access-widened", address)]) };
+        let toggles = json!([{ "types": ["*"], "set": { "public": false }, "automatic": true }]);
+        let said = reassemble(&gate(first, toggles, digest(after.path())), before.path(), &[]);
+        assert!(said.out.contains(expected), "{said:?}");
+    }
 }
 
 #[test]

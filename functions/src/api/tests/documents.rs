@@ -44,7 +44,15 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         let mut page = world.documents("ana", "status=true").await;
         page.documents.remove(0).status.unwrap()
     };
-    let quiet = WorkspaceStatus { lock: "free".to_owned(), run: None, frozen: Vec::new(), last_run: None };
+    let quiet = WorkspaceStatus {
+        failed_apply: None,
+        drift: None,
+        failed_check: None,
+        lock: "free".to_owned(),
+        run: None,
+        frozen: Vec::new(),
+        last_run: None,
+    };
     assert_eq!(status().await, quiet);
     assert_eq!(world.documents("ana", "").await.documents[0].status, None);
     let run = world.run(1).await;

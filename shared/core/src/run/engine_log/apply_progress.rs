@@ -154,5 +154,9 @@ mod tests {
         );
         let text = progress.text(&ProjectionView::parse(projection.bytes()).unwrap());
         assert_eq!(text, "done       a.one\nfailed     a.two[\"x: y\"]\nnot begun  a.three\n");
+        progress
+            .read(&["a.two[\"x: y\"]: Creation complete after 0s\nError: Resource postcondition failed".to_owned()]);
+        let text = progress.text(&ProjectionView::parse(projection.bytes()).unwrap());
+        assert!(text.contains("\nfailed     no change of a resource; see the error\n"), "{text}");
     }
 }
