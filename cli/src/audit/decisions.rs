@@ -176,7 +176,6 @@ pub(super) fn read(chains: &mut Chains<'_>, ledgers: &Ledgers, wanted: &Decision
             decisions.extend(Decision::of(run, &chains.events(&chain)?, ledgers).filter(is_in_period));
         }
     }
-    // Of two decisions in one second, the earlier proposal was applied first.
     decisions.sort_by(|one, other| (one.decided_at, &one.run).cmp(&(other.decided_at, &other.run)));
     Ok(decisions)
 }
