@@ -21,6 +21,9 @@ fn workspace() -> Document {
         source: None,
         profile: None,
         status: Some(WorkspaceStatus {
+            failed_apply: None,
+            drift: None,
+            failed_check: None,
             lock: "quarantined".to_owned(),
             run: Some(run_id()),
             frozen: vec![FreezeScope::Workspace],

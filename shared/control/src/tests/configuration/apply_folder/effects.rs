@@ -37,7 +37,10 @@ async fn a_plan_shows_new_rights_and_weaker_rules_before_the_first_apply() {
     let strict = with(policy("strict"), "max_changes", json!({ "total": 10 }));
     let group = |members: Value| document(DocumentKind::Group, "security", "platform", json!({ "members": members }));
     let documents = vec![strict, one.clone(), two.clone(), group(json!(["ana"]))];
-    assert_eq!(planned(&world, documents.clone()).await, ["`ana` can give the approvals of the group `security`"]);
+    assert_eq!(
+        planned(&world, documents.clone()).await,
+        ["`ana` can use the grants and give the approvals of the group `security`"]
+    );
     applied(&world, documents).await;
 
     let documents = vec![
@@ -51,12 +54,12 @@ async fn a_plan_shows_new_rights_and_weaker_rules_before_the_first_apply() {
         grant("team", "eve", &json!({ "namespaces": ["team-1"] }), &["propose", "approve"]),
     ];
     let mut expected = [
-        "`ana` can no longer give the approvals of the group `security`",
+        "`ana` can no longer use the grants and give the approvals of the group `security`",
         "`app-1`: the policy `strict` is weaker in `max_changes`",
         "`app-2`: the policy `loose` is weaker than `strict` in `max_changes`",
         "`app-3`: one person alone can propose and approve a run",
         "`bob` can approve runs in `app-1`",
-        "`bob` can give the approvals of the group `security`",
+        "`bob` can use the grants and give the approvals of the group `security`",
         "`eve` can propose runs and approve runs in the namespace `team-1`",
     ];
     expected.sort_unstable();
