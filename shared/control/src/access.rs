@@ -1,10 +1,11 @@
 //! The identity and the permissions of a caller, from the configuration of plangate alone (`R45`, `R50`).
 
+pub(crate) mod groups;
 pub(crate) mod namespaces;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use futures_util::future::try_join_all;
+use futures_util::future::{try_join, try_join_all};
 use plangate_core::config::grant::{Action, GrantSpec, Scope};
 use plangate_core::config::principal::{ForgeMatch, IamMatch, PrincipalSpec, SlackMatch};
 use plangate_core::ids::{Person, WorkspaceId};
@@ -15,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, Write};
-use crate::table::keys::{forge_identity_key, grants_partition, identity_key, slack_identity_key};
+use crate::table::keys::{forge_identity_key, grant_key, grants_partition, identity_key, slack_identity_key};
 use crate::table::rows;
 
 /// The IAM identity of a request: an assumed role, as API Gateway passes it.
@@ -82,6 +83,7 @@ pub struct Caller {
     grants: Vec<HeldGrant>,
     administrator: bool,
     identified_at: Timestamp,
+    on_behalf_of: Option<Person>,
 }
 
 impl Caller {
@@ -107,6 +109,16 @@ impl Caller {
     #[must_use]
     pub const fn is_bot(&self) -> bool {
         self.bot
+    }
+
+    /// The same caller with the person that it names. Only the claim of a bot counts, and it gives no rights.
+    pub(crate) fn acting_for(&self, person: Option<&Person>) -> Self {
+        Self { on_behalf_of: person.filter(|_| self.bot).cloned(), ..self.clone() }
+    }
+
+    /// The person behind a bot, by its claim.
+    pub(crate) const fn on_behalf_of(&self) -> Option<&Person> {
+        self.on_behalf_of.as_ref()
     }
 
     /// When the caller was identified. The grants are those of this time.
@@ -224,7 +236,16 @@ pub async fn identify(
     };
     let grants = grants_of(store, &person, now).await?;
     let actor = Actor::Person { person: person.clone(), arn: caller.arn.clone() };
-    Ok(Caller { person, identity: caller.arn.clone(), actor, bot, grants, administrator: first, identified_at: now })
+    Ok(Caller {
+        person,
+        identity: caller.arn.clone(),
+        actor,
+        bot,
+        grants,
+        administrator: first,
+        identified_at: now,
+        on_behalf_of: None,
+    })
 }
 
 /// Identifies a Slack user by the ids in a message that Slack has signed. The person has the same permissions as in the API
@@ -245,6 +266,7 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
         grants,
         administrator: false,
         identified_at: now,
+        on_behalf_of: None,
     })
 }
 
@@ -261,7 +283,7 @@ pub async fn identify_forge(store: &dyn Store, host: &str, user: u64, now: Times
     let host = host.to_ascii_lowercase();
     let identity = format!("{user}@{host}");
     let actor = Actor::Forge { person: person.clone(), host, user };
-    Ok(Caller { person, identity, actor, bot, grants, administrator: false, identified_at: now })
+    Ok(Caller { person, identity, actor, bot, grants, administrator: false, identified_at: now, on_behalf_of: None })
 }
 
 /// The person who has an account of GitHub or GitLab.
@@ -282,10 +304,13 @@ pub(crate) async fn person_of_role(store: &dyn Store, account: &str, role: &str)
     }
 }
 
-/// The grants of a person that have not ended at `now`.
+/// The grants of a person and of the person's groups that have not ended at `now`.
 pub(crate) async fn grants_of(store: &dyn Store, person: &Person, now: Timestamp) -> Result<Vec<HeldGrant>, Error> {
-    let items = store.partition(&grants_partition(person), "", usize::MAX).await?;
+    let partition = grants_partition(person);
+    let own = async { Ok::<_, Error>(store.partition(&partition, "", usize::MAX).await?) };
+    let (items, of_groups) = try_join(own, groups::grants_of(store, person)).await?;
     let mut grants: Vec<GrantSpec> = items.iter().map(rows::read).collect::<Result<_, _>>()?;
+    grants.extend(of_groups);
     grants.retain(|grant| !grant.has_ended(now));
     let names: BTreeSet<&String> = grants.iter().flat_map(|grant| &grant.namespaces).collect();
     let lists = try_join_all(names.iter().map(|name| namespaces::workspaces(store, name))).await?;
@@ -337,7 +362,7 @@ pub(crate) fn first_administrator() -> Result<Person, Error> {
         .map_err(|_| Error::RecordInvalid { what: "a person", error: "the administrator".to_owned() })
 }
 
-/// The writes that index a grant by its person.
+/// The writes that index a grant by its person, or with those of groups.
 pub(crate) async fn grant_writes(
     store: &dyn Store,
     id: &str,
@@ -345,12 +370,12 @@ pub(crate) async fn grant_writes(
     new: &GrantSpec,
 ) -> Result<Vec<Write>, Error> {
     let mut writes = Vec::new();
-    let key = Key::new(grants_partition(&new.person), id);
+    let key = grant_key(id, new.person.as_ref());
     let mut item = Item::new(key.clone(), rows::write("a grant", new)?);
     item.version = store.get(&key).await?.map_or(0, |item| item.version);
     writes.push(Write::Put(item));
     if let Some(old) = old.filter(|old| old.person != new.person) {
-        let key = Key::new(grants_partition(&old.person), id);
+        let key = grant_key(id, old.person.as_ref());
         if let Some(item) = store.get(&key).await? {
             writes.push(Write::Delete(key, item.version));
         }

@@ -33,7 +33,10 @@ pub enum Feature {
     Purge,
     LapsedApprovals,
     Provenance,
+    AuditDetails,
     TeamRules,
+    Operations,
+    SlackOnly,
     ProviderTargets,
     PlanSetup,
     CapacityWait,
@@ -62,8 +65,11 @@ impl Feature {
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),
+            Self::Operations => (RecordFormat::V3, "an urgent run, or one that undoes drift"),
+            Self::SlackOnly => (RecordFormat::V3, "a principal without `iam`"),
             Self::LapsedApprovals => (RecordFormat::V2, "the failure `approvals-lapsed`"),
             Self::Provenance => (RecordFormat::V3, "recording where a run comes from"),
+            Self::AuditDetails => (RecordFormat::V3, "a namespace, a person or a source run in an event"),
             Self::TeamRules => {
                 (RecordFormat::V3, "a rollback, a missing approver or right, or a folder without a workspace")
             }

@@ -196,11 +196,14 @@ fn story(run: &Run) -> [EventKind; 6] {
     let (plan, apply) = (run.plan.clone().unwrap(), run.apply.clone().unwrap());
     [
         EventKind::RunProposed {
+            urgent: None,
             kind: Kind::Applicable,
             bundle: run.bundle.digest,
             proposer: run.proposer.clone(),
             origin: Origin::Person,
             purpose: None,
+            derived_from: None,
+            pull_request: None,
         },
         EventKind::PlanOrdered {
             order: Digest::of(b"plan order"),

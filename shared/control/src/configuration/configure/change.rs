@@ -105,6 +105,9 @@ impl Change {
         if self.after.is_none() || self.before().into_iter().chain(&self.after).any(StoredDocument::is_managed) {
             format.require(Feature::ManagedDocuments)?;
         }
+        if self.after.iter().any(|after| after.kind == DocumentKind::Principal && after.spec.get("iam").is_none()) {
+            format.require(Feature::SlackOnly)?;
+        }
         let (Some(after), Some(shapes)) = (&self.after, Shapes::back_to(Release::of_format(format)).last()) else {
             return Ok(());
         };
@@ -139,7 +142,13 @@ impl Change {
     }
 
     /// The events of the change. `etag` is that of the new version.
-    pub(super) fn events(&self, etag: &str) -> Vec<EventKind> {
+    pub(super) fn events(&self, etag: &str, writer: Writer<'_>, format: RecordFormat) -> Vec<EventKind> {
+        let on_behalf_of = match writer {
+            Writer::Caller(caller) if format.allows(Feature::AuditDetails) => caller.on_behalf_of().cloned(),
+            _ => None,
+        };
+        let namespace =
+            |document: &StoredDocument| format.allows(Feature::AuditDetails).then(|| document.namespace.clone());
         let (kind, id, before, etag_before) = (self.kind, self.id.clone(), self.before(), self.etag_before());
         let Some(after) = &self.after else {
             let deleted = |(before, etag): (&StoredDocument, String)| EventKind::DocumentDeleted {
@@ -147,6 +156,8 @@ impl Change {
                 id,
                 before: etag,
                 spec_before: before.spec.clone(),
+                namespace_before: namespace(before),
+                on_behalf_of,
             };
             return before.zip(etag_before).map(deleted).into_iter().collect();
         };
@@ -165,6 +176,9 @@ impl Change {
             after: etag.to_owned(),
             spec_before: before.map(|before| before.spec.clone()),
             spec_after: after.spec.clone(),
+            namespace_before: before.and_then(namespace),
+            namespace_after: namespace(after),
+            on_behalf_of,
         });
         if approves_automatically(after) && !before.is_some_and(approves_automatically) {
             events.push(EventKind::AutomaticApprovalSwitchedOn { after: etag.to_owned() });
