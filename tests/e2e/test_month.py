@@ -166,7 +166,8 @@ def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:
     def drifts() -> Any:
         by_hand(shop, lambda state: state.update(json.loads(json.dumps(state).replace("Summer sale", "Closed"))))
         check = looks(shop)
-        assert team.problems()["drifted"]["next"] == [f"plangate show {check.id}", f"plangate drift undo {shop.name}", f"plangate drift accept {shop.name}"]
+        first = check.record["drift"].get("first", check.id)  # the same drift keeps the run that has found it first
+        assert team.problems()["drifted"]["next"] == [f"plangate show {first}", f"plangate drift undo {shop.name}", f"plangate drift accept {shop.name}"]
         return check
 
     check, slack = drifts(), team.world.slack
