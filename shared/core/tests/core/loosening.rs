@@ -535,6 +535,9 @@ fn only_new_members_of_a_group_count() {
     let security = group(&["ana", "bob"]);
     assert_eq!(new_members("security", Some(&security), &group(&["bob"])), []);
     let effects = new_members("security", Some(&security), &group(&["eve", "ana", "carol"]));
-    assert_eq!(texts(&effects), ["`eve` and `carol` can use the grants and give the approvals of the group `security`"]);
+    assert_eq!(
+        texts(&effects),
+        ["`eve` and `carol` can use the grants and give the approvals of the group `security`"]
+    );
     assert_eq!(new_members("security", None, &security).len(), 1);
 }
