@@ -260,7 +260,7 @@ fn a_value_of_the_environment_stays_text_in_the_script() {
     let script = format!(
         "work='/a b'; give_value() {{ printf '[%s]' \"$@\"; }}; give_token_file() {{ give_value \"$@\"; }}\n{lines}"
     );
-    let printed = std::process::Command::new("bash").args(["-c", &script]).output().unwrap().stdout;
+    let printed = Command::new("bash").args(["-c", &script]).output().unwrap().stdout;
     assert_eq!(String::from_utf8(printed).unwrap(), "[CONFIG][it's $(id) `id`\n\"/a b/token-FILE\"][FILE][a'b]");
 }
 

@@ -42,6 +42,10 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn identity_token(&self, _: &str) -> Result<crate::cloud::Token> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn parameters(&self, _: &[String]) -> Result<BTreeMap<String, Secret>> {
         Err(RunnerError::gate("not here"))
     }
