@@ -62,7 +62,7 @@ def test_each_change_is_audited_with_what_was_before_and_after(world, name):
     assert [change["type"] for change in changes] == ["document-changed"] * 2
     assert changes[1] == {
         "type": "document-changed", "document": "policy", "id": name, "before": etag, "after": after["etag"], "spec_before": POLICY,
-        "spec_after": {**POLICY, "max_changes": {"total": 3}}}
+        "spec_after": {**POLICY, "max_changes": {"total": 3}}, "namespace_before": after["namespace"], "namespace_after": after["namespace"]}
 
 
 def test_a_workspace_keeps_its_own_ledger(world, workspace):
