@@ -24,10 +24,12 @@ __all__ = ["PATIENCE", "TERMINAL", "Answer", "Person", "Run", "Workspace", "Worl
 
 
 @contextlib.contextmanager
-def gate_of_its_own(name, chat=None, github=None, gitlab=None):
+def gate_of_its_own(name, chat=None, github=None, gitlab=None, **parameters):
     """A stack with a gate that one module of tests has for itself, with `chat` as its Slack or without one, and the same for the forges; gives the World."""
     with Stack.start(f"{name}-{os.environ.get('PYTEST_XDIST_WORKER', 'main')}-{os.getpid()}") as stack:
         gate = deploy.deploy_gate(stack, engine=deploy.quick_engine(stack), slack=chat, github=github, gitlab=gitlab)
+        if parameters:  # before the first document is written
+            gate.update(**parameters)
         yield World(stack, gate, chat, github, gitlab)
 
 

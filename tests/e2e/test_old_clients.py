@@ -14,7 +14,7 @@ POLICY = {"schema": "plangate.policy.v1"}
 
 @pytest.fixture(scope="module")
 def world(mirror):
-    with gate_of_its_own("old-clients") as world, world.runner(provider_mirror=own_mirror(world, mirror)):
+    with gate_of_its_own("old-clients", RecordFormat="1", OldestClient="0.1") as world, world.runner(provider_mirror=own_mirror(world, mirror)):
         yield world
         world.scan_for_secrets()
 
@@ -55,7 +55,6 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     two_people = {**POLICY, "protect": [{"types": ["*"], "on": ["any"]}], "approvals": [{"people": 2}]}
     settings = {"plan_minutes": 30, "task_size": {"cpu": 2048, "memory": 8192}, "reviewer": {"binding": "rules"}}
 
-    world.gate.update(RecordFormat="1", OldestClient="0.1")
     runs = applied_and_failed(shop, "bob")
     for name, value in settings.items():
         waits_for_the_format("workspace", shop.id, {**shop.spec, name: value}, name, shop.etag)
