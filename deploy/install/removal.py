@@ -41,7 +41,7 @@ def _remove(account: Account, kind: str, name: str) -> bool:
     if kind == "AWS::S3::Bucket":
         if name.startswith("plangate-ws-"):
             workspace, ssm = name.removeprefix("plangate-").rpartition("-")[0], account.client("ssm")
-            for path in (f"/plangate/{workspace}", f"/plangate/reviewer/{workspace}"):
+            for path in (f"/plangate/{workspace}", f"/plangate/{workspace}-apply", f"/plangate/reviewer/{workspace}"):
                 pages = ssm.get_paginator("get_parameters_by_path").paginate(Path=path, Recursive=True)
                 for parameter in [each for page in pages for each in page["Parameters"]]:
                     ssm.delete_parameter(Name=parameter["Name"])
