@@ -107,7 +107,7 @@ impl CheckedConfiguration {
         all
     }
 
-    /// The AWS providers in the module with this address whose `assume_role` a workspace can map.
+    /// The AWS providers of this module with an `assume_role` that a workspace can map.
     pub(crate) fn assuming_providers(&self, module: &str) -> Vec<&str> {
         self.aws_blocks.get(module).into_iter().flat_map(ProviderBlocks::assuming).collect()
     }

@@ -99,7 +99,7 @@ impl ProviderBlocks {
         (!self.blocks.is_empty()).then_some(self)
     }
 
-    /// The blocks whose `assume_role` a workspace can map.
+    /// The blocks with an `assume_role` that a workspace can map.
     pub(crate) fn assuming(&self) -> impl Iterator<Item = &str> {
         let assumes = |arguments: &Arguments| arguments.can_be_mapped() && arguments.roles.contains_key("assume_role");
         self.blocks.iter().filter(move |(_, arguments)| assumes(arguments)).map(|(key, _)| key.as_str())

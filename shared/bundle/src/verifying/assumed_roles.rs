@@ -38,7 +38,7 @@ struct Assumed {
 }
 
 impl VerifiedBundle {
-    /// Writes an override file into each module whose providers can assume a role of `order.aws_roles`. The bundle is ready.
+    /// Writes an override file into each module with a provider that can assume a role of `order.aws_roles`. The bundle is ready.
     ///
     /// The file of the root also has the digest of `aws_roles` and `environment`. So a signed plan file binds them, even where a projection
     /// has to hide one.
@@ -123,7 +123,7 @@ impl Provider {
         Self { arguments: arguments(body), blocks: body.blocks.iter().filter_map(assumed).collect() }
     }
 
-    /// JSON does not tell a block from an object, and `awscc` takes an object.
+    /// In JSON, a block looks like an object, and `awscc` takes an object.
     fn of_json(body: &Json, takes_object: bool) -> Self {
         let arguments = |body: &Json| -> Arguments {
             let members = body.members().into_iter().filter(|(name, _)| *name != "//");

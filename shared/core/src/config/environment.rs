@@ -17,7 +17,7 @@ const LONGEST_VALUE: usize = 8192;
 const LONGEST_AUDIENCE: usize = 500;
 const AUDIENCE: &str = r"^[!-+\--~]{1,500}$";
 
-/// Names that steer something else than a provider, by what they steer. A `*` stands for any beginning or end.
+/// Names that steer something else than a provider, by what they steer. A `*` matches any beginning or end.
 const RESERVED: [(&str, &str); 6] = [
     ("AWS providers: use `aws_roles`, or arguments of the provider", "AWS_* AMAZON_* BOTO_* ECS_*"),
     ("the engine's variables: use `variables` or `secrets`", "TF_VAR_*"),
@@ -37,7 +37,7 @@ const RESERVED: [(&str, &str); 6] = [
     ),
 ];
 
-/// The endings of names whose values are secrets.
+/// Names with these endings have secrets as values.
 const SECRET_ENDINGS: [&str; 7] = ["TOKEN", "SECRET", "PASSWORD", "PASSPHRASE", "KEY", "_PAT", "JWT"];
 
 /// An environment variable. It has one of `value`, `parameter`, `identity_token` and `identity_token_file`.
