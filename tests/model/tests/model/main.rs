@@ -1,5 +1,6 @@
 //! The searches of the models, and their agreement with the code.
 
+mod ahead;
 mod configuration;
 mod holds;
 mod mistakes;

@@ -31,6 +31,12 @@ fn the_execution_is_in_the_states_of_the_state_machine() {
     for waiting in ["AskForCapacity", "HasTurn", "WaitForCapacity"] {
         assert!(states.remove(waiting));
     }
+    // These have a model of their own.
+    let ahead = read("tests/model/src/ahead.rs");
+    for state in ["StartAhead", "AwaitApply"] {
+        assert!(states.remove(state), "the state machine has no `{state}`");
+        assert!(ahead.contains(&format!("At::{state} ")), "the model has no `{state}`");
+    }
     let mut modelled = variants(&read("tests/model/src/state.rs"), "At");
     assert!(modelled.remove("Absent") && modelled.remove("Ended"), "{modelled:?}");
     assert_eq!(states, modelled);
