@@ -5,12 +5,12 @@ use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Component, Path, PathBuf};
 
-use plangate_core::digest::{Digest, Hasher};
+use plangate_core::digest::Digest;
 use rustix::fs::{Mode, OFlags, open};
 use tar::{Archive, Builder, EntryType, Header};
 
 use crate::folder::create_new;
-use crate::providers::package_hash::package_digest;
+use crate::providers::package_hash::{Hasher, package_digest};
 
 /// The most bytes of a package, unpacked. The provider for AWS has about 700 MB.
 pub(crate) const UNPACKED_BYTES: u64 = 4 << 30;

@@ -6,10 +6,30 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::digest::{Digest, Hasher};
+use plangate_core::digest::Digest;
+use ring::digest::{Context, SHA256};
 use rustix::fs::{Mode, OFlags, open};
 
 use crate::error::{Result, RunnerError, io};
+
+/// Computes the digest of a program. On processors without SHA instructions, `ring` is twice as fast as the core's library.
+pub(crate) struct Hasher(Context);
+
+impl Hasher {
+    pub(crate) fn new() -> Self {
+        Self(Context::new(&SHA256))
+    }
+
+    pub(crate) fn update(&mut self, bytes: &[u8]) {
+        self.0.update(bytes);
+    }
+
+    pub(crate) fn finish(self) -> Digest {
+        let mut raw = [0; 32];
+        raw.copy_from_slice(self.0.finish().as_ref());
+        Digest::from_raw(raw)
+    }
+}
 
 /// An unpacked package.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
