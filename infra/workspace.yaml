@@ -563,6 +563,18 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/outputs/*/head.json
+      - PolicyName: wait-ahead # for `apply_ahead_minutes`
+        PolicyDocument:
+          Version: "2012-10-17"
+          Statement:
+          - Sid: FindProviders
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/orders/${WorkspaceId}/*/plan.json
+          - Sid: WaitAndTakeTheOrder
+            Effect: Allow
+            Action: [s3:GetObject, s3:PutObject]
+            Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/waiting/${WorkspaceId}/*
       - !If
         - SignsReceipts
         - PolicyName: sign-receipts

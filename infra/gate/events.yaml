@@ -33,7 +33,7 @@ ReceiptRule:
       detail-type: [Object Created]
       detail:
         bucket: {name: [!Ref ExchangeBucket]}
-        object: {key: [{prefix: receipts/}]}
+        object: {key: [{prefix: receipts/}, {prefix: waiting/}]} # and the heartbeats of tasks that were started ahead
     Targets: [{Id: sweep, Arn: !GetAtt SweepFunction.Arn, InputTransformer: {InputPathsMap: {receipt: $.detail.object.key}, InputTemplate: '{"receipt": <receipt>}'}}]
 ReceiptPermission:
   Type: AWS::Lambda::Permission
@@ -48,7 +48,7 @@ StoppedTaskRule:
       detail:
         clusterArn: [!GetAtt Cluster.Arn]
         lastStatus: [STOPPED]
-        $or: # the runner ends with 0 only after a receipt with which the execution has continued
+        $or: # the runner ends with 0 only if the execution does not wait for that
         - stopCode: [{anything-but: EssentialContainerExited}]
         - containers: {exitCode: [{anything-but: 0}]}
     Targets: [{Id: sweep, Arn: !GetAtt SweepFunction.Arn, InputPath: $.detail}]

@@ -130,7 +130,7 @@ functions:
     timeout: 280
     concurrency: Sweep
     shared_policies: [MissingObjectsPolicy, RunEnderPolicy, OutcomePolicy]
-    variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_CLUSTER, PLANGATE_LOG_GROUP]
+    variables: [PLANGATE_MACHINE_PLAN_ONLY, PLANGATE_MACHINE_APPLICABLE, PLANGATE_CLUSTER, PLANGATE_LOG_GROUP, PLANGATE_TASK_DEFINITION]
   drift:
     description: proposes plan-only runs for periodic drift checks, after changed outputs, and to confirm applies. It starts nothing else, and writes neither locks nor documents.
     memory: 512
@@ -240,4 +240,5 @@ variables:
   PLANGATE_SLACK_PREVIOUS_SECRET: "!Ref SlackPreviousSecretParameter"
   PLANGATE_SLACK_RETRY_SECONDS: "!Ref SlackRetrySeconds"
   PLANGATE_SLACK_SIGNING_SECRET: "!Ref SlackSigningSecretParameter"
+  PLANGATE_TASK_DEFINITION: "!Ref TaskDefinition"
   PLANGATE_WITNESSES: "!Ref WitnessCopyBucket"

@@ -142,6 +142,10 @@ OutcomePolicy:
         Effect: Allow
         Action: s3:PutObject
         Resource: [!Sub "${ExchangeBucket.Arn}/claims/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
+      - Sid: CloseHandovers
+        Effect: Allow
+        Action: [s3:PutObject, s3:GetObject]
+        Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/handover"
       - Sid: ReadRunnerLog
         Effect: Allow
         Action: logs:GetLogEvents

@@ -57,6 +57,7 @@ ExchangeBucket:
       - {Id: abandoned-uploads, Status: Enabled, AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}}
       - {Id: documents, Status: Enabled, Prefix: documents/, ExpirationInDays: !Ref DocumentDays, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
       - {Id: results-of-auditors, Status: Enabled, Prefix: queries/, ExpirationInDays: 7, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
+      - {Id: waiting-tasks, Status: Enabled, Prefix: waiting/, ExpirationInDays: 7, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
     NotificationConfiguration: {EventBridgeConfiguration: {EventBridgeEnabled: true}} # for ReceiptRule
 
 # The denials also apply to administrators of the account. To bypass one, they have to change this policy first, which is logged.
@@ -88,6 +89,7 @@ ExchangeBucketPolicy:
         - !Sub ${ExchangeBucket.Arn}/claims/*
         - !Sub ${ExchangeBucket.Arn}/results/*
         - !Sub ${ExchangeBucket.Arn}/logs/*
+        - !Sub ${ExchangeBucket.Arn}/waiting/*
         Condition: {"Null": {s3:if-none-match: "true"}, Bool: {s3:ObjectCreationOperation: "true"}}
       - Sid: NeverDeleted
         Effect: Deny
@@ -101,6 +103,7 @@ ExchangeBucketPolicy:
         - !Sub ${ExchangeBucket.Arn}/claims/*
         - !Sub ${ExchangeBucket.Arn}/results/*
         - !Sub ${ExchangeBucket.Arn}/logs/*
+        - !Sub ${ExchangeBucket.Arn}/waiting/*
         - !Sub ${ExchangeBucket.Arn}/outputs/*
       - Sid: PurgeAloneDeletesBundles # a bundle can contain a secret
         Effect: Deny
@@ -155,6 +158,16 @@ ExchangeBucketPolicy:
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
+      - Sid: PlansNeverHandOver
+        Effect: Deny
+        Principal: "*"
+        Action: s3:PutObject
+        Resource: !Sub "${ExchangeBucket.Arn}/waiting/*"
+        Condition:
+          ArnNotLike:
+            aws:PrincipalArn:
+            - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
+            - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-*"
       - Sid: WorkspaceRolesAndConclusionsAloneWriteLogs
         Effect: Deny
         Principal: "*"
@@ -213,6 +226,7 @@ ExchangeBucketPolicy:
         - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/waiting/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/outputs/*/head.json
         Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
@@ -228,6 +242,7 @@ ExchangeBucketPolicy:
         - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+        - !Sub ${ExchangeBucket.Arn}/waiting/${!aws:PrincipalTag/plangate-workspace}/*
         - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
         Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
       # The review function of a workspace reads the projections of that workspace.

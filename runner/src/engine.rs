@@ -88,6 +88,8 @@ pub struct Ended {
     pub kept: Vec<u8>,
     /// Whether it reported an error about the lock file (`R11`).
     pub lock_error: bool,
+    /// Whether the lock file has a version that the configuration does not allow.
+    pub lock_inconsistent: bool,
     /// Whether the configuration may not read the state of another one.
     pub remote_state_denied: bool,
     /// What its errors have missed.
@@ -210,6 +212,7 @@ impl Engine {
             stopped,
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
+            lock_inconsistent: heard.renderer.lock_inconsistent,
             remote_state_denied: heard.renderer.saw_remote_state_denied(),
             missing: heard.renderer.missing.clone(),
             provider_denied: heard.renderer.saw_provider_denied(),

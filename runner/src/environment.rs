@@ -2,8 +2,10 @@
 //! The environment of the engine is built from nothing.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::protocol::ahead::{AHEAD, LONGEST_WAIT};
 use plangate_core::record_format::RecordFormat;
 use plangate_core::types::Phase;
 
@@ -27,6 +29,15 @@ const SOURCES: [&str; 3] =
 /// The variables that choose the certificate authorities of the runner's connections. The image has those that it trusts.
 const CERTIFICATES: [&str; 2] = ["SSL_CERT_FILE", "SSL_CERT_DIR"];
 
+/// What a task needs that was started before the order of its apply.
+#[derive(Clone)]
+pub struct Ahead {
+    /// How long it waits for the order.
+    pub wait: Duration,
+    /// The ARN of its task definition.
+    pub definition: String,
+}
+
 /// What a task was started for.
 #[derive(Clone)]
 pub struct Invocation {
@@ -40,6 +51,8 @@ pub struct Invocation {
     pub record_format: RecordFormat,
     /// The token with which the run's execution waits for the receipt. Others wait for the end of the task.
     pub task_token: Option<String>,
+    /// Set if the task has to wait for its order.
+    pub ahead: Option<Ahead>,
     credentials: BTreeMap<&'static str, String>,
 }
 
@@ -64,10 +77,18 @@ impl Invocation {
                 "the task has the variable `{name}`, and only its image chooses certificates"
             )));
         }
+        let ahead = if variables.get("PLANGATE_PHASE").is_some_and(|phase| phase == AHEAD) {
+            let wait = Duration::from_secs(read(&variables, "PLANGATE_WAIT_SECONDS")?);
+            let definition = read(&variables, "PLANGATE_TASK_DEFINITION")?;
+            Some(Ahead { wait: wait.min(Duration::from_mins(LONGEST_WAIT.into())), definition })
+        } else {
+            None
+        };
         Ok(Self {
             workspace: read(&variables, "PLANGATE_WORKSPACE")?,
             run: read(&variables, "PLANGATE_RUN")?,
-            phase: read(&variables, "PLANGATE_PHASE")?,
+            phase: if ahead.is_some() { Phase::Apply } else { read(&variables, "PLANGATE_PHASE")? },
+            ahead,
             record_format: RecordFormat::of_parameter(
                 variables.get("PLANGATE_RECORD_FORMAT").map_or("", String::as_str),
             ),

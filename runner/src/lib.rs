@@ -37,8 +37,8 @@ use crate::log::printed::Printed;
 use crate::stop::Stop;
 use crate::task::{Task, run};
 
-/// The whole program. Started as a task, its exit code is 0 only if it has written a receipt, and if the run's execution does not wait for the end
-/// of the task. `--check`, which is for the image's build, looks at the image and does no more.
+/// The whole program. Started as a task, its exit code is 0 only if it has written a receipt or has not taken an order, and if the run's execution
+/// does not wait for the end of the task. `--check`, which is for the image's build, looks at the image and does no more.
 #[must_use]
 pub fn main() -> ExitCode {
     if let Some(code) = credentials::process::serve(&Vec::from_iter(std::env::args_os())) {
@@ -96,7 +96,8 @@ fn task() -> Result<ExitCode> {
         retry_pause: Duration::from_secs(2),
         out: Box::new(printed()),
     })?;
-    let waits_for_end = invocation.task_token.is_some() && !receipt.resumes_run();
+    let is_awaited = invocation.task_token.is_some() || invocation.ahead.is_some();
+    let waits_for_end = is_awaited && receipt.is_some_and(|receipt| !receipt.resumes_run());
     Ok(if waits_for_end { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }
 

@@ -12,6 +12,7 @@ use crate::cloud::Cloud;
 use crate::config::{Config, EngineUser};
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
+use crate::folder::Folder;
 use crate::log::Log;
 use crate::stop::Stop;
 
@@ -31,6 +32,8 @@ pub(crate) struct PhaseContext<'p> {
     pub(crate) end_leftovers: bool,
     /// The first pause between attempts to record a result.
     pub(crate) retry_pause: Duration,
+    /// Where providers were unpacked while the task waited for its order.
+    pub(crate) early: Option<&'p Folder>,
     pub(crate) log: &'p mut Log,
     pub(crate) evidence: &'p mut Evidence,
 }

@@ -1,5 +1,6 @@
 //! One task: order in, phase, log and receipt out. Every failure of the phase becomes a receipt that names it.
 
+mod ahead;
 pub(crate) mod identity;
 pub(crate) mod receipt_signature;
 
@@ -24,6 +25,7 @@ use crate::config::{Config, EngineUser};
 use crate::engine::output::print_held;
 use crate::environment::Invocation;
 use crate::error::{Result, RunnerError};
+use crate::folder::Folder;
 use crate::log::Log;
 use crate::order::{check, find};
 use crate::phase_context::{Evidence, PhaseContext};
@@ -31,6 +33,7 @@ use crate::phases::apply::{Outcome, apply};
 use crate::phases::plan::plan;
 use crate::state;
 use crate::stop::Stop;
+use crate::task::ahead::Waiting;
 
 /// Everything that a task is given.
 pub struct Task<'t> {
@@ -54,18 +57,26 @@ pub struct Task<'t> {
     pub out: Box<dyn Write + Send>,
 }
 
-/// Runs the task and gives the receipt that it has written.
+/// Runs the task and gives the receipt that it has written. A task that was started ahead writes none unless it gets the order.
 ///
 /// # Errors
 /// [`RunnerError::Unusable`] only: no receipt was written.
-pub fn run(task: Task<'_>) -> Result<Receipt> {
-    let started_at = (task.clock)();
-    let began = Instant::now();
+pub fn run(task: Task<'_>) -> Result<Option<Receipt>> {
     let mut log = Log::new(task.out, task.config.limits.log_bytes).with_overflow(&task.config.work_root);
     let invocation = task.invocation;
     log.text(&format!("plangate: {} of {} in {}", invocation.phase, invocation.run, invocation.workspace));
     log.text(&format!("plangate: runner {}", plangate_release::told()));
 
+    let mut early = None;
+    if let Some(ahead) = &invocation.ahead {
+        early = Folder::create(&task.config.work_root, &format!("{}-ahead", invocation.run), None).ok();
+        let waiting = Waiting { config: task.config, cloud: task.cloud, invocation, stop: task.stop };
+        if !waiting.wait(ahead, early.as_ref(), &mut log)? {
+            return Ok(None);
+        }
+    }
+    let started_at = (task.clock)();
+    let began = Instant::now();
     let found = find(task.cloud, task.config, invocation)?;
     let mut evidence = Evidence::default();
     let caller = task.cloud.caller();
@@ -90,6 +101,7 @@ pub fn run(task: Task<'_>) -> Result<Receipt> {
                 user: task.user,
                 end_leftovers: task.end_leftovers,
                 retry_pause: task.retry_pause,
+                early: early.as_ref(),
                 log: &mut log,
                 evidence: &mut evidence,
             };
@@ -145,7 +157,7 @@ pub fn run(task: Task<'_>) -> Result<Receipt> {
         failure,
     };
     write(task.cloud, task.config, invocation, &receipt, key.as_deref(), &mut log)?;
-    Ok(receipt)
+    Ok(Some(receipt))
 }
 
 /// What stands in a receipt in place of a name that the runner does not know.

@@ -245,7 +245,7 @@ class Run:
         """The ARNs of its tasks that have not stopped, by what they were told; with `desired` "STOPPED" those that have."""
         ecs, cluster = self.world.stack.client("ecs"), self.world.outputs["Cluster"]
         pages = ecs.get_paginator("list_tasks").paginate(cluster=cluster, desiredStatus=desired)
-        phases = (phase,) if phase else ("plan", "apply")
+        phases = (phase,) if phase else ("plan", "ahead", "apply")
         found = []
         for task in (task for page in pages if page["taskArns"] for task in ecs.describe_tasks(cluster=cluster, tasks=page["taskArns"])["tasks"]):
             told = {each["name"]: each["value"] for container in task["overrides"]["containerOverrides"] for each in container.get("environment", [])}

@@ -33,6 +33,8 @@ NOT_SEEN = {
     ("*", "TellMissingFromForbidden*", "s3:ListBucket"): "asked where an object is missing: shown in test_attacks.py and test_audit.py",
     ("*", "CloseClaimsAndKeepLogs", "s3:PutObject"): "of a task that died, by whoever comes first: test_deaths.py",
     ("*", "ReadRunnerLog", "logs:GetLogEvents"): "the same",
+    ("conclude", "CloseHandovers", "s3:*"): "of an apply without a result, in a workspace with `apply_ahead_minutes`: test_task_ahead.py",
+    ("sweep", "CloseHandovers", "s3:*"): "of a waiting task that has to end: test_task_ahead.py",
     ("*", "ReadOutcomes", "s3:GetObject"): "the same; a runner that is asked to stop may still leave its receipt, and then nobody has to look further",
     ("*", "StopTasksAndSeeThem", "ecs:*"): "the same",
     ("sweep", "StartRuns", "states:StartExecution"): "of a run that was recorded and never started: test_deaths.py",
@@ -182,6 +184,11 @@ def lives(world, workspace, models, slack):
     abort(run)
     swept(run)
     post.open()
+    # Applied by a task that was started ahead.
+    run = workspace(spec={"apply_ahead_minutes": 15}).waiting()
+    wait_until(lambda: world.keys(f"waiting/{run.workspace.id}/{run.id}/heartbeat-1"), "the second heartbeat")
+    run.approve()
+    run.ended_well("applied")
     configures(world, slack)
     builds_on(world, workspace)
     # The audit.

@@ -2,6 +2,7 @@
 
 use plangate_control::Error;
 use plangate_control::runs::phase_logs::archive_log;
+use plangate_control::steps::await_apply::await_apply;
 use plangate_control::steps::conclude::conclude;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::time::Timestamp;
@@ -22,6 +23,10 @@ pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
 
 async fn handle(clients: &'static Clients, input: ConcludeInput, now: Timestamp) -> Result<Answer, FunctionError> {
     let Clients { objects, tasks, logs, .. } = clients;
+    if let Some(token) = &input.token {
+        await_apply(&clients.context(now), tasks, &input.run, token).await?;
+        return Ok(Answer { status: Status::Applying });
+    }
     let run = conclude(&clients.context(now), tasks, &input.run, input.error.as_deref(), "conclude").await?;
     for phase in [Phase::Plan, Phase::Apply] {
         match archive_log(objects, tasks, logs, &run, phase).await {

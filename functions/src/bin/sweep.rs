@@ -1,21 +1,22 @@
 //! The function `sweep`: repairs open runs that have lost their execution or a wake-up call, on a schedule, and after the end of an
 //! execution or a task. It also lets an execution continue as soon as its task has written a receipt: Fargate needs another half minute
-//! until the task has stopped.
+//! until the task has stopped. And it decides at each heartbeat whether a task that was started ahead waits on.
 
 use std::time::{Duration, Instant};
 
-use plangate_control::Error;
 use plangate_control::aws::Task;
 use plangate_control::background::sweep::{Swept, sweep, sweep_one};
 use plangate_control::ports::tasks::Tasks as _;
 use plangate_control::ports::workflow::Workflow as _;
 use plangate_control::runs::phase_logs::archive_log;
+use plangate_control::runs::task_ahead::{after_heartbeat, awaiting_token};
+use plangate_control::{Error, StepContext};
 use plangate_core::ids::RunId;
 use plangate_core::protocol::keys::{NO_TASK_TOKEN, receipt_of_key};
 use plangate_core::run::Run;
 use plangate_core::time::Timestamp;
 use plangate_core::types::Phase;
-use plangate_functions::runtime::{Clients, FunctionError, run_on_events};
+use plangate_functions::runtime::{Clients, FunctionError, optional_env, run_on_events};
 use serde::Deserialize;
 use tracing::Instrument as _;
 
@@ -24,7 +25,7 @@ use tracing::Instrument as _;
 struct Event {
     #[serde(default)]
     run: Option<String>,
-    /// The key of a receipt that was written.
+    /// The key of a receipt that was written, or of an object of a task that was started ahead.
     #[serde(default)]
     receipt: Option<String>,
     #[serde(flatten)]
@@ -47,11 +48,22 @@ pub(crate) async fn main() -> Result<(), lambda_runtime::Error> {
 
 async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Result<Swept, FunctionError> {
     let Clients { objects, tasks, logs, .. } = clients;
-    if let Some(key) = &event.receipt {
-        return Ok(Swept { woken: u64::from(after_receipt(clients, key).await?), ..Swept::default() });
+    let context = &clients.context(now);
+    if let Some(key) = event.receipt.as_ref().filter(|key| !key.starts_with("receipts/")) {
+        if let Some(reason) = after_heartbeat(context, key, &optional_env("PLANGATE_TASK_DEFINITION")).await? {
+            tracing::info!(key, reason, "the waiting task was dismissed");
+        }
+        return Ok(Swept::default());
     }
+    if let Some(key) = &event.receipt {
+        return Ok(Swept { woken: u64::from(after_receipt(clients, context, key).await?), ..Swept::default() });
+    }
+    let token = match event.task.run().and_then(|run| run.parse().ok()) {
+        Some(run) if event.task.is_ahead() => awaiting_token(context, &run).await?,
+        _ => event.task.token().map(str::to_owned),
+    };
     // A task that failed leaves no receipt. The event of one that was stopped may also concern a run whose execution has ended.
-    if let Some(token) = event.task.token() {
+    if let Some(token) = &token {
         let woken = after_task(clients, &event.task, token).await?;
         if !event.task.was_stopped() {
             return Ok(Swept { woken: u64::from(woken), ..Swept::default() });
@@ -60,7 +72,7 @@ async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Resu
     let run = event.run.as_deref().or_else(|| event.task.run());
     let (swept, ended) = match run.and_then(|run| run.parse().ok()) {
         Some(run) => after_event(clients, &run, now).await,
-        None => sweep(&clients.context(now), tasks).await?,
+        None => sweep(context, tasks).await?,
     };
     for run in ended {
         let span = tracing::info_span!("run", run = %run.id, workspace = %run.workspace);
@@ -75,14 +87,17 @@ async fn handle(clients: &'static Clients, event: Event, now: Timestamp) -> Resu
 }
 
 /// Resumes the execution that waits for this receipt. Returns whether there is one.
-async fn after_receipt(clients: &Clients, key: &str) -> Result<bool, Error> {
+async fn after_receipt(clients: &Clients, context: &StepContext<'_>, key: &str) -> Result<bool, Error> {
     plangate_faults::invocation(&key);
     let mut token = clients.objects.task_token(key).await?;
     if token.is_none()
         && let Some((run, phase)) = receipt_of_key(key)
     {
-        // Runners of release 0.1 do not store the token with the receipt.
-        token = clients.tasks.awaited(&run, phase).await?.map(|task| task.token);
+        // Runners of release 0.1 do not store the token with the receipt, and a task that was started ahead has none.
+        token = clients.tasks.awaited(&run, phase).await?.and_then(|task| task.token);
+        if token.is_none() && phase == Phase::Apply {
+            token = awaiting_token(context, &run).await?;
+        }
     }
     let token = token.filter(|token| token != NO_TASK_TOKEN);
     if let Some(token) = &token {

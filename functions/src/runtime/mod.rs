@@ -82,6 +82,9 @@ pub struct ConcludeInput {
     /// The name of the error that the state machine caught, if any.
     #[serde(default)]
     pub error: Option<String>,
+    /// With this token, the execution only waits for the apply of a task that was started ahead.
+    #[serde(default)]
+    pub token: Option<String>,
 }
 
 /// The answer of a step whose result is only in the run's record.

@@ -13,6 +13,14 @@
   Effect: Allow
   Action: [s3:PutObject, s3:GetObject]
   Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply*.json"
+- Sid: SeeWaitingTasks
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/waiting/*"
+- Sid: CloseHandovers
+  Effect: Allow
+  Action: s3:PutObject
+  Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/handover"
 - Sid: SignApplyOrders
   Effect: Allow
   Action: kms:Sign

@@ -20,3 +20,7 @@
   Resource:
   - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
   - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
+- Sid: ReadHeartbeats
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"

@@ -12,6 +12,8 @@ use crate::log::mask::{Masker, StreamMasker};
 
 /// The words in every error of Terraform and OpenTofu about that file.
 const LOCK_FILE: &str = "lock file";
+/// The error of `plan` for a locked version outside the constraints.
+const LOCK_INCONSISTENT: &str = r#""summary":"Inconsistent dependency lock file""#;
 
 /// What they report if S3 refuses them an object.
 const S3_ERROR: &str = "operation error S3: ";
@@ -36,6 +38,7 @@ pub(crate) struct Renderer {
     err: PartialLine,
     scripts: ScriptOutput,
     lock_error: bool,
+    pub(super) lock_inconsistent: bool,
     state_dumped: bool,
     remote_state_denied: bool,
     provider_denied: bool,
@@ -99,6 +102,7 @@ impl Renderer {
             Piece::Line(line) => {
                 let text = String::from_utf8_lossy(&line);
                 self.lock_error |= text.contains(LOCK_FILE) && is_error(&text);
+                self.lock_inconsistent |= text.contains(LOCK_INCONSISTENT);
                 self.state_dumped |= text.contains(STATE_DUMP);
                 self.remote_state_denied |= is_remote_state_denied(&text);
                 if self.denied_action.is_none() && is_provider_denied(&text) {

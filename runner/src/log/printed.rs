@@ -4,6 +4,7 @@
 use std::io::{self, Write};
 
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::protocol::ahead::phase_of_task;
 use plangate_core::protocol::printed::PrintedLine;
 use plangate_core::types::Phase;
 
@@ -30,7 +31,7 @@ impl<W: Write> Printed<W> {
             line: Vec::new(),
             run: read("PLANGATE_RUN").parse().ok(),
             workspace: read("PLANGATE_WORKSPACE").parse().ok(),
-            phase: serde_json::from_value(read("PLANGATE_PHASE").into()).ok(),
+            phase: phase_of_task(&read("PLANGATE_PHASE")),
         }
     }
 

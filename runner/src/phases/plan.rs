@@ -125,6 +125,10 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
     print_held(context.log, true);
     check_stopped(&ended, context)?;
     if ended.code == 1 {
+        // `init` has not compared the versions of kept providers with the constraints.
+        if ended.lock_inconsistent {
+            return Err(prepared.lock_rejected("plan"));
+        }
         prepared.reads.explain(context.order, &ended)?;
     }
     let exit_code = u8::try_from(ended.code).ok().and_then(|code| PlanExit::try_from(code).ok()).ok_or_else(|| {

@@ -166,22 +166,22 @@ impl Prepared {
 
     /// `init`, then the lock file and the backend as the engine really has them. Gives the providers that the engine got from elsewhere than
     /// the workspace's bucket.
-    pub(crate) fn initialise(&self, context: &mut PhaseContext<'_>) -> Result<Vec<Installed>> {
+    pub(crate) fn initialise(&mut self, context: &mut PhaseContext<'_>) -> Result<Vec<Installed>> {
         let mut arguments: Vec<OsString> =
             ["init", "-input=false", "-json", "-get=false", "-lockfile=readonly"].map(OsString::from).into();
         arguments.extend(backend::arguments(context.order).map(OsString::from));
         let needs_variables = self.dialect == Dialect::OpenTofu || self.configuration.computes_sources();
         arguments.extend(self.variable_arguments().filter(|_| needs_variables));
         let began = Instant::now();
+        let for_all_commands = self.engine.environment.len();
+        self.engine.environment.extend(self.kept.skipped_by_init());
         let ended = self.run(context, "init", &arguments, Output::Log)?;
+        self.engine.environment.truncate(for_all_commands);
         context.log.text(&format!("plangate: init took {} ms", began.elapsed().as_millis()));
         check_stopped(&ended, context)?;
         if ended.code != 0 {
             if ended.lock_error {
-                let (program, lock) = (self.dialect.program(), self.dialect.lock_command());
-                let detail =
-                    format!("`init` rejected the lock file: run `{program} init`, then `{lock}`, and commit the file");
-                return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
+                return Err(self.lock_rejected("init"));
             }
             return Err(RunnerError::failed(
                 FailureReason::InitFailed,
@@ -189,7 +189,10 @@ impl Prepared {
             ));
         }
         let installed = match self.configuration.lock() {
-            Some(lock) => providers::check(lock, &self.folder.data(), &self.platform, self.dialect, &self.kept.mirror)?,
+            Some(lock) => {
+                self.kept.link(lock, &self.platform, &self.folder)?;
+                providers::check(lock, &self.folder.data(), &self.platform, self.dialect, &self.kept.mirror)?
+            }
             None => Vec::new(),
         };
         let origin = cli_config::origin(context.config.provider_mirror.as_deref(), context.order.providers.as_ref());
@@ -200,6 +203,14 @@ impl Prepared {
             .map_err(|error| error.because(FailureReason::BackendMismatch))?;
         backend::check(record.as_deref(), context.order)?;
         Ok(installed)
+    }
+
+    /// The failure of a `command` of the engine for which the lock file does not fit the configuration.
+    pub(crate) fn lock_rejected(&self, command: &str) -> RunnerError {
+        let (program, lock) = (self.dialect.program(), self.dialect.lock_command());
+        let detail =
+            format!("`{command}` rejected the lock file: run `{program} init`, then `{lock}`, and commit the file");
+        RunnerError::failed(FailureReason::LockFileInvalid, detail)
     }
 
     /// `show -json` of a plan file: its document.

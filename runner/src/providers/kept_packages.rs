@@ -4,14 +4,17 @@
 //! reach there is installed as if the bucket kept nothing.
 
 use std::collections::BTreeSet;
+use std::ffi::OsString;
 use std::fs;
 use std::io::Read as _;
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use plangate_bundle::{LockFile, LockedProvider};
 use plangate_core::digest::Digest;
 use plangate_core::types::Phase;
+use serde_json::{Map, Value, json};
 
 use crate::cloud::{Cloud, LISTED, Listed, Place};
 use crate::error::{Result, RunnerError, io};
@@ -20,6 +23,7 @@ use crate::phase_context::PhaseContext;
 use crate::providers::native::is_native;
 use crate::providers::package_archive::unpack;
 use crate::providers::package_hash::digest_of_h1;
+use crate::stop::Stop;
 
 /// The most bytes of a package as it is stored. The provider for AWS has about 150 MB.
 pub(crate) const PACKED_BYTES: u64 = 1 << 30;
@@ -83,6 +87,32 @@ impl KeptPackages {
         Ok(kept)
     }
 
+    /// The variable that makes `init` skip these providers, because it would hash each package twice. It names processes that do not exist, and
+    /// `init` calls no provider. Every later command compares the packages with the lock file before it starts one.
+    pub(crate) fn skipped_by_init(&self) -> Option<(OsString, OsString)> {
+        let nowhere = json!({"Protocol": "grpc", "ProtocolVersion": 5, "Pid": 0, "Test": true, "Addr": {"Network": "unix", "String": "/nowhere"}});
+        let all: Map<_, _> = self.providers.iter().map(|provider| (provider.clone(), nowhere.clone())).collect();
+        (!all.is_empty()).then(|| ("TF_REATTACH_PROVIDERS".into(), Value::Object(all).to_string().into()))
+    }
+
+    /// Installs the packages as `init` would have done, unless it has.
+    ///
+    /// # Errors
+    /// A link cannot be made.
+    pub(crate) fn link(&self, lock: &LockFile, platform: &str, folder: &Folder) -> Result<()> {
+        let installed = folder.data().join("providers");
+        for provider in lock.providers().iter().filter(|provider| self.providers.contains(&provider.source)) {
+            let version = Path::new(&provider.source).join(&provider.version);
+            let link = installed.join(&version).join(platform);
+            if !link.exists() {
+                fs::create_dir_all(installed.join(&version)).map_err(io("create a folder for a provider"))?;
+                symlink(self.mirror.join(&version).join(platform), link).map_err(io("link a provider"))?;
+                folder.hand_over(&installed)?;
+            }
+        }
+        Ok(())
+    }
+
     /// Adds the package in `object` to the mirror, and returns whether it is the right one.
     fn take(
         &mut self,
@@ -96,6 +126,11 @@ impl KeptPackages {
         let label = label(&provider.source, &provider.version);
         let package = self.mirror.join(&provider.source).join(&provider.version).join(platform);
         let place = Place { bucket: &context.order.sealed.bucket, key: &object.key };
+        if context.early.is_some_and(|folder| move_early(&early_package(folder, platform, digest), &package).is_ok()) {
+            self.providers.insert(provider.source.clone());
+            context.log.text(&format!("{label}: from the workspace's bucket, unpacked ahead"));
+            return true;
+        }
         if let Err(error) = get(context.cloud, place, object, digest, &package) {
             let _ = fs::remove_dir_all(&package);
             context.log.text(&format!("{label}: the kept package is not used: {error}"));
@@ -113,6 +148,37 @@ impl KeptPackages {
         }
         true
     }
+}
+
+/// Unpacks the kept packages of `lock` into `folder`, for a task that waits for its order. [`KeptPackages::fetch`] takes them from there.
+///
+/// # Errors
+/// The bucket is out of reach, or a package is damaged.
+pub(crate) fn fetch_early(
+    cloud: &dyn Cloud,
+    bucket: &str,
+    lock: &LockFile,
+    platform: &str,
+    folder: &Folder,
+    stop: &Stop,
+) -> Result<()> {
+    let listed = cloud.list(Place { bucket, key: &folder_key(platform) })?;
+    let wanted = lock.providers().iter().flat_map(|provider| candidates(provider, platform, &listed));
+    for (digest, object) in wanted.take_while(|_| !stop.requested()) {
+        // Only a package that was verified gets the name of its digest.
+        get(cloud, Place { bucket, key: &object.key }, object, &digest, &folder.scratch())?;
+        move_early(&folder.scratch(), &early_package(folder, platform, &digest)).map_err(io("move a provider"))?;
+    }
+    Ok(())
+}
+
+fn early_package(folder: &Folder, platform: &str, digest: &Digest) -> PathBuf {
+    folder.mirror().join(platform).join(digest.hex())
+}
+
+fn move_early(from: &Path, to: &Path) -> std::io::Result<()> {
+    fs::create_dir_all(to.parent().unwrap_or(to))?;
+    fs::rename(from, to)
 }
 
 /// What the keys of the packages for `platform` begin with. The policies of workspaces permit `providers/*`.

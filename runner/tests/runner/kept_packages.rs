@@ -7,7 +7,7 @@ use plangate_core::protocol::receipt::Receipt;
 use plangate_core::time::Timestamp;
 use serde_json::json;
 
-use crate::stage::{NOW, RUN, SEALED, Stage};
+use crate::stage::{EXCHANGE, NOW, RUN, SEALED, Stage, WS};
 
 const PROGRAM: &[u8] = b"#!program";
 /// The program for Windows, whose hash the lock file has too.
@@ -15,7 +15,7 @@ const OTHER_PLATFORM: &[u8] = b"MZ program";
 
 const MAIN: &str = "terraform {\n  required_providers {\n    sample = { source = \"acme/sample\" }\n  }\n}\n";
 
-/// `init` as engines do it: a provider that is excluded from `direct` comes from the mirror by a link, any other one from the registry.
+/// `init` of an engine that skips no provider: one that is excluded from `direct` comes from the mirror by a link, any other one from the registry.
 const INIT: &str = r#"
 P=providers/registry.terraform.io/acme/sample/1.0.0
 mkdir -p $TF_DATA_DIR/$P
@@ -123,6 +123,41 @@ fn an_apply_uses_what_its_plan_has_kept_and_stores_nothing() {
         let receipt = stage.run();
         assert_eq!((receipt.failure, asked(&stage)), (None, downloads));
         assert_eq!(stage.memory.get(SEALED, &key()).is_some(), is_kept);
+    }
+}
+
+#[test]
+fn init_skips_a_kept_provider_and_the_plan_finds_it_installed() {
+    let stage = planning();
+    stage.memory.put(SEALED, &key(), &archive(PROGRAM), None);
+    stage.engine("init", "case $TF_REATTACH_PROVIDERS in *registry.terraform.io/acme/sample*) ;; *) exit 1 ;; esac");
+    let program =
+        "$TF_DATA_DIR/providers/registry.terraform.io/acme/sample/1.0.0/linux_amd64/terraform-provider-sample_v1.0.0";
+    stage.engine("plan", format!("test -x {program} && test -z \"$TF_REATTACH_PROVIDERS\" && exit 2; exit 1"));
+    assert_eq!(stage.run().failure, None);
+}
+
+#[test]
+fn a_waiting_task_unpacks_providers_and_uses_only_those_of_the_approved_lock_file() {
+    for (planned, is_used) in [(PROGRAM, true), (&b"#!another"[..], false)] {
+        let mut stage = Stage::applying();
+        let h1 = base64::engine::general_purpose::STANDARD.encode(package(planned).raw());
+        let lock = format!(
+            "provider \"registry.terraform.io/acme/sample\" {{\n  version = \"1.0.0\"\n  hashes = [\"h1:{h1}\"]\n}}\n"
+        );
+        stage.bundle(&[("main.tf", MAIN), (".terraform.lock.hcl", &lock)]);
+        let mut plan_order = Stage::planning().order;
+        plan_order["bundle"] = stage.order["bundle"].clone();
+        stage.memory.put(EXCHANGE, &format!("orders/{WS}/{RUN}/plan.json"), plan_order.to_string().as_bytes(), None);
+        let platform = plangate_bundle::this_platform();
+        stage.memory.put(SEALED, &key_of(planned).replace("linux_amd64", &platform), &archive(planned), None);
+
+        stage.order["approved"]["lock_file"] = json!(with_provider(&mut stage));
+        stage.engine("init", INIT.replace("linux_amd64", &platform));
+        stage.engine("version.json", json!({"terraform_version": "9.9.9", "platform": platform}).to_string());
+        stage.send_order();
+        assert_eq!(stage.run_ahead("600").unwrap().failure, None);
+        assert_eq!((stage.printed().contains("unpacked ahead"), asked(&stage)), (is_used, usize::from(!is_used)));
     }
 }
 

@@ -258,11 +258,22 @@ impl Stage {
 
     /// Runs the task over the order as it stands in the store.
     pub(crate) fn run_as(&self, phase: Phase) -> Result<Receipt> {
+        self.start(phase.as_str(), "").map(Option::unwrap)
+    }
+
+    /// Runs a task that was started ahead, and waits so many seconds for its order.
+    pub(crate) fn run_ahead(&self, seconds: &str) -> Option<Receipt> {
+        self.start("ahead", seconds).unwrap()
+    }
+
+    fn start(&self, phase: &str, seconds: &str) -> Result<Option<Receipt>> {
         let config = Config::parse(&serde_json::to_vec(&self.settings).unwrap()).unwrap();
         let variables = [
             ("PLANGATE_WORKSPACE", WS),
             ("PLANGATE_RUN", RUN),
-            ("PLANGATE_PHASE", phase.as_str()),
+            ("PLANGATE_PHASE", phase),
+            ("PLANGATE_WAIT_SECONDS", seconds),
+            ("PLANGATE_TASK_DEFINITION", "runner:7"),
             ("PLANGATE_RECORD_FORMAT", self.record_format),
             ("AWS_ACCESS_KEY_ID", "ASIAEXAMPLE"),
             ("AWS_SECRET_ACCESS_KEY", "session"),

@@ -110,6 +110,9 @@ pub enum Error {
     /// The apply was ordered, and its approvals have lapsed before a task was started.
     #[error("the approvals of the run no longer count")]
     ApprovalsLapsed,
+    /// The task that was started ahead has taken the apply order, so no other one is started.
+    #[error("the waiting task has taken the order")]
+    TakenAhead,
     /// A freeze is active, or it is outside of the hours of applies, so the run is not started. Executions in flight know only
     /// this name.
     #[error("a freeze or the hours of applies keep the run waiting")]
@@ -146,6 +149,7 @@ impl Error {
             Self::NotApproved => "NotApproved",
             Self::NoApprover => "NoApprover",
             Self::ApprovalsLapsed => "ApprovalsLapsed",
+            Self::TakenAhead => "TakenAhead",
             Self::Frozen => "Frozen",
             Self::Transition(_) => "TransitionRefused",
             Self::Refused(_) => "Refused",
@@ -161,6 +165,7 @@ impl Error {
                 | Self::NotApproved
                 | Self::NoApprover
                 | Self::ApprovalsLapsed
+                | Self::TakenAhead
                 | Self::Frozen
                 | Self::StillRunning
                 | Self::NoReceipt

@@ -8,4 +8,5 @@ pub mod phase_logs;
 pub(crate) mod receipts;
 pub mod run_lists;
 pub mod shadow_reviews;
+pub mod task_ahead;
 pub(crate) mod terminate;

@@ -2,6 +2,7 @@
 
 pub mod admit;
 pub mod authorize;
+pub mod await_apply;
 pub mod conclude;
 pub mod guard;
 pub mod intake;

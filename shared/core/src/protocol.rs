@@ -1,5 +1,6 @@
 //! The interface between the control plane and the runner: orders, signed approvals, receipts, logs, and the keys of their objects.
 
+pub mod ahead;
 pub mod approvers;
 pub mod identity;
 pub mod keys;

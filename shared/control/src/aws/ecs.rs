@@ -4,6 +4,7 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Names, Service};
 use plangate_core::ids::RunId;
+use plangate_core::protocol::ahead::{AHEAD, phase_of_task};
 use plangate_core::types::Phase;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
@@ -91,7 +92,7 @@ impl EcsTasks {
     ///
     /// # Errors
     /// AWS does not answer.
-    pub(crate) async fn of(&self, run: &RunId, phase: Phase) -> Result<Vec<Task>, WorkflowError> {
+    async fn all(&self, run: &RunId, phase: Phase) -> Result<Vec<Task>, WorkflowError> {
         let mut found = Vec::new();
         for desired_status in ["RUNNING", "STOPPED"] {
             let mut input = ListTasks { cluster: &self.cluster, desired_status, next_token: None };
@@ -109,6 +110,12 @@ impl EcsTasks {
             }
         }
         Ok(found)
+    }
+
+    /// Those of them that can answer the order. Beside another one, a task that was started ahead has not got it.
+    pub(crate) async fn of(&self, run: &RunId, phase: Phase) -> Result<Vec<Task>, WorkflowError> {
+        let (ahead, others): (Vec<Task>, Vec<Task>) = self.all(run, phase).await?.into_iter().partition(Task::is_ahead);
+        Ok(if others.is_empty() { ahead } else { others })
     }
 
     async fn describe(&self, arns: &[String]) -> Result<Vec<Task>, WorkflowError> {
@@ -139,7 +146,13 @@ impl Task {
     /// The phase for which the task was started, if it is one of plangate.
     #[must_use]
     pub fn phase(&self) -> Option<Phase> {
-        self.variable("PLANGATE_PHASE")?.parse().ok()
+        phase_of_task(self.variable("PLANGATE_PHASE")?)
+    }
+
+    /// Whether it was started before its order.
+    #[must_use]
+    pub fn is_ahead(&self) -> bool {
+        self.variable("PLANGATE_PHASE") == Some(AHEAD)
     }
 
     /// Whether plangate or a person stopped the task. Otherwise it ended by itself, or never started.
@@ -164,7 +177,7 @@ impl Task {
 
     /// Whether the task was started for this phase of this run.
     fn belongs(&self, run: &RunId, phase: Phase) -> bool {
-        self.run() == Some(run.as_str()) && self.variable("PLANGATE_PHASE") == Some(phase.as_str())
+        self.run() == Some(run.as_str()) && self.phase() == Some(phase)
     }
 }
 
@@ -175,8 +188,9 @@ impl Tasks for EcsTasks {
         let (stopped, running): (Vec<Task>, Vec<Task>) = tasks.partition(Task::has_stopped);
         // An execution that was redriven has started tasks before.
         let token = running.iter().chain(&stopped).find_map(Task::token).map(str::to_owned);
+        let is_known = !running.is_empty() || !stopped.is_empty();
         let running = running.into_iter().filter_map(|task| task.task_arn).collect();
-        Ok(token.map(|token| AwaitedTask { token, running }))
+        Ok(is_known.then_some(AwaitedTask { token, running }))
     }
 
     async fn stop_reason(&self, run: &RunId, phase: Phase) -> Option<String> {
@@ -186,7 +200,7 @@ impl Tasks for EcsTasks {
 
     async fn stop(&self, run: &RunId, phase: Phase) -> Result<TaskState, WorkflowError> {
         let mut state = TaskState::Stopped;
-        for task in self.of(run, phase).await? {
+        for task in self.all(run, phase).await? {
             if task.has_stopped() {
                 continue;
             }

@@ -164,7 +164,8 @@ impl Swept {
 }
 
 /// The token of an execution that still waits for its task, although that has stopped: the event was lost.
-async fn token_of_lost_event(tasks: &dyn Tasks, run: &Run, now: Timestamp) -> Result<Option<String>, Error> {
+async fn token_of_lost_event(tasks: &dyn Tasks, row: &RunRow, now: Timestamp) -> Result<Option<String>, Error> {
+    let run = &row.run;
     let phase = match run.status {
         Status::Planning => Phase::Plan,
         Status::Applying => Phase::Apply,
@@ -174,7 +175,7 @@ async fn token_of_lost_event(tasks: &dyn Tasks, run: &Run, now: Timestamp) -> Re
         return Ok(None);
     }
     let awaited = tasks.awaited(&run.id, phase).await?;
-    Ok(awaited.filter(|task| task.running.is_empty()).map(|task| task.token))
+    Ok(awaited.filter(|task| task.running.is_empty()).and_then(|task| task.token.or_else(|| row.token_of_apply())))
 }
 
 /// What the sweeper did with one run.
@@ -231,7 +232,7 @@ async fn sweep_run(
             Ok(if granted { SweptRun::Granted } else { SweptRun::Unchanged })
         }
         (Execution::Running, status) => {
-            if let Some(token) = token_of_lost_event(tasks, run, now).await? {
+            if let Some(token) = token_of_lost_event(tasks, &row, now).await? {
                 workflow.wake(&token).await?;
                 return Ok(SweptRun::Woken);
             }

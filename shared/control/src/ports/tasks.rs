@@ -18,8 +18,8 @@ pub enum TaskState {
 /// A task for which an execution waits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AwaitedTask {
-    /// The token that resumes the execution.
-    pub token: String,
+    /// The token that resumes the execution. A task that was started ahead has none, nor has one of release 0.1.
+    pub token: Option<String>,
     /// The ARNs of the tasks of the same phase that have not stopped. There are several if one was started twice.
     pub running: Vec<String>,
 }
@@ -35,6 +35,6 @@ pub trait Tasks: Send + Sync {
         None
     }
 
-    /// The task of this phase, if ECS still knows it and its execution waits for a token. Executions of release 0.1 do not.
+    /// The task of this phase, if ECS still knows it.
     async fn awaited(&self, run: &RunId, phase: Phase) -> Result<Option<AwaitedTask>, WorkflowError>;
 }

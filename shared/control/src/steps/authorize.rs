@@ -25,6 +25,7 @@ use crate::ports::objects::{Objects, approvals_key, put_same, signatures_key};
 use crate::ports::signer::Signer;
 use crate::ports::store::Store;
 use crate::runs::orders::{self, TaskParameters};
+use crate::runs::task_ahead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::keys::{decision_key, lock_key, policy_key};
 use crate::table::prefetch::PrefetchedStore;
@@ -54,7 +55,8 @@ struct ApplyFiles {
 ///
 /// # Errors
 /// `Ended` if the run has expired or must not be applied, `NotApproved` if there is no decision and the plan has not expired,
-/// `Frozen` if an approved run must wait for the end of a freeze, the hours of applies or its forge. Otherwise AWS does not answer.
+/// `Frozen` if an approved run must wait for the end of a freeze, the hours of applies or its forge, `TakenAhead` if the task that was
+/// started ahead answers the order. Otherwise AWS does not answer.
 pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &RunId) -> Result<TaskParameters, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let authorized = commit(store, run.as_str(), async || {
@@ -66,7 +68,8 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
                 let approvals = signed_approvals::load(&store, &row.run).await?;
                 // The apply may have waited for Fargate. Its order is signed, so only `conclude` can end it, with the claim.
                 if lapsed(&store, &row.run, approvals.as_deref(), context).await?.is_some() {
-                    return Err(Error::ApprovalsLapsed);
+                    let is_unanswered = task_ahead::close(objects, &row.run).await?;
+                    return Err(if is_unanswered { Error::ApprovalsLapsed } else { Error::TakenAhead });
                 }
                 return Ok(Attempt::Done(Authorized::OrderedBefore(
                     Box::new(row.run),
@@ -253,6 +256,7 @@ async fn put_signed(
         // Two calls at once sign the same bytes, so either signature is valid.
         objects.put_new(&key, write("signatures", &signatures)?.into_bytes()).await?;
     }
+    task_ahead::hand_over(objects, run).await?;
     let pinned = run.pinned.as_ref().ok_or_else(|| invalid("the run was not prepared"))?;
     Ok(TaskParameters::of(run, &pinned.spec, Phase::Apply))
 }

@@ -19,6 +19,7 @@ use crate::ports::objects::{Objects, PutOutcome, claim_key, receipt_key, result_
 use crate::ports::tasks::{TaskState, Tasks};
 use crate::runs::orders::needs_newer_runner;
 use crate::runs::receipts::{is_log_of, verify_receipt};
+use crate::runs::task_ahead;
 use crate::runs::terminate::{TerminatedRun, Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -136,6 +137,7 @@ async fn apply_result(
     if let Some(termination) = reported_result(objects, run, actor).await? {
         return Ok(termination);
     }
+    task_ahead::close(objects, run).await?;
     let runner_may_apply = !claim(objects, run, now).await?;
     let stopped = tasks.stop(&run.id, Phase::Apply).await? == TaskState::Stopped;
     if !runner_may_apply {
@@ -204,7 +206,7 @@ async fn reported_result(objects: &dyn Objects, run: &mut Run, actor: &Actor) ->
 }
 
 /// The receipt of a run's apply, if it is valid.
-async fn apply_receipt(objects: &dyn Objects, run: &Run) -> Result<Option<Receipt>, Error> {
+pub(crate) async fn apply_receipt(objects: &dyn Objects, run: &Run) -> Result<Option<Receipt>, Error> {
     let key = receipt_key(&run.workspace, &run.id, Phase::Apply);
     let Some(object) = objects.get(&key, None, RECEIPT_LIMIT as u64).await? else { return Ok(None) };
     let Ok(receipt) = Receipt::parse_untrusted(&object.bytes) else {

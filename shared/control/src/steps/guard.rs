@@ -24,6 +24,7 @@ use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
 use crate::ports::store::Store;
+use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
 use crate::table::prefetch::PrefetchedStore;
@@ -56,6 +57,9 @@ pub struct Guarded {
     /// Whether the reviewer examines the run while the person decides.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub in_shadow: bool,
+    /// The task to start before a person is asked, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ahead: Option<TaskAhead>,
 }
 
 impl Guarded {
@@ -63,7 +67,8 @@ impl Guarded {
     pub(crate) fn by(route: Route, run: &Run, now: Timestamp) -> Self {
         let seconds_left = run.plan.as_ref().map_or(1, |plan| now.seconds_until(plan.expires_at)).max(1);
         let in_shadow = route == Route::Ask && run.is_reviewed_in_shadow();
-        Self { route, seconds_left, in_shadow }
+        let ahead = TaskAhead::of(run, now).filter(|_| matches!(route, Route::Ask | Route::Review));
+        Self { route, seconds_left, in_shadow, ahead }
     }
 }
 

@@ -209,6 +209,11 @@ pub(crate) fn capacity_key() -> Key {
     Key::new("CAPACITY", "APPLY")
 }
 
+/// The item with the time at which Fargate has last refused any task.
+pub(crate) fn shortage_key() -> Key {
+    Key::new("CAPACITY", "SHORT")
+}
+
 /// The partition that lists every workspace. It is read consistently; an index may lag.
 pub(crate) const WORKSPACES: &str = "WORKSPACES";
 

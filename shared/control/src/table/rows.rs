@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use plangate_core::audit::{Chain, ChainHead, EventKind, SealedEvent};
 use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_core::run::lifecycle::Status;
 use plangate_core::run::lock::Lock;
 use plangate_core::run::{Actor, Proposer, Run};
 use plangate_core::time::Timestamp;
@@ -75,6 +76,11 @@ impl RunRow {
         self.token = Some(token.to_owned());
         self.token_at = Some(now);
         true
+    }
+
+    /// The token, if the execution waits with it for an apply. Only the task that was started ahead has no token of its own.
+    pub(crate) fn token_of_apply(&self) -> Option<String> {
+        self.token.clone().filter(|_| self.run.status == Status::Applying)
     }
 
     /// The write that stores the run.

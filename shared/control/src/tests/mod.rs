@@ -24,5 +24,6 @@ mod refused_callers;
 mod reviews;
 pub(crate) mod schedule;
 mod state_tracker;
+mod task_ahead;
 mod urgent;
 pub(crate) mod world;

@@ -1,4 +1,4 @@
-//! Runs whose task ECS has refused wait and try again. Applies go first, and drift checks last.
+//! Runs whose task ECS has refused wait and try again. Applies go first, and drift checks last. Tasks that were started ahead give way.
 
 use plangate_core::digest::Digest;
 use plangate_core::failure::FailureReason;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
-use crate::table::keys::capacity_key;
+use crate::table::keys::{capacity_key, shortage_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{RunRow, read, write};
 use crate::waiting::apply_hours::run_must_wait;
@@ -69,6 +69,23 @@ pub(crate) async fn apply_waits_since(store: &dyn Store, now: Timestamp) -> Resu
     Ok(apply.filter(|apply| apply.refused_at.seconds_until(now) < PRECEDENCE).map(|apply| apply.ordered_at))
 }
 
+/// Whether Fargate has refused a task a moment ago.
+pub(crate) async fn is_short(store: &dyn Store, now: Timestamp) -> Result<bool, Error> {
+    let refused_at: Option<Timestamp> = store.get(&shortage_key()).await?.as_ref().map(read).transpose()?;
+    Ok(refused_at.is_some_and(|at| at.seconds_until(now) < PRECEDENCE))
+}
+
+/// The write that records a refusal for [`is_short`]. Of many runs that are refused together, only the first one writes.
+async fn note_shortage(store: &dyn Store, now: Timestamp) -> Result<Option<Write>, Error> {
+    let stored = store.get(&shortage_key()).await?;
+    let refused_at: Option<Timestamp> = stored.as_ref().map(read).transpose()?;
+    if refused_at.is_some_and(|at| at.seconds_until(now) < PRECEDENCE / 2) {
+        return Ok(None);
+    }
+    let version = stored.map_or(0, |stored| stored.version);
+    Ok(Some(Write::Put(Item { version, ..Item::new(shortage_key(), write("a refusal", &now)?) })))
+}
+
 /// The seconds until a run asks again, or 0 if it can start its task. `refusal` is missing after a pause.
 ///
 /// # Errors
@@ -96,6 +113,9 @@ pub async fn pause(context: &StepContext<'_>, run: &RunId, refusal: Option<&Task
         }
         row.run.waits_for_capacity = refusal.map(TaskRefusal::text);
         let mut writes = vec![row.put()?];
+        if refusal.is_some() && seconds.is_some() {
+            writes.extend(note_shortage(store, now).await?);
+        }
         if status == Status::Applying && refusal.is_some() && seconds.is_some() {
             let apply = WaitingApply { ordered_at, refused_at: now };
             let mut item = Item::new(capacity_key(), write("a waiting apply", &apply)?);

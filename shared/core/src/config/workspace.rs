@@ -17,6 +17,7 @@ use crate::config::task_size::TaskSize;
 use crate::config::{SpecError, plain, require, slack_id};
 use crate::ids::{DocumentId, WorkspaceId};
 use crate::plan::setup::is_folder_name;
+use crate::protocol::ahead::LONGEST_WAIT;
 use crate::schema;
 use crate::types::Phase;
 
@@ -273,6 +274,11 @@ pub struct WorkspaceSpec {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = LONGEST_PHASE))]
     pub apply_minutes: Option<u16>,
+    /// Starts the task of the apply when a person is asked, and lets it wait this many minutes for the decision. See
+    /// docs/operate/costs.md#a-task-that-waits-for-the-approval.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = LONGEST_WAIT))]
+    pub apply_ahead_minutes: Option<u16>,
     /// The size of the tasks of both phases, one of Fargate's: `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
     /// Without it, the parameters `RunnerCpu` and `RunnerMemory` apply. See docs/operate/costs.md#the-size-of-a-task.
     #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -475,6 +481,8 @@ impl WorkspaceSpec {
             let fits = minutes.is_none_or(|minutes| (1..=LONGEST_PHASE).contains(&minutes));
             require(field, fits, "is between 1 and 720")?;
         }
+        let fits = self.apply_ahead_minutes.is_none_or(|minutes| (1..=LONGEST_WAIT).contains(&minutes));
+        require("apply_ahead_minutes", fits, "is between 1 and 60")?;
         if let Some(size) = self.task_size {
             size.validate()?;
         }
@@ -560,6 +568,7 @@ mod tests {
         assert_eq!(refused(|s| s.var_files.push("/etc/test.tfvars".into())), "var_files");
         assert_eq!(refused(|s| s.plan_minutes = Some(0)), "plan_minutes");
         assert_eq!(refused(|s| s.apply_minutes = Some(721)), "apply_minutes");
+        assert_eq!(refused(|s| s.apply_ahead_minutes = Some(61)), "apply_ahead_minutes");
         assert_eq!(refused(|s| s.plan_expiry_seconds = 1), "plan_expiry_seconds");
         assert_eq!(refused(|s| (s.manages_gate, s.automatic_approval) = (true, true)), "automatic_approval");
         let budget = |runs, changes| Some(ApprovalBudget { runs, changes });

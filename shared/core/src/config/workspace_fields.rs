@@ -55,6 +55,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("policy", Fixed),
     ("plan_minutes", Settable),
     ("apply_minutes", Settable),
+    ("apply_ahead_minutes", Settable),
     ("task_size.cpu", Settable),
     ("task_size.memory", Settable),
     ("plan_expiry_seconds", Fixed),

@@ -112,6 +112,7 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         engine: _,
         plan_minutes: _,
         apply_minutes: _,
+        apply_ahead_minutes: _,
         task_size: _,
         shadow_review: _,
         slack: _,
