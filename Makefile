@@ -235,8 +235,9 @@ destroy: setup ## delete the stacks of SETTINGS; state, audit and keys stay
 	@$(PYTHON) -m deploy.destroy $(SETTINGS)
 
 .PHONY: bench-run
-bench-run: setup build provider ## measure the calls, transitions and cost of a run; after `make package` also where its time goes
-	@$(PYTHON) -m tests.bench $(addprefix --programs ,$(firstword $(wildcard target/packaging/*/release)))
+bench-run: setup build provider real-tools ## measure the calls and cost of a run, and its time with the release programs and the real AWS provider
+	@programs=$$($(PYTHON) -m deploy.package --programs); $(REAL) $(PYTHON) -m tests.bench --programs "$$programs" \
+		--mirror "$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(if $(RESOURCES),--resources $(RESOURCES))
 
 .PHONY: bench-page
 bench-page: setup build ## measure the size of the page with 3 to 5,000 changes, and the time until it can be used, in Chromium

@@ -160,8 +160,12 @@ def main():
     parser.add_argument("--largest", type=int, default=LARGEST_ZIP, help="bytes that a zip may have; more only for programs that are not optimised")
     parser.add_argument("--check", action="store_true", help="build twice and compare")
     parser.add_argument("--only", nargs="+", metavar="PROGRAM", help="with --check: these programs alone")
+    parser.add_argument("--programs", nargs="*", metavar="PROGRAM", help="only build these programs, or all, and print their folder")
     arguments = parser.parse_args()
     target = arguments.target or default_target()
+    if arguments.programs is not None:
+        print(build(ROOT, target, TARGET_DIR, revision(), arguments.programs or programs()))
+        return
     if arguments.check:
         for name, found in check(target, arguments.only).items():
             print(f"{found}  {name}")

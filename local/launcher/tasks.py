@@ -26,12 +26,15 @@ LOG_SECONDS = 10
 
 # A test writes into this file of the stack's directory how many tasks Fargate's quota has room for.
 QUOTA = pathlib.Path("task-quota")
+# A benchmark writes into this one how many seconds Fargate takes to start a task.
+DELAY = pathlib.Path("task-delay")
 
 _admission = threading.Lock()
 _endpoint = None
 # By the id of a container: the event that is set when all its output is in the log.
 _logged = {}
 _run_task, _build_run_kwargs = ecs._run_task, ecs._build_run_kwargs
+_start_task_worker = ecs._start_task_worker
 _start_awslogs_forwarder, _forward_awslogs = ecs._start_awslogs_forwarder, ecs._forward_awslogs
 _maybe_mark_stopped, _mark_task_stopped, _cleanup = (
     ecs._maybe_mark_stopped, ecs._mark_task_stopped, ecs._cleanup_task_resources)
@@ -43,6 +46,7 @@ def install():
     _endpoint = Endpoint()
     ecs._run_task = run_task
     ecs._stop_task = stop_task
+    ecs._start_task_worker = start_task_worker
     ecs._build_run_kwargs = build_run_kwargs
     ecs._start_awslogs_forwarder = start_awslogs_forwarder
     ecs._forward_awslogs = forward_awslogs
@@ -80,6 +84,13 @@ def run_task(data):
         if QUOTA.is_file() and sum(task["lastStatus"] != "STOPPED" for task in list(ecs._tasks.values())) >= int(QUOTA.read_text()):
             return json_response({"tasks": [], "failures": [{"reason": "You've reached the limit on the number of vCPUs you can run concurrently"}]})
         return _run_task(data)
+
+
+def start_task_worker(*arguments):
+    """The emulator's own start of a task's containers, which has a thread for itself."""
+    if DELAY.is_file():
+        threading.Event().wait(float(DELAY.read_text()))
+    return _start_task_worker(*arguments)
 
 
 def build_run_kwargs(definition, task_definition, environment, ports, network, host_mode, task_id, task_arn, *rest):

@@ -19,14 +19,16 @@ from local.stack import Stack  # noqa: E402
 from mischief import configure_provider, own_mirror  # noqa: E402
 from patience import wait_until  # noqa: E402
 
-from . import cost, history, month, sizes, times  # noqa: E402
+from . import cost, history, month, real, times  # noqa: E402
 from .calls import Calls, by_group, by_process  # noqa: E402
 from .clock import Clock  # noqa: E402
 from .starts import measure  # noqa: E402
 
-LAPS, RESOURCES, TRANSITIONS, DOLLARS = 5, 500, 14, 1.2
+LAPS, TRANSITIONS, DOLLARS = 5, 14, 1.2
 # Of released programs: seconds that a run takes on AWS besides the engine, and the size of the image.
 OWN_SECONDS, IMAGE_MEGABYTES = 50, 60
+# With the real provider. The runner has to unpack and hash a gigabyte, which keeps its share above the goal of 8 %.
+RESOURCES, AGAINST_BASELINE, RUNNER_PERCENT, SECONDS_AHEAD = (1, 50, 500), 1.5, 20, 2
 MIRROR = ROOT / "target/test-provider/mirror"
 # The most calls: by the gate's functions, from a proposal to its end; by the runner; and by what follows the streams, an object in the
 # archive for each event and what an announcement takes for each change.
@@ -73,25 +75,24 @@ def counted(faults, world, folder):
 
 
 def timed(world, folder):
-    """Laps with the gate's programs as they are released: the last run, the median lap of the smallest plan that a provider has a part in, and one of a
-    plan with many resources. A lap has two parts: up to the question, and from the decision to the end."""
+    """Laps with the gate's programs as they are released: the last run, and the median lap of the smallest plan that a provider has a part in.
+    A lap has two parts: up to the question, and from the decision to the end."""
     clock = Clock(folder, world.gate.engine)
     shop, laps = world.workspace(folder / "shop"), []
 
-    def proposed(name, count):
-        configure_provider(shop, MIRROR, f'resource "sample_thing" "order" {{\n  count = {count}\n  name  = "{name} ${{count.index}}"\n}}')
+    def proposed(name):
+        configure_provider(shop, MIRROR, f'resource "sample_thing" "order" {{\n  name = "{name}"\n}}')
         return shop.propose()
 
     with world.runner(engines=[clock.engine], provider_mirror=own_mirror(world, MIRROR)):
-        for number in range(LAPS + 2):
-            count = RESOURCES if number > LAPS else 1
-            run, question = clock.span(lambda number=number, count=count: proposed(f"order {number}", count), lambda run: seen(run, "awaiting_approval"))
+        for number in range(LAPS + 1):
+            run, question = clock.span(lambda number=number: proposed(f"order {number}"), lambda run: seen(run, "awaiting_approval"))
             _, end = clock.span(run.decision, lambda _, run=run: seen(run, "applied"))
             run.settled()
             steps = history.steps(history.events(world.stack, run))
             laps.append((times.measured(question, steps), times.measured(end, steps)))
-    small = sorted(laps[1:-1], key=lambda lap: sum(lap[0].values()) + sum(lap[1].values()))  # in the first every process starts
-    return run, small[LAPS // 2], laps[-1]
+    small = sorted(laps[1:], key=lambda lap: sum(lap[0].values()) + sum(lap[1].values()))  # in the first every process starts
+    return run, small[LAPS // 2]
 
 
 def seen(run, status):
@@ -110,12 +111,10 @@ def stage(name, slack=None):
 
 def released(programs):
     """Measures the released programs and prints where the time of a run goes; gives what is held against the bounds."""
-    os.environ["PLANGATE_PROGRAMS"] = str(programs)
     with Slack() as slack, stage("bench-time", slack) as (_, world, folder):
-        run, (question, end), large = timed(world, folder)
+        run, (question, end) = timed(world, folder)
         begun = starts(world, run, folder)
         image = times.image_bytes(programs, pathlib.Path(world.gate.engine.path))
-        plans = sizes.table(world.gate.engine.path)
     print("\nfunction           first answer    afterwards   processor   (ms; the emulator's answers included)")
     for start in begun:
         print(f"{start.function:18} {start.first:12.0f} {start.warm:13.1f} {start.processor:11.1f}   {start.answered}")
@@ -123,11 +122,8 @@ def released(programs):
     first, second = ("admit", "prepare", "intake", "project", "guard", "request-approval"), ("authorize", "conclude")
     of_steps = [sum(cold[name] for name in names) for names in (first, second)]
     aws = [times.on_aws(part, image, seconds) for part, seconds in zip((question, end), of_steps, strict=True)]
-    aws_large = [times.on_aws(times.with_aws_provider(part), image, seconds) for part, seconds in zip(large, of_steps, strict=True)]
     print(f"\na run with a small configuration, on this machine (the median of {LAPS})\n{times.table(question, end)}")
     print(f"\nthe same on AWS, calculated; an image of {image / 1e6:.0f} MB\n{times.table(*aws)}")
-    print(f"\n{RESOURCES} resources and the AWS provider on AWS, calculated; without the time in which AWS answers the provider\n{times.table(*aws_large)}")
-    print(f"\na plan by the size of its task; only the engine, without a provider\n{plans}")
     engine = sum(sum(part[name] for name in (times.ENGINE, times.PROVIDERS)) for part in (question, end))
     whole = sum(sum(part.values()) for part in (question, end))
     processor = sum(start.processor for start in begun if start.function in (*first, *second))
@@ -137,11 +133,36 @@ def released(programs):
         ("seconds of the gate in a run on AWS", sum(map(times.own, aws)), OWN_SECONDS)]
 
 
+def with_real_provider(programs, mirror, sizes):
+    """Measures runs with the AWS provider and prints them; gives what is held against the bounds."""
+    with stage("bench-real") as (_, world, folder):
+        bench = real.Bench(world, folder, mirror)
+        with world.runner(engines=[bench.engine]):
+            bench.note_tasks()
+            delay = times.start_of_task(times.image_bytes(programs, pathlib.Path(world.gate.engine.path)))
+            (world.stack.directory / "task-delay").write_text(str(delay))
+            first, laps = bench.first_plan(), [bench.lap(sizes[0])]
+            ahead = bench.ahead(sizes[0] + 1)
+            laps += [bench.lap(size) for size in sizes[1:]]
+    print(f"\nthe real AWS provider; tasks start after {delay:.1f} s, which is calculated\n{real.table(first, laps, ahead)}")
+    last = laps[-1]
+    whole = sum(phase.processor(real.TASK) for phase in (last.plan, last.apply))
+    print(f"both phases against one `init`, `plan` and `apply`: {whole / last.baseline.engine:.2f} times")
+    print(f"from the approval until `apply` itself starts: {laps[0].apply.until('apply'):.1f} s, with a waiting task {ahead.until('apply'):.1f} s")
+    return [
+        *((f"processor time of the {name} against the baseline, {last.resources} resources", ratio, AGAINST_BASELINE)
+          for name, ratio in zip(("plan", "apply"), last.ratios, strict=True)),
+        ("the runner's own share of it, in percent", 100 * (last.plan.runner + last.apply.runner) / whole, RUNNER_PERCENT),
+        ("seconds from the approval until the engine starts, with a waiting task", ahead.until("version"), SECONDS_AHEAD)]
+
+
 def main():
     """The command line."""
     parser = argparse.ArgumentParser(prog="python -m tests.bench", description=__doc__)
     parser.add_argument("--sites", action="store_true", help="name every call")
     parser.add_argument("--programs", type=pathlib.Path, help="the released programs whose times are taken; without it none are")
+    parser.add_argument("--mirror", type=pathlib.Path, help="with --programs: a mirror that has the real AWS provider")
+    parser.add_argument("--resources", type=int, nargs="+", default=RESOURCES, help="the sizes of its configuration, rising")
     arguments = parser.parse_args()
     prices = {name: told["dollars"] for name, told in json.loads((pathlib.Path(__file__).parent / "prices.json").read_text())["prices"].items()}
     with stage("bench") as (faults, world, folder):
@@ -158,7 +179,11 @@ def main():
         ("transitions", history.transitions(events), TRANSITIONS), ("dollars for a thousand runs", 1000 * sum(price.values()), DOLLARS),
         *((f"calls of AWS by {group}", groups[group], most) for group, most in CALLS.items())]
     if arguments.programs:
-        held += released(arguments.programs.resolve())
+        os.environ["PLANGATE_PROGRAMS"] = str(programs := arguments.programs.resolve())
+        held += released(programs)
+        if arguments.mirror:
+            held += with_real_provider(programs, arguments.mirror.resolve(), arguments.resources)
+    print("\n".join([f"\n{'':75}{'measured':>10}{'bound':>8}", *(f"{what:75}{figure:10.2f}{bound:8}" for what, figure, bound in held)]))
     broken = [f"{what} {figure}, more than {bound}" for what, figure, bound in held if figure > bound]
     for line in broken:
         print(f"out of bounds: {line}", file=sys.stderr)

@@ -4,12 +4,10 @@ A run has two spans: from the proposal to the question for a person, and from th
 of a receipt at once. On AWS each task is provisioned, pulls its image and starts; each function starts anew if it was not called for some minutes.
 """
 
-import hashlib
 import json
 import pathlib
 import statistics
 import subprocess
-import time
 from typing import Any
 
 from .history import WAITS, Step
@@ -56,17 +54,9 @@ def on_aws(parts: dict[str, float], image: int, cold_seconds: float) -> dict[str
         "cold starts of functions": cold_seconds}
 
 
-def with_aws_provider(parts: dict[str, float]) -> dict[str, float]:
-    """The same with the AWS provider, which the workspace's bucket keeps. The runner unpacks it while it arrives. Then runner and engine hash it."""
-    hashing = 2 * figure("aws_provider_bytes") / hashed_bytes_per_second()
-    return {**parts, PROVIDERS: parts[PROVIDERS] + figure("aws_provider_packed_bytes") / figure("s3_bytes_per_second") + hashing}
-
-
-def hashed_bytes_per_second() -> float:
-    """How fast this machine hashes."""
-    block, began = bytes(1 << 28), time.process_time()
-    hashlib.sha256(block).digest()
-    return len(block) / (time.process_time() - began)
+def start_of_task(image: int) -> float:
+    """Seconds from RunTask until the program of an image of so many bytes begins."""
+    return of_tasks("provisioning") + of_tasks("start") + image / figure("pull_bytes_per_second")
 
 
 def own(parts: dict[str, float]) -> float:
