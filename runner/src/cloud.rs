@@ -9,7 +9,7 @@ use std::time::SystemTime;
 use plangate_core::digest::Digest;
 use plangate_core::types::StoredObject;
 
-use crate::error::{Result, RunnerError};
+use crate::error::{Result, RunnerError, io};
 use crate::stop::Stop;
 
 /// A secret's value. It prints as nothing but that (`R22`).
@@ -259,6 +259,17 @@ pub fn store_receipt(
     signature: Option<&str>,
 ) -> Result<()> {
     verify(cloud, place, bytes, cloud.put_receipt(place, bytes, resumes, signature)?)
+}
+
+/// Writes an object whether one exists or not, by way of the file `scratch`. A request to stop has no effect on it: these objects describe a state
+/// that has changed all the same.
+///
+/// # Errors
+/// The file cannot be written, or the service fails.
+pub fn overwrite(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], scratch: &Path) -> Result<()> {
+    std::fs::write(scratch, bytes).map_err(io("write a file for an upload"))?;
+    let file = LocalFile { path: scratch, digest: Digest::of(bytes), bytes: bytes.len() as u64 };
+    cloud.replace(place, file, &Stop::default())
 }
 
 fn verify(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], put: Put) -> Result<()> {

@@ -7,18 +7,16 @@
 use std::collections::BTreeSet;
 use std::io::{Cursor, Write as _};
 
-use plangate_core::digest::Digest;
 use plangate_core::protocol::keys::COPIES_KEY;
 use zip::result::ZipError;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
-use crate::cloud::{LocalFile, Place, Secret};
-use crate::error::{Result, RunnerError, io};
+use crate::cloud::{Place, Secret, overwrite};
+use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::log::mask::copied_parts;
 use crate::phase_context::PhaseContext;
-use crate::stop::Stop;
 
 /// The name of the list in a plan file. Engines ignore it.
 const MEMBER: &str = "plangate/copies.json";
@@ -88,11 +86,8 @@ impl Copies {
         if self.0.is_empty() && former.0.is_empty() {
             return Ok(());
         }
-        let (path, list) = (folder.scratch(), self.list());
-        std::fs::write(&path, &list).map_err(io("write the copied secrets"))?;
-        let file = LocalFile { path: &path, digest: Digest::of(&list), bytes: list.len() as u64 };
-        // The state has changed even if the task is about to stop.
-        context.cloud.replace(Place { bucket: &context.order.sealed.bucket, key: COPIES_KEY }, file, &Stop::default())
+        let place = Place { bucket: &context.order.sealed.bucket, key: COPIES_KEY };
+        overwrite(context.cloud, place, &self.list(), &folder.scratch())
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -1,6 +1,5 @@
 //! Publishes the outputs and addresses of the state after an apply. A plan runs code that nobody has reviewed, so it publishes nothing.
 
-use plangate_core::digest::Digest;
 use plangate_core::outputs::{HEAD_LIMIT, Head, Publication};
 use plangate_core::plan::document::PlanDocument;
 use plangate_core::projection::{Redactions, Secrets, published};
@@ -9,11 +8,10 @@ use plangate_core::record_format::Feature;
 use plangate_core::untrusted;
 use serde::Serialize;
 
-use crate::cloud::{LocalFile, Place};
-use crate::error::{Result, RunnerError, io};
+use crate::cloud::{Place, overwrite};
+use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
-use crate::stop::Stop;
 
 /// The plan that is applied, which knows secrets that its state does not mark.
 pub(super) struct Publisher {
@@ -69,9 +67,5 @@ fn is_enabled(context: &PhaseContext<'_>) -> bool {
 
 fn write(context: &PhaseContext<'_>, folder: &Folder, key: &str, content: &impl Serialize) -> Result<()> {
     let bytes = serde_json::to_vec(content).map_err(|_| RunnerError::gate("the outputs cannot be written"))?;
-    let path = folder.scratch();
-    std::fs::write(&path, &bytes).map_err(io("write the outputs"))?;
-    let file = LocalFile { path: &path, digest: Digest::of(&bytes), bytes: bytes.len() as u64 };
-    // An apply that was told to stop has changed the state all the same.
-    context.cloud.replace(Place { bucket: &context.config.exchange_bucket, key }, file, &Stop::default())
+    overwrite(context.cloud, Place { bucket: &context.config.exchange_bucket, key }, &bytes, &folder.scratch())
 }
