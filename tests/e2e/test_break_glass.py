@@ -144,6 +144,23 @@ def test_providers_get_the_profiles_and_the_environment_of_an_apply_by_hand(worl
     assert password not in said and token not in said and list(named.home.glob("plangate-by-hand.*/token-*")) == []
 
 
+def test_the_script_starts_from_a_run_that_was_applied_after_the_urgent_one_that_overtook_it(world, tmp_path):
+    named = Engineer(world, "vera")
+    workspace = world.workspace(tmp_path / "folder", template={"BreakGlassPrincipalArns": named.arn})
+    world.grant("alice", [workspace.id], ["urgent"])
+    holder = workspace.waiting()
+    overtaken = workspace.propose().wait("queued")
+    workspace.edit("Summer sale", "Closed")
+    fix = workspace.propose("--urgent", "The sale is over").wait("queued")
+    holder.cancel()
+    for run in (fix, overtaken):
+        run.wait("awaiting_approval").approve()
+        assert run.end() == "applied", run.story()
+    script = named.prints(workspace.id, "--account", ACCOUNT, "--region", REGION, "--mfa-serial", named.device.serial)
+    _, said = named.runs(script, named.code(), "", "")
+    assert f"run {overtaken.id}" in said and fix.id not in said, said
+
+
 def test_with_the_gate_gone_a_named_person_with_a_second_factor_plans_and_applies_by_hand(world, tmp_path):
     named, other = Engineer(world, NAMED), Engineer(world, OTHER)
     workspace = world.workspace(tmp_path / "folder", template={"BreakGlassPrincipalArns": named.arn})

@@ -34,7 +34,7 @@ unset AWS_PROFILE AWS_DEFAULT_PROFILE given code
 
 step "2. Download the apply order of the run"
 # An apply order names everything that a run needs: bundle, engine, state, key and the parameters with secrets. It is written
-# once and cannot be deleted. Run ids sort by age, so the last order belongs to the last run that was ordered to be applied.
+# once and cannot be deleted. Orders are sorted by their time and not by run id, because an urgent run is applied before older ones.
 work=$(mktemp -d "${TMPDIR:-/tmp}/plangate-by-hand.XXXXXXXX")
 tidy() {
   if [ -e "$work/run/planned/errored.tfstate" ] && [ "${ended:-0}" != 1 ]; then
@@ -56,8 +56,8 @@ tidy() {
 }
 trap tidy EXIT
 if [ -z "$run" ]; then
-  orders=$(aws s3api list-objects-v2 --bucket "$exchange" --prefix "orders/$workspace/" --query 'Contents[].[Key]' --output text)
-  orders=$(printf '%s\n' "$orders" | { grep '/apply\.json$' || true; } | LC_ALL=C sort -r)
+  orders=$(aws s3api list-objects-v2 --bucket "$exchange" --prefix "orders/$workspace/" --query 'Contents[].[LastModified,Key]' --output text)
+  orders=$(printf '%s\n' "$orders" | { grep '/apply\.json$' || true; } | LC_ALL=C sort -r | cut -f 2)
   [ -n "$orders" ] || stop "$workspace has no apply order. After an adoption, plangate propose --again RUN --make-current makes one"
   # The current configuration is that of the newest apply that succeeded and did more than refresh. Without one, the newest order counts.
   read -r place <<< "$orders"
