@@ -149,7 +149,7 @@ async fn after_removal(context: &RequestContext<'_>, caller: &Caller, kind: Docu
     let found = async {
         let mut found = revocation::warnings(context.store, context.store, &context.rules, caller, context.now).await?;
         if kind == DocumentKind::Principal {
-            found.extend(revocation::remaining_keys(context.store, caller).await?);
+            found.extend(revocation::leftovers(context.store, caller).await?);
         }
         Ok::<_, Error>(found)
     };

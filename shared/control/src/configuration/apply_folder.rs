@@ -166,7 +166,7 @@ impl Folder<'_> {
                 .extend(revocation::warnings(self.context.store, accepted, self.rules, self.caller, now).await?);
         }
         if changes.iter().any(|change| change.write.kind == DocumentKind::Principal && change.after.is_none()) {
-            answer.warnings.extend(revocation::remaining_keys(accepted, self.caller).await?);
+            answer.warnings.extend(revocation::leftovers(accepted, self.caller).await?);
         }
         if self.request.validate_only {
             self.add_effects(answer, accepted, changes).await?;

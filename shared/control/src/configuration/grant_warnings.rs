@@ -113,17 +113,21 @@ impl KnownPeople {
     /// The warning about a grant or a group that names people without a principal.
     #[must_use]
     pub fn warning(&self, document: &Document) -> Option<String> {
-        const NAMED: usize = 10;
-        let mut people = match document.kind {
+        let people = match document.kind {
             DocumentKind::Grant => Vec::from_iter(spec_of::<GrantSpec>(document.spec.clone())?.person),
             DocumentKind::Group => spec_of::<GroupSpec>(document.spec.clone())?.members,
             _ => return None,
         };
+        self.unknown(people).map(|names| format!("no principal is {names}; check the spelling, or add the principal"))
+    }
+
+    /// Those of `people` that have no principal, in words.
+    pub(crate) fn unknown(&self, mut people: Vec<Person>) -> Option<String> {
+        const NAMED: usize = 10;
         people.retain(|person| !self.has(person));
         let mut names: Vec<String> = people.iter().take(NAMED).map(|person| format!("`{person}`")).collect();
         names.extend((people.len() > NAMED).then(|| format!("{} more", people.len() - NAMED)));
-        (!names.is_empty())
-            .then(|| format!("no principal is {}; check the spelling, or add the principal", names.join(", ")))
+        (!names.is_empty()).then(|| names.join(", "))
     }
 }
 

@@ -164,13 +164,29 @@ pub async fn warnings(
     Ok(warnings.into_iter().collect())
 }
 
-/// The keys of people without a principal in lists of approvers, which plangate cannot change. Only the runner can read a list, so this
-/// goes by the last run and the last apply of each workspace.
+/// The keys and the memberships of people without a principal.
 ///
 /// # Errors
 /// The table does not answer.
-pub async fn remaining_keys(store: &dyn Store, caller: &Caller) -> Result<Vec<String>, Error> {
+pub async fn leftovers(store: &dyn Store, caller: &Caller) -> Result<Vec<String>, Error> {
     let known = KnownPeople::all(store).await?;
+    let mut warnings = remaining_keys(store, caller, &known).await?;
+    if !caller.may(Action::Administer, None) {
+        return Ok(warnings);
+    }
+    // A group that only policies name does not prevent the deletion of a principal.
+    for document in documents::all(store, DocumentKind::Group).await? {
+        let (id, group) = (document.id, serde_json::from_value::<GroupSpec>(document.spec));
+        if let Some(names) = group.ok().and_then(|group| known.unknown(group.members)) {
+            warnings.push(format!("remove {names} from the group `{id}`, or a newcomer with such a name is a member"));
+        }
+    }
+    Ok(warnings)
+}
+
+/// The keys of people without a principal in lists of approvers, which plangate cannot change. Only the runner can read a list, so this
+/// goes by the last run and the last apply of each workspace.
+async fn remaining_keys(store: &dyn Store, caller: &Caller, known: &KnownPeople) -> Result<Vec<String>, Error> {
     let mut workspaces = documents::workspaces(store).await?;
     workspaces.retain(|workspace| caller.may(Action::Read, Some(workspace)) || caller.may(Action::Administer, None));
     let histories = ApplyHistory::load_all(store, &Vec::from_iter(&workspaces)).await?;

@@ -21,7 +21,8 @@ const RULES: ConfigurationRules = ConfigurationRules { second_person: true };
 /// Deletes a document, and returns the warnings.
 async fn delete(world: &World, kind: DocumentKind, id: &str) -> Vec<String> {
     let (etag, caller) = (get(world, kind, id).await.unwrap().unwrap().etag, world.caller("administrator").await);
-    let request = DocumentDelete { etag, request_id: format!("deletion-{id}").parse().unwrap(), validate_only: false };
+    let request_id = format!("deletion-{}-{id}", kind.as_str()).parse().unwrap();
+    let request = DocumentDelete { etag, request_id, validate_only: false };
     change_document::delete(&world.context(at(8)), &RULES, &caller, kind, id, &request).await.unwrap();
     revocation::warnings(world, world, &RULES, &caller, at(8)).await.unwrap()
 }
@@ -94,6 +95,20 @@ async fn a_member_has_the_rights_of_the_group_until_leaving_it() {
     world.put(DocumentKind::Group, "team", json!({ "members": ["dora"] })).await;
     assert!(world.authorize(&run, at(9)).await.is_err());
     assert_eq!(world.check_ended(&run).await.failure.unwrap().reason, FailureReason::ApprovalsLapsed);
+}
+
+#[tokio::test]
+async fn a_group_without_grants_that_keeps_a_leaver_is_named() {
+    let world = World::new().await;
+    world.put(DocumentKind::Group, "security", json!({ "members": ["bob", "cleo"] })).await;
+    let caller = world.caller("administrator").await;
+    assert_eq!(revocation::leftovers(&world, &caller).await.unwrap(), Vec::<String>::new());
+    delete(&world, DocumentKind::Grant, "bob").await;
+    delete(&world, DocumentKind::Principal, "bob").await;
+    assert_eq!(
+        revocation::leftovers(&world, &caller).await.unwrap(),
+        ["remove `bob` from the group `security`, or a newcomer with such a name is a member"]
+    );
 }
 
 #[tokio::test]
