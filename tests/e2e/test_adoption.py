@@ -1,5 +1,6 @@
 """Existing infrastructure: a state that an engine made elsewhere becomes the first state of a workspace, and the first plan changes nothing."""
 
+import contextlib
 import json
 import subprocess
 
@@ -25,15 +26,21 @@ def existing(world, tmp_path):
     return folder / "terraform.tfstate"
 
 
+@contextlib.contextmanager
+def may_adopt(world, role):
+    """AWS accepts the trust policy alone, because it names the role. The emulator also asks for this."""
+    iam = world.stack.client("iam")
+    allowed = {"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": f"arn:aws:iam::{ACCOUNT}:role/plangate/adopt/*"}
+    iam.put_role_policy(RoleName=role, PolicyName="adopt", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [allowed]}))
+    yield
+    iam.delete_role_policy(RoleName=role, PolicyName="adopt")
+
+
 @pytest.fixture
 def shop(world, workspace, request):
     """A workspace into which the administrator can bring a state. Its parameter is the key of that state."""
-    iam, role = world.stack.client("iam"), world.gate.administrator.rsplit("/", 1)[-1]
-    # AWS accepts the trust policy alone, because it names the role. The emulator also asks for this.
-    allowed = {"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": f"arn:aws:iam::{ACCOUNT}:role/plangate/adopt/*"}
-    iam.put_role_policy(RoleName=role, PolicyName="adopt", PolicyDocument=json.dumps({"Version": "2012-10-17", "Statement": [allowed]}))
-    yield workspace(template={"AdoptPrincipalArns": world.gate.administrator, "StateKey": getattr(request, "param", KEYS[0])})
-    iam.delete_role_policy(RoleName=role, PolicyName="adopt")
+    with may_adopt(world, world.gate.administrator.rsplit("/", 1)[-1]):
+        yield workspace(template={"AdoptPrincipalArns": world.gate.administrator, "StateKey": getattr(request, "param", KEYS[0])})
 
 
 def adopts(world, workspace, file, by=None, expect=0):

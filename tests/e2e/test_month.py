@@ -1,7 +1,10 @@
 """A month of a platform team, with a second person for the configuration: people come and leave, and fixes, rollbacks and drift take one command each."""
 
+import dataclasses
 import json
 import pathlib
+import re
+import shlex
 import subprocess
 from collections.abc import Iterator
 from typing import Any
@@ -15,8 +18,10 @@ from local.slack import CHANNEL, TEAM, Slack
 from local.stack import ACCOUNT
 from runs import ACTIONS
 from signers import Signers
+from test_adoption import CONFIGURATION, adopts, may_adopt
 from test_apply_hours import closed
 from test_around import by_hand, looks
+from test_break_glass import Engineer
 from test_outputs import LOCATION, OUTPUTS, using
 from test_slack import APPROVE
 
@@ -24,6 +29,8 @@ ROLE = "AWSReservedSSO_Engineers_0123456789abcdef"
 POLICY = {"schema": "plangate.policy.v1"}
 NETWORK = 'resource "terraform_data" "vpc" {\n  input = "one"\n}\noutput "vpc" {\n  value = terraform_data.vpc.output\n}\n'
 BROKEN = 'resource "terraform_data" "migration" {\n  provisioner "local-exec" {\n    command = "exit 1"\n  }\n}\n'
+QUEUE = 'resource "terraform_data" "queue" {}\n'
+REMOVED = "removed {\n  from = terraform_data.queue\n  lifecycle {\n    destroy = false\n  }\n}\n"
 
 
 class Team:
@@ -87,14 +94,20 @@ def test_the_month(world: Any, workspace: Any, tmp_path: pathlib.Path) -> None:
         for name in ("ines", "ben"):
             world.grant(name, ["*"], ["read", "administer"])
         world.document("policy", "office", POLICY)
-        reads = {"alice": ("read",)}
+        reads = {"alice": ("read", "read-logs")}
         network = workspace(spec={"secrets": []}, grants=reads)
         shop = workspace(policy="office", grants=reads, spec={
             "slack": {"channel": CHANNEL}, "drift_hours": 24, "reads": [{"workspace": network.id, "remote_state": LOCATION}]})
         network.change(output_readers=[shop.id])
+        keeper = Engineer(world, "nora")
+        legacy = workspace(spec={"secrets": []}, grants=reads, template={"AdoptPrincipalArns": team.ines.arn, "BreakGlassPrincipalArns": keeper.arn})
         thirty_engineers_come(team)
-        world.gate.update(ConfigurationReview="ENABLED")
+        world.gate.update(ConfigurationReview="ENABLED", RunnerEngines=f"{world.gate.engine.name} {world.gate.engine.version}")
         the_shop_reads_the_outputs_of_the_network(team, network, shop)
+        a_state_is_adopted(team, legacy)
+        the_engine_goes_up_and_back(team, legacy)
+        a_resource_moves_past_a_stuck_lock(team, legacy, network)
+        a_workspace_leaves(team, legacy, keeper)
         a_failed_apply_is_rolled_back(team, shop)
         drift_is_undone_and_then_accepted(team, shop)
         a_fix_is_applied_at_night(team, shop)
@@ -143,6 +156,86 @@ def the_shop_reads_the_outputs_of_the_network(team: Team, network: Any, shop: An
     assert (run.end(), run.record["decision"]["by"]["person"]) == ("applied", "mia")
     slack.wait(lambda: "Approved by mia" in message.text, "the end in Slack")
     assert [f"plangate approve {run.id}" in each.text for each in reminders()] == [True]
+
+
+def by_engine(workspace: Any, *arguments: str) -> None:
+    """Runs the engine without plangate, in a folder with the workspace's configuration and a local state."""
+    folder = elsewhere(workspace)
+    (folder / "main.tf").write_text((workspace.folder / "main.tf").read_text())
+    for command in (["init"], arguments):
+        done = subprocess.run([workspace.world.gate.engine.path, *command], cwd=folder, capture_output=True, text=True, env={"HOME": str(folder)})
+        assert done.returncode == 0, done.stdout + done.stderr
+
+
+def elsewhere(workspace: Any) -> pathlib.Path:
+    folder = workspace.folder.with_name(workspace.id)
+    folder.mkdir(exist_ok=True)
+    return folder
+
+
+def planned(team: Team, workspace: Any) -> Any:
+    run = workspace.run(team.engineer("dev1").cli("propose", workspace.folder, "-w", workspace.name, "--plan-only").json["run"]["id"])
+    run.end()
+    return run
+
+
+def resources(workspace: Any) -> dict[str, str]:
+    return {one["name"]: one["instances"][0]["attributes"]["id"] for one in json.loads(workspace.state()[0])["resources"]}
+
+
+def a_state_is_adopted(team: Team, legacy: Any) -> None:
+    legacy.configure(CONFIGURATION + QUEUE)
+    by_engine(legacy, "apply", "-auto-approve")
+    with may_adopt(team.world, "ines"):
+        assert adopts(team.world, legacy, elsewhere(legacy) / "terraform.tfstate", by=team.ines).json["resources"] == 2
+    look = planned(team, legacy)
+    assert look.status == "no_changes", look.story()
+    approved(proposed(legacy, team.engineer("dev1").cli("propose", "--again", look.id, "--make-current")), team.engineer("dev2"))
+
+
+def the_engine_goes_up_and_back(team: Team, legacy: Any) -> None:
+    engine, version = team.world.gate.engine, "1.99.0"
+    # A machine may have only one engine, so the next release is the same one under another number.
+    renumbered = f'[ "$1" = version ] && {{ {shlex.quote(engine.path)} "$@" | sed s/{engine.version}/{version}/; exit; }}\n'
+    newer = dataclasses.replace(deploy.quick_engine(team.world.stack, renumbered, "newer-engine"), version=version)
+    (warning,) = team.writes("workspace", legacy.id, legacy.spec | {"engine": {"name": engine.name, "version": version}})["warnings"]
+    assert f"has no {engine.name} {version}, so runs will fail" in warning
+    with team.world.runner([engine, newer]):
+        look = planned(team, legacy)
+    assert (look.status, look.record["plan"]["engine"]["version"]) == ("no_changes", version), look.story()
+    assert not team.writes("workspace", legacy.id, legacy.spec).get("warnings")
+
+
+def a_resource_moves_past_a_stuck_lock(team: Team, legacy: Any, network: Any) -> None:
+    author, reviewer, s3 = team.engineer("dev1"), team.engineer("dev2"), team.world.stack.client("s3")
+    queue = resources(legacy)["queue"]
+    legacy.configure(CONFIGURATION + REMOVED)
+    network.configure(f'{QUEUE}import {{\n  to = terraform_data.queue\n  id = "{queue}"\n}}\n', "queue.tf")
+    lock = {"ID": "5e1f0c2a", "Operation": "OperationTypeApply", "Who": "nora@laptop", "Created": "2026-01-01T00:00:00Z"}
+    s3.put_object(Bucket=legacy.bucket, Key=f"{legacy.state_key}.tflock", Body=json.dumps(lock).encode())
+    out = proposed(legacy, author.cli("propose", legacy.folder, "-w", legacy.name))
+    into = author.cli("propose", network.folder, "-w", network.name, "--after", out.id)
+
+    assert out.record["plan"]["state_lock"]["orphan"]["id"] == lock["ID"]
+    ((bucket, key),) = re.findall(r"aws s3api delete-object --bucket (\S+) --key (\S+)", "\n".join(out.log("plan", by="alice")))
+    s3.delete_object(Bucket=bucket, Key=key)
+    assert network.run(into.json["run"]["id"]).status == "proposed", "two states would have the resource"
+    approved(out, reviewer)
+    approved(proposed(network, into), reviewer)
+    assert (list(resources(legacy)), resources(network)["queue"]) == (["existing"], queue)
+
+
+def a_workspace_leaves(team: Team, legacy: Any, keeper: Engineer) -> None:
+    team.ines.cli("freeze", legacy.name, "--reason", "moving")
+    place = team.ines.cli("workspace", "get", legacy.name).json["document"]["spec"]["state"]
+    role = f"arn:aws:iam::{ACCOUNT}:role/plangate/break-glass/{legacy.id}-break-glass"
+    keys = keeper.session.client("sts").assume_role(
+        RoleArn=role, RoleSessionName=keeper.name, SerialNumber=keeper.device.serial, TokenCode=keeper.code())["Credentials"]
+    s3 = team.world.stack.session(keys["AccessKeyId"], keys["SecretAccessKey"], keys["SessionToken"]).client("s3")
+    (elsewhere(legacy) / "terraform.tfstate").write_bytes(s3.get_object(Bucket=place["bucket"], Key=place["key"])["Body"].read())
+    by_engine(legacy, "plan", "-detailed-exitcode")
+    team.ines.cli("workspace", "delete", legacy.name, "--yes")
+    assert team.ines.cli("status").json["workspaces"] == 2
 
 
 def a_failed_apply_is_rolled_back(team: Team, shop: Any) -> None:
