@@ -1,9 +1,11 @@
 """Real answers and records against the frozen schemas of 0.1 and 0.2. `make test-upgrade` runs the programs of these releases."""
 
+import json
+
 import pytest
 
 import frozen
-from auditor import sealed
+from auditor import Auditor, sealed
 from gate import Person, gate_of_its_own
 from local.stack import ACCOUNT
 from mischief import configure_aws, own_mirror
@@ -42,7 +44,7 @@ def applied_and_failed(shop, *approvers):
     return [run, failed]
 
 
-def test_each_release_can_read_its_records_and_its_answers(world, workspace, mirror):
+def test_each_release_can_read_its_records_and_its_answers(world, workspace, mirror, tmp_path):
     def waits_for_the_format(kind, identity, spec, what, etag=None):
         message = world.document(kind, identity, spec, etag, expect=503)["error"]["message"]
         assert what in message and "run `make deploy` once more" in message
@@ -71,6 +73,9 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     shop.edit("replicas = 2", "replicas = 3")
     runs += applied_and_failed(shop, "bob", "carol")
     waits_for_the_format("policy", "public", {**POLICY, "public_values": ["orders"]}, "`public_values`")
+    world.document("group", "security", {"members": ["bob"]})
+    waits_for_the_format("grant", "security", {"group": "security", "workspaces": ["*"], "actions": ["approve"]}, "`group`")
+    waits_for_the_format("grant", "urgent", {"person": "bob", "workspaces": ["*"], "actions": ["urgent"]}, "`actions: urgent`")
     assert frozen.of_records("0.2", world) == []
     assert frozen.of_records("0.1", world), "format 2 has more"
 
@@ -86,7 +91,15 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     runs += applied_and_failed(shop, "bob", "carol")
     shop.edit("replicas = 4", "replicas = 5")
     configure_aws(shop, mirror, "us-east-1")
+    oldest = runs[0]
     runs.insert(0, shop.waiting())
     assert "providers-recorded" in runs[0].happened() and "provider-changed" in str(runs[0].record["required_approvals"])
     assert problems(unstated, "0.2", runs) == problems(client(world, "0.1"), "0.1", runs) == []
     assert unstated.ask("GET", f"/v1/runs/{runs[-1].id}")["run"]["proposer"]["unknown_person"]
+
+    auditor, folder = Auditor(world), tmp_path / "evidence"
+    assert auditor.cli("evidence", folder, "--sample", 9, "--seed", "all").json["evidence"] == 3
+    assert json.loads((folder / f"projections/{shop.id}/{oldest.id}.json").read_text())["format"] == 1
+    page = (folder / f"runs/{oldest.id}.html").read_text()
+    assert all(part in page for part in (oldest.digest, "Summer sale", "may approve by grant")), page
+    world.heard("the evidence", page)

@@ -19,6 +19,8 @@ from botocore.exceptions import ClientError
 from auditor import Auditor
 from gate import gate_of_its_own, wait_until
 from local.stack import ACCOUNT, ROOT
+from tests.page import chromium
+from tests.page.test_page import CONTRAST, PHONE, complaints, search, seen
 
 pytestmark = pytest.mark.xdist_group("quarter")  # it is played once
 
@@ -135,9 +137,15 @@ def test_the_approvers_of_a_time_follow_groups_and_namespaces(auditor: Auditor, 
         assert [(row["person"], row["namespace"], row["group"]) for row in rows] == [expected]
 
 
-def test_the_evidence_of_a_sample_verifies_offline(world: Any, auditor: Auditor, quarter: Any, tmp_path: pathlib.Path) -> None:
-    folder = tmp_path / "q4"
+@pytest.fixture(scope="module")
+def folder(auditor: Auditor, quarter: Any, tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
+    """The evidence of a sample."""
+    folder = tmp_path_factory.mktemp("evidence") / "q4"
     assert auditor.cli("evidence", folder, "--sample", 25, "--seed", "audit", "--from", quarter.day).json["evidence"] == 2
+    return folder
+
+
+def test_the_evidence_of_a_sample_verifies_offline(world: Any, auditor: Auditor, quarter: Any, folder: pathlib.Path) -> None:
     verified = auditor.cli("verify", folder, offline=True).json
     assert (verified["findings"], verified["evidence"], verified["pending"]) == ([], 2, 0) and verified["witnesses"] >= 1
     assert re.findall(r'href="([^"]+)"', (folder / "index.html").read_text()) == [f"runs/{run.id}.html" for run in (quarter.created, quarter.urgent)]
@@ -148,6 +156,24 @@ def test_the_evidence_of_a_sample_verifies_offline(world: Any, auditor: Auditor,
         world.heard(f"evidence {file.name}", file.read_text())
     assert auditor.cli("report", folder, offline=True).json == auditor.cli("report").json
     assert auditor.cli("access", folder, "--at", quarter.before, offline=True).json == auditor.cli("access", "--at", quarter.before).json
+
+
+@pytest.mark.skipif(chromium.PROGRAM is None, reason=chromium.MISSING)
+def test_a_browser_leads_from_the_index_of_the_evidence_to_a_change(quarter: Any, folder: pathlib.Path) -> None:
+    with chromium.Chromium() as browser:
+        def opens(address: str | pathlib.Path) -> None:
+            browser.open(address)
+            assert browser.evaluate("document.documentElement.scrollWidth") <= PHONE[0], "it scrolls sideways"
+            assert browser.evaluate(CONTRAST)[0] >= 4.5 and complaints(browser) == []
+
+        browser.view(*PHONE)
+        opens(folder / "index.html")
+        assert seen(browser, "a") == [f"{quarter.shop.name}: {run.id}" for run in (quarter.created, quarter.urgent)]
+        opens(browser.evaluate("document.links[1].href"))
+        assert "The old banner misleads customers" in seen(browser, "header dd") and "Events" in seen(browser, "h2")
+        assert seen(browser, "main h2") == ["1 to change", "1 variable"]
+        assert (search(browser, "Winter sale"), seen(browser, "main h2")) == ("1 of 2", ["1 to change"])
+        assert complaints(browser) == []
 
 
 def test_the_five_direct_queries_of_the_manual(world: Any, auditor: Auditor, quarter: Any) -> None:
