@@ -3,7 +3,7 @@
 //! Its pages follow from the events, the projections and the selection in `evidence.json` alone. So the check draws the sample and makes the
 //! pages again, and compares their bytes.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_core::audit::Chain;
 use plangate_core::audit::history::{Fault, Finding, Source};
@@ -33,6 +33,22 @@ struct Manifest {
     /// The release that has written the pages. Another one may draw them differently.
     written_by: String,
     selection: Selection,
+    /// The digests of the other JSON files, because not all of them follow from the events.
+    files: BTreeMap<String, Digest>,
+}
+
+/// The digests of the JSON files of a folder, without the manifest.
+fn digests(folder: &ExportFolder) -> Result<BTreeMap<String, Digest>, CliError> {
+    let mut digests = BTreeMap::new();
+    for file in folder.files()? {
+        if file != MANIFEST
+            && (file.ends_with(".json") || file.ends_with(".jsonl"))
+            && let Some(bytes) = folder.read(&file)?
+        {
+            digests.insert(file, Digest::of(&bytes));
+        }
+    }
+    Ok(digests)
 }
 
 /// The runs of the evidence.
@@ -110,7 +126,7 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<(), C
         folder.write(file, page.map_err(|detail| CliError::File { path: file.to_owned(), detail })?.as_bytes())
     })?;
     // Last, so that an interrupted command can be repeated.
-    let manifest = Manifest { written_by: plangate_release::told().to_owned(), selection };
+    let manifest = Manifest { written_by: plangate_release::told().to_owned(), selection, files: digests(folder)? };
     let text = serde_json::to_string_pretty(&manifest).map_err(|error| CliError::Machine(error.to_string()))?;
     folder.write(MANIFEST, (text + "\n").as_bytes())
 }
@@ -156,6 +172,9 @@ pub(super) struct EvidenceCheck {
 
 impl EvidenceCheck {
     fn find(&mut self, file: &str, why: String) {
+        if self.findings.iter().any(|finding| finding.chain == file) {
+            return;
+        }
         let fault = Fault::EvidenceInvalid { why };
         self.findings.push(Finding { chain: file.to_owned(), seq: 0, source: Source::Evidence, fault });
     }
@@ -199,13 +218,20 @@ fn compare(folder: &ExportFolder, manifest: &Manifest, checked: &mut EvidenceChe
         }
         Ok(())
     })?;
-    let expected: BTreeSet<String> = runs.iter().map(evidence_pages::file_of).collect();
-    let entries = std::fs::read_dir(folder.path(PAGES)).into_iter().flatten().flatten();
-    let found: BTreeSet<String> =
-        entries.map(|entry| format!("{PAGES}/{}", entry.file_name().to_string_lossy())).collect();
-    // File managers leave files of their own.
-    for file in found.difference(&expected).filter(|file| file.ends_with(".html")) {
-        checked.find(file, "its run is not selected".to_owned());
+    let found = digests(folder)?;
+    for (file, digest) in &manifest.files {
+        match found.get(file) {
+            None => checked.find(file, "the file is missing".to_owned()),
+            Some(other) if other != digest => checked.find(file, format!("its digest is not the one in {MANIFEST}")),
+            Some(_) => {}
+        }
+    }
+    let mut expected: BTreeSet<String> = runs.iter().map(evidence_pages::file_of).collect();
+    expected.extend([MANIFEST, INDEX].map(str::to_owned));
+    // The manifest cannot vouch for a page: `found` has none.
+    expected.extend(found.into_keys().filter(|file| manifest.files.contains_key(file)));
+    for file in folder.files()?.difference(&expected) {
+        checked.find(file, "the file was added".to_owned());
     }
     Ok(())
 }

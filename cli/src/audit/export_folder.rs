@@ -17,7 +17,7 @@
 //! | `versions/` | the versions of the archive's objects, for [`PreviousExport`] |
 //! | `evidence.json`, `index.html`, `runs/`, `projections/` | what `audit evidence` adds |
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, ErrorKind, Read as _, Write as _};
 use std::iter::Peekable;
@@ -195,6 +195,11 @@ fn invalid(path: &Path, detail: impl Into<String>) -> CliError {
     CliError::File { path: shown(path), detail: detail.into() }
 }
 
+/// Whether a file manager leaves a file with this name in a folder that it shows.
+fn is_of_file_manager(path: &Path) -> bool {
+    [".DS_Store", ".directory", "Thumbs.db", "desktop.ini"].iter().any(|name| path.ends_with(name))
+}
+
 impl ExportFolder {
     /// Creates the folder, which must not exist yet. Only its owner can read it.
     pub(super) fn create(path: &Path) -> Result<Self, CliError> {
@@ -251,6 +256,24 @@ impl ExportFolder {
         }
     }
 
+    /// The names of all files at any depth, without those of file managers. A link counts as a file.
+    pub(super) fn files(&self) -> Result<BTreeSet<String>, CliError> {
+        let (mut files, mut open) = (BTreeSet::new(), vec![(self.path.clone(), String::new())]);
+        while let Some((folder, prefix)) = open.pop() {
+            let unread = |source: std::io::Error| CliError::read(shown(&folder), source);
+            for entry in fs::read_dir(&folder).map_err(unread)? {
+                let entry = entry.map_err(unread)?;
+                let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
+                if entry.file_type().map_err(unread)?.is_dir() {
+                    open.push((entry.path(), name + "/"));
+                } else if !is_of_file_manager(&entry.path()) {
+                    files.insert(name);
+                }
+            }
+        }
+        Ok(files)
+    }
+
     /// Writes a file as a whole, or not at all.
     pub(super) fn write(&self, file: &str, bytes: &[u8]) -> Result<(), CliError> {
         let (path, unfinished) = (self.path(file), self.path(".unfinished"));
@@ -301,7 +324,7 @@ impl ExportFolder {
                 };
                 for entry in entries {
                     let path = entry.map_err(|source| CliError::read(shown(&folder), source))?.path();
-                    if path.is_dir() {
+                    if path.is_dir() || is_of_file_manager(&path) {
                         continue;
                     }
                     let stem = path.file_name().and_then(|name| name.to_str()).and_then(|n| n.strip_suffix(".jsonl"));

@@ -81,6 +81,8 @@ fn a_sample_is_the_applies_of_the_period_with_the_lowest_digests() {
 #[test]
 fn each_changed_missing_or_added_file_is_found() {
     let export = export();
+    fs::create_dir(export.file("versions")).unwrap();
+    fs::write(export.file("versions/events.jsonl"), "{\"key\":\"k\",\"version\":\"v1\"}\n").unwrap();
     assert_eq!(export.audit("evidence", &["--sample", "3", "--seed", "Q4"]).code, 0);
     let number = drawn(&export).pop_first().unwrap();
     let projection = format!("projections/{WORKSPACE}/{}.json", run_id(number));
@@ -93,6 +95,7 @@ fn each_changed_missing_or_added_file_is_found() {
         (page(number), "ben", "eve"),
         ("index.html".into(), "3 of", "9 of"),
         (projection, "web", "wob"),
+        ("versions/events.jsonl".into(), "v1", "v2"),
         ("evidence.json".into(), "Q4", "Q3"),
     ] {
         let text = fs::read_to_string(export.file(&file)).unwrap();
@@ -102,9 +105,15 @@ fn each_changed_missing_or_added_file_is_found() {
         assert_eq!(first(), file);
         fs::write(export.file(&file), text).unwrap();
     }
+    for file in [".DS_Store", "runs/Thumbs.db", "table/.DS_Store"] {
+        fs::write(export.file(file), "").unwrap();
+    }
     assert_eq!(export.audit("verify", &["--json"]).json()["findings"], json!([]));
-    fs::write(export.file(&page(8)), "a nicer run").unwrap();
-    assert_eq!(first(), page(8));
+    for file in [page(8).as_str(), "summary.html", "runs/more.pdf", "versions/more.jsonl"] {
+        fs::write(export.file(file), "a nicer run").unwrap();
+        assert_eq!(first(), file);
+        fs::remove_file(export.file(file)).unwrap();
+    }
 }
 
 #[test]
