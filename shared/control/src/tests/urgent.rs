@@ -4,6 +4,7 @@ use plangate_core::audit::{Chain, EventKind};
 use plangate_core::config::DocumentKind;
 use plangate_core::digest::Digest;
 use plangate_core::ids::RunId;
+use plangate_core::overview::{Waiting, facts};
 use plangate_core::run::lifecycle::Status;
 use plangate_core::run::lock::LockState;
 use plangate_core::run::{Choice, Proposer};
@@ -120,6 +121,18 @@ async fn no_reviewer_is_asked_about_an_exception() {
         let world = World::with(automatic).await;
         let run = proposes(&world, "ana", 1, "bundle", request.clone()).await.unwrap();
         assert_eq!(world.to_judgement(&run, CREATES).await.route, route, "{request}");
+    }
+}
+
+#[tokio::test]
+async fn an_exception_says_why_people_decide() {
+    for (request, why) in [(json!({ "urgent": "now" }), "is urgent"), (json!({ "undo_drift": true }), "undoes drift")] {
+        let world = World::with(automatic).await;
+        let run = proposes(&world, "ana", 1, "bundle", request).await.unwrap();
+        world.to_approval(&run).await;
+        let told = facts(&world.run(&run).await, None, &[], Waiting::default());
+        let expected = format!("none. This run {why}, so people decide.");
+        assert!(told.iter().any(|fact| fact.text == expected), "{told:?}");
     }
 }
 

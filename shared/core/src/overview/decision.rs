@@ -331,7 +331,14 @@ fn why_without_findings(run: &Run) -> Option<String> {
     if run.approvers().is_some() {
         return Some("none. This workspace requires signed approvals, so people decide.".to_owned());
     }
-    let cause = run.review.as_ref().and_then(|review| review.cause);
-    let asked = cause.map_or("This workspace asks a person for every change.", |cause| cause.meaning().trim());
+    let is_automatic = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
+    let asked = match run.review.as_ref().and_then(|review| review.cause) {
+        Some(cause) => cause.meaning().trim(),
+        None if !is_automatic => "This workspace asks a person for every change.",
+        None if run.urgent().is_some() => "This run is urgent, so people decide.",
+        None if run.is_rollback() => "This run is a rollback, so people decide.",
+        None if run.undoes_drift() => "This run undoes drift, so people decide.",
+        None => "No review was recorded, so people decide.",
+    };
     Some(format!("none. {asked}"))
 }
