@@ -19,7 +19,7 @@ use plangate_wire::{ChangeStatus, ChangeView, Reason};
 
 use crate::access::{Caller, not_permitted};
 use crate::configuration::document_write::{ConfigurationRules, DocumentWrite, Outcome};
-use crate::configuration::held_changes::present::with_present_content;
+use crate::configuration::held_changes::present::{moved, with_present_content};
 use crate::configuration::held_changes::record::{Change, ChangeRow, HeldDocument};
 use crate::configuration::held_changes::second_person::{alone_at, may_read, person_behind};
 use crate::configuration::held_changes::view::{effects, view, view_of};
@@ -152,7 +152,24 @@ pub async fn read(context: &StepContext<'_>, caller: &Caller, id: &ChangeId) -> 
     if !may_read(caller, &row.change, &documents) {
         return Err(not_permitted().into());
     }
-    view_of(context.store, &row, &documents).await
+    present_view(context, &row, &documents).await
+}
+
+/// A change with its present status. It can have lapsed before [`carry_out`] records that.
+async fn present_view(
+    context: &StepContext<'_>,
+    row: &ChangeRow,
+    documents: &[HeldDocument],
+) -> Result<ChangeView, Error> {
+    let view = view_of(context.store, row, documents).await?;
+    if view.status != ChangeStatus::Waiting {
+        return Ok(view);
+    }
+    let late = (context.now >= view.until).then(|| "nobody has accepted it within a week".to_owned());
+    Ok(match moved(context.store, documents).await?.or(late) {
+        Some(reason) => ChangeView { status: ChangeStatus::Lapsed, reason: Some(reason), ..view },
+        None => view,
+    })
 }
 
 /// The changes that the caller may read, without the content of their documents: first those that wait, oldest first, then those that
@@ -169,7 +186,7 @@ pub async fn list(context: &StepContext<'_>, caller: &Caller) -> Result<Vec<Chan
         }
         let documents = row.documents(store).await?;
         if may_read(caller, &row.change, &documents) {
-            let mut view = view_of(store, &row, &documents).await?;
+            let mut view = present_view(context, &row, &documents).await?;
             for document in &mut view.documents {
                 (document.before, document.after) = (None, None);
             }

@@ -2,7 +2,9 @@
 
 use http::Method;
 use plangate_core::ids::ChangeId;
-use plangate_wire::{ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer};
+use plangate_wire::{
+    ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer, Reason,
+};
 
 use crate::api::{Api, RetryPolicy};
 use crate::args::config::{AcceptChange, RejectChange};
@@ -50,6 +52,10 @@ pub(super) fn accept(api: &Api<'_>, console: &Console, args: &AcceptChange) -> R
             let change = &answer.change;
             // On standard error, because standard output is for the result.
             console.note(&details(change, clock::now()?, console.err_paint));
+            if change.status == ChangeStatus::Lapsed {
+                let message = format!("`{}` has lapsed; its author can ask for it again", args.change);
+                return Err(CliError::refused(Reason::ChangeMoved, message));
+            }
             if change.status == ChangeStatus::Waiting && !args.yes && !console.ask("Accept this change?")? {
                 if console.json {
                     console.out_json(&answer)?;

@@ -206,6 +206,8 @@ async fn a_change_lapses_after_a_week_or_with_its_document_and_its_author_can_wi
     world
         .put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "max_changes": { "total": 1 } }))
         .await;
+    let listed = list(&world.context(at(20)), &ana).await.unwrap();
+    assert_eq!(listed.iter().find(|change| change.id == moved.id).unwrap().status, ChangeStatus::Lapsed);
     assert_eq!(reason(decide_at(&world, at(20), "bob", &moved, &accept(&moved)).await), Reason::ChangeMoved);
     assert_eq!(carry_out(&world.context(at(20)), &RULES, &moved.id).await.unwrap().status, ChangeStatus::Lapsed);
 
