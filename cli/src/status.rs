@@ -70,7 +70,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
-        problems: reader.problems(undecided.iter().chain(&moving.runs).map(|view| &view.run.id).collect()),
+        problems: reader.problems(&Vec::from_iter(undecided.iter().chain(&moving.runs).map(|view| &view.run))),
         open: open.chain(moving.runs.iter().map(|view| reader.run(view, "watch"))).collect(),
         complete: moving.cursor.is_none(),
     };

@@ -64,10 +64,11 @@ class Team:
     def accepts(self) -> None:
         """The second administrator does what `status` suggests."""
         (waiting,) = [one for one in self.ben.cli("status").json["waiting"] if one["state"] == "change-waiting"]
+        assert re.match(r"(grant|group|policy|principal|workspace) \S+", waiting["text"]), waiting
         self.ben.cli(*waiting["next"][0].split()[1:], "--yes")
 
     def problems(self) -> dict[str, Any]:
-        return {one["state"]: one for one in self.ines.cli("status").json["problems"]}
+        return {one["state"]: one for one in self.engineer("dev1").cli("status").json["problems"]}
 
 
 @pytest.fixture(scope="module")
@@ -227,6 +228,7 @@ def a_resource_moves_past_a_stuck_lock(team: Team, legacy: Any, network: Any) ->
 
 def a_workspace_leaves(team: Team, legacy: Any, keeper: Engineer) -> None:
     team.ines.cli("freeze", legacy.name, "--reason", "moving")
+    assert f"plangate unfreeze {legacy.name} --reason TEXT" in team.ines.cli("status").out
     place = team.ines.cli("workspace", "get", legacy.name).json["document"]["spec"]["state"]
     role = f"arn:aws:iam::{ACCOUNT}:role/plangate/break-glass/{legacy.id}-break-glass"
     keys = keeper.session.client("sts").assume_role(
@@ -260,7 +262,8 @@ def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:
         by_hand(shop, lambda state: state.update(json.loads(json.dumps(state).replace("Summer sale", "Closed"))))
         check = looks(shop)
         first = check.record["drift"].get("first", check.id)  # the same drift keeps the run that has found it first
-        assert team.problems()["drifted"]["next"] == [f"plangate show {first}", f"plangate drift undo {shop.name}", f"plangate drift accept {shop.name}"]
+        assert team.problems()["drifted"]["next"] == [
+            f"plangate show {first}", f"plangate drift undo {shop.name}", f"plangate drift accept {shop.name} FOLDER"]
         return check
 
     check, slack = drifts(), team.world.slack

@@ -99,7 +99,7 @@ def of_status(folder: pathlib.Path, count: int) -> pathlib.Path:
         {"kind": "workspace", "id": ids[number], "namespace": "shop", "owner": "o", "etag": "1", "status": {"lock": "free", "last_run": last, **status},
          "spec": {"name": name, "reads": [{"workspace": ids[number - 1]}] if number in (1, 2) else []}} for number, (name, status) in enumerate(named)]
     answers = {
-        "/v1/whoami": {"identity": "arn", "person": "kim", "grants": [{"person": "kim", "workspaces": ["*"], "actions": ["read", "approve"]}]},
+        "/v1/whoami": {"identity": "arn", "person": "kim", "grants": [{"person": "kim", "workspaces": ["*"], "actions": ["read", "propose", "approve"]}]},
         "/v1/workspaces": {"documents": workspaces},
         "/v1/runs?limit=100&status=awaiting_approval": {"runs": [run(2, "awaiting_approval", "", purpose=None, provenance={"urgent": "Checkout is down"})]},
         "/v1/runs?limit=100": {"runs": [run(3, "applying", "Two more replicas")]},

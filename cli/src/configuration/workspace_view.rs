@@ -127,7 +127,10 @@ fn add_drift(sheet: &mut Sheet, drift: &DriftView, workspace: &str) {
             );
             sheet.row("", &text);
             let id = inert(workspace);
-            sheet.row("", &format!("`plangate drift undo {id}` undoes it, and `plangate drift accept {id}` keeps it"));
+            sheet.row(
+                "",
+                &format!("`plangate drift undo {id}` undoes it, and `plangate drift accept {id} FOLDER` keeps it"),
+            );
         }
         (None, Some(at)) => sheet.row("", &format!("none at {}", moment(at))),
         (None, None) => {}

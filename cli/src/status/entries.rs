@@ -1,18 +1,23 @@
 //! The entries of the status: runs, changes of the configuration, and problems of workspaces, each with its next step.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use plangate_core::config::grant::Action;
-use plangate_core::ids::RunId;
+use plangate_core::ids::{RunId, WorkspaceId};
 use plangate_core::run::Run;
 use plangate_core::run::approvers::in_words;
 use plangate_core::run::lifecycle::Status;
 use plangate_core::time::Timestamp;
+use plangate_core::types::Kind;
 use plangate_wire::{ChangeStatus, ChangeView, Document, FreezeScope, RunView, WhoamiAnswer};
 use serde::Serialize;
 
 use crate::format::{age, count, shell_word, short_moment};
 use crate::runs::run_table::size;
+
+/// How many documents of a change are named.
+const NAMED: usize = 3;
+const FROZEN: &str = "frozen until an administrator lifts it";
 
 /// One line of the status. Its texts are not escaped yet.
 #[derive(Debug, Serialize)]
@@ -45,6 +50,22 @@ impl<'a> Reader<'a> {
         Self { me, workspaces: workspaces.iter().map(|one| (one.id.as_str(), one)).collect(), now }
     }
 
+    /// Whether the caller may do `action` in a workspace, or in all of them.
+    fn may(&self, action: Action, workspace: Option<&Document>) -> bool {
+        let id: Option<WorkspaceId> = workspace.and_then(|one| one.id.parse().ok());
+        self.me.first_administrator && matches!(action, Action::Administer | Action::Read)
+            || self.me.grants.iter().any(|grant| {
+                grant.allows(action, id.as_ref())
+                    || workspace.is_some_and(|one| grant.allows_in_namespace(action, &one.namespace))
+            })
+    }
+
+    /// Whether a freeze of its workspace or of the gate holds a run back.
+    fn is_frozen(&self, run: &Run) -> bool {
+        let status = self.workspaces.get(run.workspace.as_str()).and_then(|one| one.status.as_ref());
+        status.is_some_and(|status| !status.frozen.is_empty())
+    }
+
     /// Whether the caller's approval would bring a waiting run further.
     pub(super) fn can_approve(&self, run: &Run) -> bool {
         let (Some(me), Some(workspace)) = (&self.me.person, self.workspaces.get(run.workspace.as_str())) else {
@@ -61,6 +82,7 @@ impl<'a> Reader<'a> {
             && run.approvers().is_none_or(|listed| listed.people().contains(me))
             && is_missing
             && !is_excluded
+            && !self.is_frozen(run)
     }
 
     /// A run, with the command `verb` as its next step.
@@ -84,6 +106,7 @@ impl<'a> Reader<'a> {
         parts.extend(
             (!view.missing_approvals.is_empty()).then(|| format!("needs {}", in_words(&view.missing_approvals))),
         );
+        parts.extend((run.status == Status::AwaitingApproval && self.is_frozen(run)).then(|| "frozen".to_owned()));
         let plan = run.plan.as_ref().filter(|_| run.status == Status::AwaitingApproval);
         parts.extend(plan.map(|plan| format!("expires in {}", age(self.now.seconds_until(plan.expires_at)))));
         let why = run.urgent().or_else(|| run.purpose.as_ref()?.message.as_ref());
@@ -105,37 +128,51 @@ impl<'a> Reader<'a> {
     pub(super) fn change(&self, change: &ChangeView) -> Option<Entry> {
         let me = self.me.person.as_ref();
         let is_own = change.by.person() == me || change.on_behalf_of.as_ref() == me;
+        let documents = change.documents.iter().take(NAMED).map(|one| format!("{} {}", one.kind.as_str(), one.id));
+        let more = change.documents.len().saturating_sub(NAMED) as u64;
+        let documents = Vec::from_iter(documents.chain((more > 0).then(|| count(more, "more document")))).join(", ");
+        let effect = change.effects.first().map(|effect| format!(": {}", effect.text)).unwrap_or_default();
         (change.status == ChangeStatus::Waiting && !is_own).then(|| Entry {
             name: "configuration".to_owned(),
             state: "change-waiting",
             run: None,
-            text: format!("{} by {}", count(change.documents.len() as u64, "changed document"), change.by.name()),
+            text: format!("{documents} by {}{effect}", change.by.name()),
             next: vec![format!("plangate config accept {}", change.id)],
         })
     }
 
     /// The problems of all workspaces, by their names. A lock is none if one of the `listed` runs holds it.
-    pub(super) fn problems(&self, listed: BTreeSet<&RunId>) -> Vec<Entry> {
-        let mut found: Vec<Entry> = self.workspaces.values().flat_map(|one| problems_of(one, &listed)).collect();
+    pub(super) fn problems(&self, listed: &[&Run]) -> Vec<Entry> {
+        let mut found: Vec<Entry> = self.workspaces.values().flat_map(|one| problems_of(self, one, listed)).collect();
         found.sort_by(|one, other| one.name.cmp(&other.name));
         let mut statuses = self.workspaces.values().filter_map(|one| one.status.as_ref());
+        let steps = [(Action::Read, "plangate gate"), (Action::Administer, "plangate unfreeze --gate --reason TEXT")];
+        let steps = steps.into_iter().filter(|(action, _)| self.may(*action, None));
         let gate = statuses.any(|status| status.frozen.contains(&FreezeScope::Gate)).then(|| Entry {
             name: "all workspaces".to_owned(),
             state: "frozen",
             run: None,
-            text: "frozen; read why, then lift it".to_owned(),
-            next: vec!["plangate gate".to_owned(), "plangate unfreeze --gate --reason TEXT".to_owned()],
+            text: FROZEN.to_owned(),
+            next: steps.map(|(_, command)| command.to_owned()).collect(),
         });
         gate.into_iter().chain(found).collect()
     }
 }
 
-fn problems_of(workspace: &Document, listed: &BTreeSet<&RunId>) -> Vec<Entry> {
+fn problems_of(reader: &Reader<'_>, workspace: &Document, listed: &[&Run]) -> Vec<Entry> {
     let name = name_of(workspace);
     // A command would take a name that begins with a hyphen for an option.
     let word = shell_word(if name.starts_with('-') { &workspace.id } else { name });
     let on = |command: &str| format!("plangate {command} {word}");
     let show = |run: &RunId| format!("plangate show {run}");
+    let if_allowed = |action: Action, command: String| reader.may(action, Some(workspace)).then_some(command);
+    let open = || listed.iter().filter(|run| run.workspace.as_str() == workspace.id);
+    // A second proposal would only queue behind the first.
+    let remedy =
+        |is_it: fn(&Run) -> bool, command: &str| match open().find(|run| run.kind == Kind::Applicable && is_it(run)) {
+            Some(run) => Some(show(&run.id)),
+            None => if_allowed(Action::Propose, on(command)),
+        };
     let mut found = Vec::new();
     let mut add = |state, run: Option<&RunId>, text: &str, next: Vec<String>| {
         found.push(Entry { name: name.to_owned(), state, run: run.cloned(), text: text.to_owned(), next });
@@ -152,25 +189,21 @@ fn problems_of(workspace: &Document, listed: &BTreeSet<&RunId>) -> Vec<Entry> {
             "locked, because the result of an apply is unknown",
             vec![on("workspace get")],
         ),
-        Some(run) if !listed.contains(run) => {
+        Some(run) if !open().any(|one| one.id == *run) => {
             add("locked", Some(run), &format!("locked by {run}"), vec![on("workspace get")])
         }
         _ => {}
     }
     if status.frozen.contains(&FreezeScope::Workspace) {
-        add(
-            "frozen",
-            None,
-            "frozen; read why, then lift it",
-            vec![on("workspace get"), on("unfreeze") + " --reason TEXT"],
-        );
+        let lift = if_allowed(Action::Administer, on("unfreeze") + " --reason TEXT");
+        add("frozen", None, FROZEN, [on("workspace get")].into_iter().chain(lift).collect());
     }
     if let Some(run) = status.failed_apply.as_ref().filter(|_| !is_quarantined) {
         add(
             "apply-failed",
             Some(run),
             "the last apply has failed; propose a correction, or go back",
-            vec![show(run), on("rollback")],
+            [show(run)].into_iter().chain(remedy(Run::is_rollback, "rollback")).collect(),
         );
     }
     let last = status.last_run.as_ref().filter(|last| last.status == Status::Failed);
@@ -178,11 +211,12 @@ fn problems_of(workspace: &Document, listed: &BTreeSet<&RunId>) -> Vec<Entry> {
         add("failed", Some(run), "the last run has failed", vec![show(run)]);
     }
     if let Some(run) = &status.drift {
+        let accept = if_allowed(Action::Propose, on("drift accept") + " FOLDER");
         add(
             "drifted",
             Some(run),
             "has drifted; undo that, or accept it",
-            vec![show(run), on("drift undo"), on("drift accept")],
+            [show(run)].into_iter().chain(remedy(Run::undoes_drift, "drift undo")).chain(accept).collect(),
         );
     }
     if let Some(run) = &status.failed_check {

@@ -30,7 +30,7 @@ fn waiting(number: u8, fields: Value) -> Value {
 fn gate(workspaces: Vec<Value>, waiting: Vec<Value>) -> Gate {
     Gate::answering(move |request, _| match (request.path(), request.parameter("status").as_deref()) {
         ("/v1/whoami", _) => {
-            let grant = json!({ "person": "bob", "namespaces": ["shop"], "actions": ["read", "approve"] });
+            let grant = json!({ "person": "bob", "namespaces": ["shop"], "actions": ["read", "propose", "approve"] });
             ok(&json!({ "identity": "arn", "person": "bob", "groups": ["data"], "grants": [grant] }))
         }
         ("/v1/workspaces", Some("true")) => ok(&json!({ "documents": workspaces })),
@@ -53,6 +53,16 @@ fn a_run_waits_for_me_only_if_my_approval_counts() {
 }
 
 #[test]
+fn no_next_step_would_be_refused_or_repeat_an_open_run() {
+    let back = waiting(1, json!({ "provenance": { "rollback": true } }));
+    let show = json!(format!("plangate show {}", back["id"].as_str().unwrap()));
+    let shop = workspace(0, "shop", &[], json!({ "frozen": ["gate"], "failed_apply": run_id() }));
+    let status = gate(vec![shop], vec![back]).run(&["--json", "status"]).json();
+    assert_eq!((&status["waiting"], &status["open"][0]["next"][0]), (&json!([]), &show));
+    assert_eq!((&status["problems"][0]["next"], &status["problems"][1]["next"][1]), (&json!([]), &show));
+}
+
+#[test]
 fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests() {
     let run = run_id();
     let last = json!({ "id": run, "status": "failed", "proposed_at": now() });
@@ -64,10 +74,10 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
             "workspace get a".to_owned(),
         ),
         ("b", json!({ "lock": "held", "run": run }), "locked", "workspace get b".to_owned()),
-        ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "unfreeze 'c; rm' --reason TEXT".to_owned()),
+        ("c; rm", json!({ "frozen": ["workspace"] }), "frozen", "workspace get 'c; rm'".to_owned()),
         ("d", json!({ "failed_apply": run, "last_run": last }), "apply-failed", "rollback d".to_owned()),
         ("e", json!({ "last_run": last }), "failed", format!("show {run}")),
-        ("f", json!({ "drift": run }), "drifted", "drift accept f".to_owned()),
+        ("f", json!({ "drift": run }), "drifted", "drift accept f FOLDER".to_owned()),
         ("g", json!({ "failed_check": run }), "drift-check-failed", format!("show {run}")),
     ];
     let mut workspaces: Vec<Value> =
