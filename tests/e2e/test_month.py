@@ -272,7 +272,8 @@ def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:
     assert b"Summer sale" in shop.state()[0] and team.problems() == {}
 
     drifts()
-    assert author.cli("drift", "accept", shop.name, shop.folder, "--interval=0.2", expect=3).json["run"]["status"] == "planned"
+    refused = author.cli("drift", "accept", shop.name, shop.folder, "--interval=0.2", expect=3)
+    assert refused.json["run"]["status"] == "planned" and "`--var` or `--var-file`" in refused.err
     shop.edit("Summer sale", "Closed")
     approved(proposed(shop, author.cli("drift", "accept", shop.name, shop.folder, "--interval=0.2")), reviewer)
     assert team.problems() == {} and looks(shop).status == "no_changes"

@@ -28,6 +28,7 @@ use crate::runs::run_list::{self, RunFilter};
 
 /// Among how many applied and failed runs the default of a rollback is searched.
 const SEARCHED: usize = 100;
+const VALUES: &str = "note: if the last apply was proposed with `--var` or `--var-file`, this command needs them too";
 
 /// Proposes the configuration of an earlier apply.
 ///
@@ -134,8 +135,11 @@ pub(crate) fn accept_drift(api: &Api<'_>, console: &Console, args: &AcceptDrift)
             console.note(
                 "not accepted: the folder still differs from the infrastructure. Change it until this plan is empty",
             );
+            console.note(VALUES);
             Ok(Exit::Refused)
         }
+        // A variable without a value fails the plan.
+        Status::Failed => print_outcome(api, console, &view).inspect(|_| console.note(VALUES)),
         _ => print_outcome(api, console, &view),
     }
 }
