@@ -305,8 +305,9 @@ def people_leave(team: Team, network: Any, folder: pathlib.Path) -> None:
     network.edit('"one"', '"two"')
     run = proposed(network, author.cli("propose", network.folder, "-w", network.name))
     signs(leaver, "dev4", run, 8)
-    refused = team.ines.cli("people", "remove", "dev4", "--yes", expect=3).json
-    assert "group engineers" in refused["left"] and refused["removed"] == []
+    refused = team.ines.cli("people", "remove", "dev4", "--yes", expect=3)
+    assert "group engineers" in refused.json["left"] and refused.json["removed"] == []
+    assert "which has grant engineers" in refused.err and f"the open approvals of {run.id}" in refused.err
 
     team.groups["Engineers"].remove("dev4@example.com")
     team.groups["Engineers"].append("new@example.com")

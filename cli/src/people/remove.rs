@@ -3,7 +3,8 @@
 use http::Method;
 use plangate_core::config::DocumentKind;
 use plangate_core::config::grant::Action;
-use plangate_core::ids::Person;
+use plangate_core::ids::{Person, RunId};
+use plangate_core::run::lifecycle::Status;
 use plangate_wire::{Document, DocumentAnswer, DocumentPut, Reason, WhoamiAnswer};
 use serde_json::{Value, json};
 
@@ -13,6 +14,7 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::inert;
 use crate::output::console::Console;
+use crate::runs::run_list::{self, RunFilter};
 
 /// Removes the person from groups, and deletes the grants and principals. Documents of a folder are only listed.
 ///
@@ -30,9 +32,10 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
     if me.person.as_ref() == Some(person) {
         return Err(CliError::Usage("you would lose your rights halfway: ask another administrator".to_owned()));
     }
-    let mut documents = Vec::new();
+    let grants = all(api, DocumentKind::Grant)?;
+    let mut documents: Vec<Document> = grants.iter().filter(|grant| names(&grant.spec, person)).cloned().collect();
     // A principal can be deleted only after the rights.
-    for kind in [DocumentKind::Grant, DocumentKind::Group, DocumentKind::Principal] {
+    for kind in [DocumentKind::Group, DocumentKind::Principal] {
         documents.extend(all(api, kind)?.into_iter().filter(|document| names(&document.spec, person)));
     }
     if documents.is_empty() {
@@ -45,6 +48,16 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
     for document in &documents {
         let source = document.source.as_ref().map(|source| format!(", managed by {}", inert(&source.to_string())));
         console.note(&format!("  {}{}", name(document), source.unwrap_or_default()));
+        let is_through = |grant: &&Document| {
+            document.kind == DocumentKind::Group
+                && grant.spec.get("group").and_then(Value::as_str) == Some(document.id.as_str())
+        };
+        grants.iter().filter(is_through).for_each(|grant| console.note(&format!("    which has {}", name(grant))));
+    }
+    // A removal must not fail because of a list.
+    match open_approvals(api, person) {
+        Ok(runs) => runs.iter().for_each(|run| console.note(&format!("  the open approvals of {run}"))),
+        Err(error) => console.note(&format!("warning: open approvals could not be listed: {error}")),
     }
     if !yes && !console.can_ask() {
         return Err(CliError::Usage("confirm the removal with --yes".to_owned()));
@@ -84,6 +97,17 @@ pub(crate) fn remove(api: &Api<'_>, console: &Console, person: &Person, yes: boo
         "next: remove the person from the folder, or repeat `plangate people import`; then run `plangate config apply`",
     );
     Ok(Exit::Refused)
+}
+
+/// The runs with an approval of the person that are not applying yet, as far as the caller may read them.
+fn open_approvals(api: &Api<'_>, person: &Person) -> Result<Vec<RunId>, CliError> {
+    let statuses = [Status::AwaitingApproval, Status::Approved].map(|status| status.as_str().to_owned()).to_vec();
+    let runs = run_list::list(api, &RunFilter { statuses, ..RunFilter::default() }, usize::MAX)?.runs;
+    let approved = runs.into_iter().map(|view| view.run).filter(|run| {
+        run.agreed().any(|name| name == person.as_str())
+            || run.decision.as_ref().is_some_and(|decision| decision.by.person() == Some(person))
+    });
+    Ok(approved.map(|run| run.id).collect())
 }
 
 fn names(spec: &Value, person: &Person) -> bool {
