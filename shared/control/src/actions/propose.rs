@@ -151,9 +151,11 @@ pub(crate) async fn propose_as(
             // Without the mark, a rollback to an old run could be approved automatically.
             context.format.require(Feature::TeamRules)?;
         }
-        if request.urgent.is_some() || request.undo_drift {
+        // A rollback to a run that undid drift has another aim, and a mark of its own.
+        let undoes_drift = request.undo_drift || !request.rollback && first.as_ref().is_some_and(Run::undoes_drift);
+        if request.urgent.is_some() || undoes_drift {
             context.format.require(Feature::Operations)?;
-            (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), request.undo_drift);
+            (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), undoes_drift);
         }
         if request.make_current {
             context.format.require(Feature::Provenance)?;

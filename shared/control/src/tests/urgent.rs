@@ -125,6 +125,14 @@ async fn no_reviewer_is_asked_about_an_exception() {
 }
 
 #[tokio::test]
+async fn the_repetition_of_a_run_that_undoes_drift_is_an_exception_too() {
+    let world = World::with(automatic).await;
+    let first = proposes(&world, "ana", 1, "bundle", json!({ "undo_drift": true })).await.unwrap();
+    let again = proposes(&world, "ana", 2, "bundle", json!({ "derived_from": first })).await.unwrap();
+    assert!(world.run(&again).await.undoes_drift());
+}
+
+#[tokio::test]
 async fn an_exception_says_why_people_decide() {
     for (request, why) in [(json!({ "urgent": "now" }), "is urgent"), (json!({ "undo_drift": true }), "undoes drift")] {
         let world = World::with(automatic).await;
