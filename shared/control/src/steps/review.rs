@@ -6,7 +6,7 @@
 
 mod ask_once;
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use plangate_core::audit::EventKind;
 use plangate_core::digest::Digest;
@@ -77,8 +77,7 @@ pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &
         report.answer = report.answer.map_err(Cause::in_format_1);
     }
     // A model takes seconds. The time of the record is the time after its answer.
-    let seconds = u32::try_from(started.elapsed().as_millis().div_ceil(1000)).unwrap_or(u32::MAX);
-    let now = now.plus_seconds(seconds);
+    let now = after(now, started.elapsed());
     let (mut record, verdict) = record_of(reviewer.binding(), report, submission, now);
     record.rules = rules_of(&pinned.spec.reviewer).map(|rules| rules.digest());
 
@@ -114,6 +113,11 @@ pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &
         }
     })
     .await
+}
+
+/// Rounds down, as the clock does. Otherwise the next step could record an earlier time than the decision.
+pub(crate) fn after(now: Timestamp, elapsed: Duration) -> Timestamp {
+    now.plus_seconds(u32::try_from(elapsed.as_secs()).unwrap_or(u32::MAX))
 }
 
 /// The next state of a run whose review is recorded already.

@@ -132,6 +132,12 @@ async fn a_clean_approval_of_an_eligible_run_is_a_decision_like_any_other() {
     assert_eq!(world.check_ended(&run).await.status, Status::Applied);
 }
 
+#[test]
+fn the_time_of_a_review_is_never_ahead_of_the_clock() {
+    let times = [1, 999, 2500].map(|milliseconds| review::after(at(5), std::time::Duration::from_millis(milliseconds)));
+    assert_eq!(times, [at(5), at(5), at(5).plus_seconds(2)]);
+}
+
 #[tokio::test]
 async fn the_reviewer_does_not_get_the_purpose_of_a_run() {
     let world = World::with(automatic).await;
