@@ -69,6 +69,11 @@ fn choose(workspace: &WorkspaceId) -> String {
 
 /// The last successful apply with another configuration than the last apply, which may have failed.
 fn previous(mut runs: Vec<Run>, workspace: &WorkspaceId) -> Result<Run, CliError> {
+    if runs.len() < SEARCHED && runs.iter().all(|run| run.status != Status::Applied) {
+        return Err(CliError::Usage(
+            "no run was applied, so there is nothing to go back to; propose a folder".to_owned(),
+        ));
+    }
     // A run that failed before its engine began has changed nothing.
     let has_applied = |run: &Run| {
         let began = run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
