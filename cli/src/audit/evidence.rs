@@ -22,6 +22,12 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
         None => Selection::Runs(args.runs.iter().cloned().collect()),
     };
     let folder = if args.folder.exists() {
+        if !args.folder.join("export.json").exists() {
+            let name = inert(&args.folder.to_string_lossy());
+            return Err(CliError::Usage(format!(
+                "`{name}` is no complete export: name a folder that does not exist yet"
+            )));
+        }
         ExportFolder::open(&args.folder)?
     } else {
         // Without its name, an empty folder would be left.

@@ -134,3 +134,10 @@ fn a_wrong_selection_or_a_changed_projection_gives_no_evidence() {
     assert!(said.code == 1 && said.err.contains("its digest is") && !export.file("index.html").exists(), "{said:?}");
     assert_eq!([2, 3].map(|number| export.audit("evidence", &[run_id(number).as_str()]).code), [0, 2]);
 }
+
+#[test]
+fn an_ordinary_folder_is_refused_with_the_next_step() {
+    let folder = tempfile::tempdir().unwrap();
+    let said = crate::gate::run(None, &["audit", "evidence", folder.path().to_str().unwrap(), run_id(1).as_str()], &[]);
+    assert!(said.code == 2 && said.err.contains("name a folder that does not exist yet"), "{said:?}");
+}
