@@ -36,7 +36,9 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
         export_to_keep(&folder, &args.stores, console)?;
         folder
     };
-    evidence_files::write(&folder, selection)?;
+    if evidence_files::write(&folder, selection)? == 0 {
+        console.note("warning: the sample is empty, because no apply matches; check --from, --to and --workspace");
+    }
     console.note(&format!("open {}", inert(&folder.path(evidence_files::INDEX).to_string_lossy())));
     verify::verify_folder(console, &folder)
 }

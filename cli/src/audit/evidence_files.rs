@@ -96,11 +96,11 @@ impl Selection {
     }
 }
 
-/// Adds the evidence to an export.
+/// Adds the evidence to an export, and returns the number of its runs.
 ///
 /// # Errors
 /// The folder has evidence already, a run is unknown, or a projection cannot be downloaded or has another digest.
-pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<(), CliError> {
+pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<usize, CliError> {
     if folder.path(MANIFEST).exists() {
         return Err(CliError::Usage(
             "the folder has evidence already: name a new one, and this one in --previous".into(),
@@ -128,7 +128,8 @@ pub(super) fn write(folder: &ExportFolder, selection: Selection) -> Result<(), C
     // Last, so that an interrupted command can be repeated.
     let manifest = Manifest { written_by: plangate_release::told().to_owned(), selection, files: digests(folder)? };
     let text = serde_json::to_string_pretty(&manifest).map_err(|error| CliError::Machine(error.to_string()))?;
-    folder.write(MANIFEST, (text + "\n").as_bytes())
+    folder.write(MANIFEST, (text + "\n").as_bytes())?;
+    Ok(runs.len())
 }
 
 fn read_run<'a>(chains: &mut Chains<'_>, ledgers: &'a Ledgers, run: &'a RunId) -> Result<RunEvidence<'a>, CliError> {

@@ -141,3 +141,9 @@ fn an_ordinary_folder_is_refused_with_the_next_step() {
     let said = crate::gate::run(None, &["audit", "evidence", folder.path().to_str().unwrap(), run_id(1).as_str()], &[]);
     assert!(said.code == 2 && said.err.contains("name a folder that does not exist yet"), "{said:?}");
 }
+
+#[test]
+fn an_empty_sample_has_a_warning() {
+    let said = export().audit("evidence", &["--sample", "3", "--seed", "Q4", "--to", "2026-01-01"]);
+    assert!(said.code == 0 && said.err.contains("the sample is empty"), "{said:?}");
+}
