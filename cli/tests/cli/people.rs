@@ -117,3 +117,10 @@ fn after_any_failure_the_file_is_unchanged() {
         assert_eq!(written(folder.path()), before);
     }
 }
+
+#[test]
+fn a_user_name_that_iam_cannot_have_is_left_out_with_the_rule() {
+    let folder = tempfile::tempdir().unwrap();
+    let said = import(folder.path(), &store(&["José.O'Brien+x@example.com"], 0), PLATFORM, None).json();
+    assert!(said["warnings"][0].as_str().unwrap().contains("ASCII letters, digits and"), "{said}");
+}

@@ -108,7 +108,11 @@ impl PrincipalSpec {
                     && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_+=,.@-".contains(&b))
             };
             require("iam.role", name(&each.role), "is a role's name without its path")?;
-            require("iam.session", each.session.as_deref().is_none_or(name), "is a session's name")?;
+            require(
+                "iam.session",
+                each.session.as_deref().is_none_or(name),
+                "is a user name of at most 64 ASCII letters, digits and `_+=,.@-`",
+            )?;
             let pinned = each.session.is_none() || each.role.starts_with(SINGLE_SIGN_ON);
             require("iam.session", pinned, "is only for roles of IAM Identity Center, `AWSReservedSSO_...`")?;
             let id = |text: &str| (16..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric());
