@@ -22,6 +22,12 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
         None => Selection::Runs(args.runs.iter().cloned().collect()),
     };
     let folder = if args.folder.exists() {
+        if !args.folder.join("export.json").exists() {
+            let name = inert(&args.folder.to_string_lossy());
+            return Err(CliError::Usage(format!(
+                "`{name}` is no complete export: name a folder that does not exist yet"
+            )));
+        }
         ExportFolder::open(&args.folder)?
     } else {
         // Without its name, an empty folder would be left.
@@ -30,7 +36,9 @@ pub(crate) fn evidence(console: &Console, args: &AuditEvidence) -> Result<Exit, 
         export_to_keep(&folder, &args.stores, console)?;
         folder
     };
-    evidence_files::write(&folder, selection)?;
+    if evidence_files::write(&folder, selection)? == 0 {
+        console.note("warning: the sample is empty, because no apply matches; check --from, --to and --workspace");
+    }
     console.note(&format!("open {}", inert(&folder.path(evidence_files::INDEX).to_string_lossy())));
     verify::verify_folder(console, &folder)
 }

@@ -28,6 +28,7 @@ use crate::runs::run_list::{self, RunFilter};
 
 /// Among how many applied and failed runs the default of a rollback is searched.
 const SEARCHED: usize = 100;
+const VALUES: &str = "note: if the last apply was proposed with `--var` or `--var-file`, this command needs them too";
 
 /// Proposes the configuration of an earlier apply.
 ///
@@ -68,6 +69,11 @@ fn choose(workspace: &WorkspaceId) -> String {
 
 /// The last successful apply with another configuration than the last apply, which may have failed.
 fn previous(mut runs: Vec<Run>, workspace: &WorkspaceId) -> Result<Run, CliError> {
+    if runs.len() < SEARCHED && runs.iter().all(|run| run.status != Status::Applied) {
+        return Err(CliError::Usage(
+            "no run was applied, so there is nothing to go back to; propose a folder".to_owned(),
+        ));
+    }
     // A run that failed before its engine began has changed nothing.
     let has_applied = |run: &Run| {
         let began = run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
@@ -134,8 +140,11 @@ pub(crate) fn accept_drift(api: &Api<'_>, console: &Console, args: &AcceptDrift)
             console.note(
                 "not accepted: the folder still differs from the infrastructure. Change it until this plan is empty",
             );
+            console.note(VALUES);
             Ok(Exit::Refused)
         }
+        // A variable without a value fails the plan.
+        Status::Failed => print_outcome(api, console, &view).inspect(|_| console.note(VALUES)),
         _ => print_outcome(api, console, &view),
     }
 }

@@ -81,6 +81,8 @@ fn a_sample_is_the_applies_of_the_period_with_the_lowest_digests() {
 #[test]
 fn each_changed_missing_or_added_file_is_found() {
     let export = export();
+    fs::create_dir(export.file("versions")).unwrap();
+    fs::write(export.file("versions/events.jsonl"), "{\"key\":\"k\",\"version\":\"v1\"}\n").unwrap();
     assert_eq!(export.audit("evidence", &["--sample", "3", "--seed", "Q4"]).code, 0);
     let number = drawn(&export).pop_first().unwrap();
     let projection = format!("projections/{WORKSPACE}/{}.json", run_id(number));
@@ -93,6 +95,7 @@ fn each_changed_missing_or_added_file_is_found() {
         (page(number), "ben", "eve"),
         ("index.html".into(), "3 of", "9 of"),
         (projection, "web", "wob"),
+        ("versions/events.jsonl".into(), "v1", "v2"),
         ("evidence.json".into(), "Q4", "Q3"),
     ] {
         let text = fs::read_to_string(export.file(&file)).unwrap();
@@ -102,9 +105,15 @@ fn each_changed_missing_or_added_file_is_found() {
         assert_eq!(first(), file);
         fs::write(export.file(&file), text).unwrap();
     }
+    for file in [".DS_Store", "runs/Thumbs.db", "table/.DS_Store"] {
+        fs::write(export.file(file), "").unwrap();
+    }
     assert_eq!(export.audit("verify", &["--json"]).json()["findings"], json!([]));
-    fs::write(export.file(&page(8)), "a nicer run").unwrap();
-    assert_eq!(first(), page(8));
+    for file in [page(8).as_str(), "summary.html", "runs/more.pdf", "versions/more.jsonl"] {
+        fs::write(export.file(file), "a nicer run").unwrap();
+        assert_eq!(first(), file);
+        fs::remove_file(export.file(file)).unwrap();
+    }
 }
 
 #[test]
@@ -124,4 +133,17 @@ fn a_wrong_selection_or_a_changed_projection_gives_no_evidence() {
     let said = export.audit("evidence", &[one.as_str()]);
     assert!(said.code == 1 && said.err.contains("its digest is") && !export.file("index.html").exists(), "{said:?}");
     assert_eq!([2, 3].map(|number| export.audit("evidence", &[run_id(number).as_str()]).code), [0, 2]);
+}
+
+#[test]
+fn an_ordinary_folder_is_refused_with_the_next_step() {
+    let folder = tempfile::tempdir().unwrap();
+    let said = crate::gate::run(None, &["audit", "evidence", folder.path().to_str().unwrap(), run_id(1).as_str()], &[]);
+    assert!(said.code == 2 && said.err.contains("name a folder that does not exist yet"), "{said:?}");
+}
+
+#[test]
+fn an_empty_sample_has_a_warning() {
+    let said = export().audit("evidence", &["--sample", "3", "--seed", "Q4", "--to", "2026-01-01"]);
+    assert!(said.code == 0 && said.err.contains("the sample is empty"), "{said:?}");
 }
