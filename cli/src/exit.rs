@@ -35,7 +35,7 @@ Exit codes:
   1  error: no connection, an unreadable file, a broken audit chain, a failed
      conformance case
   2  invalid arguments
-  3  refused by the API, by a guardrail, or by a check on this machine
+  3  refused by the API or by a check on this machine, or `guard` has findings
   4  the run failed
   5  the run was rejected
   6  the run's plan expired

@@ -1,4 +1,4 @@
-//! `plangate reassemble`: plans a refused change again with other variables, until a plan has no findings. The policy names the variables.
+//! `plangate reassemble`: plans a change with findings again with other variables, until a plan has no findings. The policy names the variables.
 
 mod changes;
 mod report;

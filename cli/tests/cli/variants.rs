@@ -1,4 +1,4 @@
-//! `plangate reassemble`: a refused change is planned again with other variables.
+//! `plangate reassemble`: a change with findings is planned again with other variables.
 
 use std::fs;
 use std::path::Path;
