@@ -24,7 +24,6 @@ mod write;
 use crate::digest::Digest;
 use crate::plan::document::PlanDocument;
 use crate::projection::assemble::{Assembler, ParsedAdditions};
-use crate::projection::collect::masked_strings;
 use crate::projection::echo::Echoes;
 use crate::projection::masking::project_output;
 use crate::types::Counts;
@@ -65,7 +64,7 @@ impl Projection {
     /// Projects a plan document by `rules`, in `format`. Rules 1 have only format 1.
     #[must_use]
     pub fn by(rules: Rules, format: u32, document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
-        let echoes = masked_strings(document, redactions, rules).into_echoes(&redactions.public);
+        let echoes = collect::echoes(document, redactions, rules);
         Self::assemble(&echoes, format, document, redactions)
     }
 
@@ -74,7 +73,7 @@ impl Projection {
     #[must_use]
     pub fn for_runner(format: u32, document: &PlanDocument<'_>, redactions: &Redactions) -> Option<Self> {
         let rules = Rules::of_runner(document.origin().map_or(1, |origin| origin.projection), format);
-        let mut echoes = masked_strings(document, redactions, rules).into_echoes(&redactions.public);
+        let echoes = collect::echoes(document, redactions, rules);
         let projection = Self::assemble(&echoes, format, document, redactions);
         if rules == Rules::NEWEST {
             return Some(projection);
@@ -90,7 +89,7 @@ impl Projection {
                 return None;
             }
         }
-        echoes.newest = Secrets::of(document, redactions);
+        let echoes = echoes.with_newest(Secrets::of(document, redactions));
         let is_strict = projection == Self::assemble(&echoes, format, document, redactions);
         (is_strict && redactions.public.is_empty()).then_some(projection)
     }

@@ -143,6 +143,9 @@ fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize 
 
 /// Leaves out the lines of `tags_all` that `tags` has, too. What remains comes from the provider's `default_tags`.
 fn drop_repeated_tags(lines: &mut Vec<Line>) {
+    if !lines.iter().any(|line| line.path.contains("tags_all")) {
+        return;
+    }
     let tags: HashSet<Line> = lines.iter().filter(|line| line.path.contains("tags")).cloned().collect();
     lines.retain(|line| {
         let Some((owner, key)) = line.path.split_once("tags_all") else { return true };

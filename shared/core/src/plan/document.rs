@@ -29,7 +29,7 @@ pub(crate) use origin::ReadOrigin;
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
 pub(crate) use rows::{OutputRow, PlannedChanges, Row, RowChange};
-use sources::Sources;
+use sources::{Sources, StoredObject};
 
 /// Why a plan document has no projection or no outcome. It contains the position and no part of the text, because the
 /// text may be a secret.
@@ -73,8 +73,8 @@ impl DocumentError {
     }
 }
 
-impl From<ReadError> for DocumentError {
-    fn from(error: ReadError) -> Self {
+impl From<Box<ReadError>> for DocumentError {
+    fn from(error: Box<ReadError>) -> Self {
         if error.problem == UNSUPPORTED_FORMAT {
             return Self::FormatUnsupported;
         }
@@ -156,11 +156,11 @@ impl<'a> PlanDocument<'a> {
                 "variables" => r.source_of(Reader::skip).map(|text| sources.variables = text),
                 "prior_state" => {
                     facts.has_state = true;
-                    r.source_of(Reader::skip).map(|text| sources.prior_state = text)
+                    sources.read_state(r)
                 }
-                "configuration" => {
-                    r.source_of(|r| facts.read_section(name, r)).map(|text| sources.configuration = text)
-                }
+                "configuration" => r
+                    .source_of(|r| facts.read_configuration(r, &mut sources.declared_variables))
+                    .map(|text| sources.configuration = text),
                 ORIGIN_SECTION => {
                     origin = Some(ReadOrigin::read(r)?);
                     Ok(())
@@ -214,8 +214,8 @@ impl<'a> PlanDocument<'a> {
     /// The ARNs under which the plan was made, as far as the configuration has asked for them.
     pub(crate) fn callers(&self) -> Vec<String> {
         const SOURCE: &str = "aws_caller_identity";
-        let rows = self.facts.sources.contains_key(SOURCE).then(|| self.sources.objects(|kind, _| kind == SOURCE));
-        rows.iter().flatten().filter_map(Row::arn).collect()
+        let objects = self.facts.sources.contains_key(SOURCE).then(|| self.sources.objects(|kind, _| kind == SOURCE));
+        objects.iter().flatten().filter_map(StoredObject::arn).collect()
     }
 
     /// The one account of the callers and the existing resources, for commands that know no workspace.

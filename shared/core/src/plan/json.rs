@@ -9,11 +9,14 @@
 //! - An error contains the position and no part of the text, because the text may be a secret.
 
 use std::borrow::Cow;
+use std::cmp::Ordering;
 
 use serde::Deserialize;
 
 /// The deepest nesting of a value that is read. Skipped values have no limit.
 pub(crate) const MAX_DEPTH: usize = 128;
+/// The most keys of an object that are compared each with each, which is faster than sorting so few.
+const FEW_KEYS: usize = 24;
 
 /// What is wrong with a text, and where. It contains no part of the text, because the text may be a secret.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,28 +30,49 @@ pub(crate) struct ReadError {
 }
 
 impl ReadError {
-    fn new(offset: usize, problem: &'static str) -> Self {
-        Self { offset, problem, path: String::new() }
+    #[cold]
+    #[inline(never)]
+    fn new(offset: usize, problem: &'static str) -> Box<Self> {
+        Box::new(Self { offset, problem, path: String::new() })
     }
 
     /// Adds the field `name` to the front of the path.
-    pub(crate) fn within(mut self, name: &str) -> Self {
+    pub(crate) fn within(mut self: Box<Self>, name: &str) -> Box<Self> {
         let separator = if self.path.is_empty() || self.path.starts_with('[') { "" } else { "." };
         self.path = format!("{name}{separator}{}", self.path);
         self
     }
 
     /// Adds the element at `position` to the front of the path.
-    pub(crate) fn at_position(self, position: usize) -> Self {
+    pub(crate) fn at_position(self: Box<Self>, position: usize) -> Box<Self> {
         self.within(&format!("[{position}]"))
     }
 }
 
-/// The result of one read operation.
-pub(crate) type ReadResult<T> = Result<T, ReadError>;
+/// The result of one read operation. The error is boxed, so that most results fit into registers.
+pub(crate) type ReadResult<T> = Result<T, Box<ReadError>>;
+
+/// The order of keys, by their bytes. Most differ in the first one, which saves a call of `memcmp`.
+#[inline]
+pub(crate) fn key_order(one: &str, other: &str) -> Ordering {
+    one.as_bytes().first().cmp(&other.as_bytes().first()).then_with(|| one.cmp(other))
+}
+
+/// Whether two keys are equal. It may change the order.
+fn has_duplicate(keys: &mut [Cow<'_, str>]) -> bool {
+    if keys.is_sorted_by(|one, next| key_order(one, next).is_lt()) {
+        return false;
+    }
+    if keys.len() <= FEW_KEYS {
+        return keys.iter().enumerate().any(|(at, key)| keys.iter().take(at).any(|earlier| earlier == key));
+    }
+    // The stable sort is faster here: it merges runs that are sorted already.
+    keys.sort_by(|one, other| key_order(one, other));
+    !keys.is_sorted_by(|one, next| one != next)
+}
 
 /// The number of bytes before the first quote, backslash or control character, which a JSON string cannot contain unescaped.
-#[inline]
+#[inline(always)]
 pub(crate) fn plain_length(text: &[u8]) -> usize {
     const ONES: u64 = u64::MAX / 0xff;
     let mut rest = text;
@@ -69,7 +93,7 @@ pub(crate) fn plain_length(text: &[u8]) -> usize {
     text.len() - rest.len() + special.unwrap_or(rest.len())
 }
 
-/// Reads one JSON text from left to right.
+/// Reads one JSON text from left to right. Its small steps are inlined, so that the position stays in a register.
 pub(crate) struct Reader<'a> {
     text: &'a str,
     at: usize,
@@ -93,7 +117,7 @@ pub(crate) enum JsonKind {
 impl<'a> Reader<'a> {
     /// A reader at the start of `bytes`, which must be UTF-8 without a byte order mark.
     pub(crate) fn new(bytes: &'a [u8]) -> ReadResult<Self> {
-        match std::str::from_utf8(bytes) {
+        match simdutf8::compat::from_utf8(bytes) {
             Ok(text) if text.starts_with('\u{feff}') => Err(ReadError::new(0, "a byte order mark")),
             Ok(text) => Ok(Self::of(text)),
             Err(error) => Err(ReadError::new(error.valid_up_to(), "not UTF-8")),
@@ -118,6 +142,24 @@ impl<'a> Reader<'a> {
         self.slice(from, self.at)
     }
 
+    /// Skips a value, and lets `read` look at it on the way. An error of `read` only ends the looking, and a duplicate key is none.
+    pub(crate) fn skip_with(&mut self, read: impl FnOnce(&mut Self) -> ReadResult<()>) -> ReadResult<()> {
+        let mut ahead = Self { at: self.at, ..Self::of_checked(self.text) };
+        read(&mut ahead).map(|()| self.at = ahead.at).or_else(|_| self.skip())
+    }
+
+    /// Skips the next value if its text is `known`, which is that of a value that was read before. Only containers count, because
+    /// a number can go on.
+    pub(crate) fn skip_repeated(&mut self, known: &str) -> bool {
+        let is_repeated = matches!(self.peek_token(), Some(b'{' | b'['))
+            && !known.is_empty()
+            && self.rest().starts_with(known.as_bytes());
+        if is_repeated {
+            self.at += known.len();
+        }
+        is_repeated
+    }
+
     /// Reads a value of a type with a fixed shape. `problem` is the error for any other value.
     pub(crate) fn typed<T: Deserialize<'a>>(&mut self, problem: &'static str) -> ReadResult<T> {
         let text = self.source_of(Self::skip)?;
@@ -130,7 +172,8 @@ impl<'a> Reader<'a> {
     }
 
     /// An error at the current position.
-    pub(crate) fn error(&self, problem: &'static str) -> ReadError {
+    #[inline(always)]
+    pub(crate) fn error(&self, problem: &'static str) -> Box<ReadError> {
         ReadError::new(self.at, problem)
     }
 
@@ -140,33 +183,39 @@ impl<'a> Reader<'a> {
         if self.at == self.text.len() { Ok(()) } else { Err(self.error("something follows the JSON value")) }
     }
 
+    #[inline(always)]
     fn peek(&self) -> Option<u8> {
         self.text.as_bytes().get(self.at).copied()
     }
 
+    #[inline(always)]
     fn rest(&self) -> &'a [u8] {
         self.text.as_bytes().get(self.at..).unwrap_or_default()
     }
 
+    #[inline(always)]
     fn slice(&self, from: usize, to: usize) -> ReadResult<&'a str> {
         self.text.get(from..to).ok_or_else(|| ReadError::new(from, "a broken character"))
     }
 
+    #[inline(always)]
     fn skip_whitespace(&mut self) {
         self.peek_token();
     }
 
     /// Skips white space and returns the byte after it.
-    #[inline]
+    #[inline(always)]
     fn peek_token(&mut self) -> Option<u8> {
         loop {
             match self.peek() {
+                Some(byte) if byte > b' ' => return Some(byte),
                 Some(b' ' | b'\n' | b'\r' | b'\t') => self.at += 1,
                 other => return other,
             }
         }
     }
 
+    #[inline(always)]
     fn eat(&mut self, byte: u8) -> bool {
         let found = self.peek() == Some(byte);
         if found {
@@ -176,6 +225,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The kind of the next value. White space before it is skipped.
+    #[inline(always)]
     pub(crate) fn kind(&mut self) -> ReadResult<JsonKind> {
         match self.peek_token() {
             Some(b'n') => Ok(JsonKind::Null),
@@ -189,6 +239,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    #[inline(always)]
     fn literal(&mut self, literal: &str) -> ReadResult<()> {
         if self.rest().starts_with(literal.as_bytes()) {
             self.at += literal.len();
@@ -199,12 +250,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads `null`.
+    #[inline(always)]
     pub(crate) fn null(&mut self) -> ReadResult<()> {
         self.skip_whitespace();
         self.literal("null")
     }
 
     /// Reads `true` or `false`.
+    #[inline(always)]
     pub(crate) fn bool(&mut self) -> ReadResult<bool> {
         self.skip_whitespace();
         match self.peek() {
@@ -215,6 +268,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a number and returns its digits as they are in the source.
+    #[inline(always)]
     pub(crate) fn number(&mut self) -> ReadResult<&'a str> {
         self.skip_whitespace();
         let from = self.at;
@@ -232,6 +286,7 @@ impl<'a> Reader<'a> {
         self.slice(from, self.at)
     }
 
+    #[inline(always)]
     fn digits(&mut self) -> ReadResult<()> {
         let from = self.at;
         while let Some(b'0'..=b'9') = self.peek() {
@@ -241,18 +296,19 @@ impl<'a> Reader<'a> {
     }
 
     /// Moves to the next quote, backslash or control character of a string and returns it.
-    #[inline]
+    #[inline(always)]
     fn next_special(&mut self) -> Option<u8> {
         self.at += plain_length(self.rest());
         self.peek()
     }
 
     #[cold]
-    fn error_in_string(&self) -> ReadError {
+    fn error_in_string(&self) -> Box<ReadError> {
         self.error(if self.peek().is_some() { "a control character in a string" } else { "a string without an end" })
     }
 
     /// Reads a string. A string without escapes is borrowed.
+    #[inline(always)]
     pub(crate) fn string(&mut self) -> ReadResult<Cow<'a, str>> {
         if self.peek_token() != Some(b'"') {
             return Err(self.error("not a string"));
@@ -268,8 +324,9 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads the rest of a string that began at `from`. The current position is that of the first special byte.
+    #[inline(never)]
     fn string_with_escapes(&mut self, mut from: usize) -> ReadResult<String> {
-        let mut unescaped = String::new();
+        let mut unescaped = String::with_capacity(Self::end_of_string(self.text, self.at)? - from);
         loop {
             let special = self.next_special();
             unescaped.push_str(self.slice(from, self.at)?);
@@ -288,6 +345,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    #[inline(always)]
     fn escape(&mut self) -> ReadResult<char> {
         let byte = self.peek().ok_or_else(|| self.error("a string without an end"))?;
         let plain = match byte {
@@ -335,35 +393,34 @@ impl<'a> Reader<'a> {
         Ok(code)
     }
 
-    #[inline]
+    #[inline(always)]
     fn skip_string(&mut self) -> ReadResult<()> {
         self.at += 1;
         if self.next_special() == Some(b'"') {
             self.at += 1;
             return Ok(());
         }
-        self.skip_string_with_escapes()
+        Self::end_of_string(self.text, self.at).map(|end| self.at = end)
     }
 
-    /// Skips the rest of a string. The current position is that of the first special byte.
+    /// The position behind the string that goes on at `at`.
     #[inline(never)]
-    fn skip_string_with_escapes(&mut self) -> ReadResult<()> {
+    fn end_of_string(text: &'a str, at: usize) -> ReadResult<usize> {
+        let mut reader = Self { at, ..Self::of(text) };
         loop {
-            match self.next_special() {
-                Some(b'"') => {
-                    self.at += 1;
-                    return Ok(());
-                }
+            match reader.next_special() {
+                Some(b'"') => return Ok(reader.at + 1),
                 Some(b'\\') => {
-                    self.at += 1;
-                    self.escape()?;
+                    reader.at += 1;
+                    reader.escape()?;
                 }
-                _ => return Err(self.error_in_string()),
+                _ => return Err(reader.error_in_string()),
             }
         }
     }
 
     /// Skips a scalar of the given kind.
+    #[inline(always)]
     pub(crate) fn skip_scalar(&mut self, kind: JsonKind) -> ReadResult<()> {
         match kind {
             JsonKind::String => self.skip_string(),
@@ -375,15 +432,25 @@ impl<'a> Reader<'a> {
 
     /// Skips one value of any depth. It must be valid JSON, and nothing of it is kept.
     pub(crate) fn skip(&mut self) -> ReadResult<()> {
-        // The containers around the current position: true for an object, false for a list.
-        let mut open: Vec<bool> = Vec::new();
+        // The containers around the current position, a bit each behind a leading 1: set for an object, the innermost last.
+        // Full words go to `outer`, so that usual values need no allocation.
+        let (mut open, mut outer) = (1_u64, Vec::new());
+        let enter = |open: u64, outer: &mut Vec<u64>, is_object: bool| {
+            let inner = if open >> 63 == 1 {
+                outer.push(open);
+                1
+            } else {
+                open
+            };
+            inner << 1 | u64::from(is_object)
+        };
         loop {
             match self.peek_token() {
                 Some(b'"') => self.skip_string()?,
                 Some(b'[') => {
                     self.at += 1;
                     if self.peek_token() != Some(b']') {
-                        open.push(false);
+                        open = enter(open, &mut outer, false);
                         continue;
                     }
                     self.at += 1;
@@ -391,7 +458,7 @@ impl<'a> Reader<'a> {
                 Some(b'{') => {
                     self.at += 1;
                     if self.peek_token() != Some(b'}') {
-                        open.push(true);
+                        open = enter(open, &mut outer, true);
                         self.skip_key()?;
                         continue;
                     }
@@ -404,24 +471,29 @@ impl<'a> Reader<'a> {
             }
             loop {
                 let next = self.peek_token();
-                let Some(is_object) = open.last() else { return Ok(()) };
+                if open == 1 {
+                    let Some(full) = outer.pop() else { return Ok(()) };
+                    open = full;
+                }
+                let is_object = open & 1 == 1;
                 match next {
                     Some(b',') => {
                         self.at += 1;
-                        if *is_object {
+                        if is_object {
                             self.skip_key()?;
                         }
                         break;
                     }
-                    Some(b'}') if *is_object => self.at += 1,
-                    Some(b']') if !*is_object => self.at += 1,
+                    Some(b'}') if is_object => self.at += 1,
+                    Some(b']') if !is_object => self.at += 1,
                     _ => return Err(self.error("a comma or an end is missing")),
                 }
-                open.pop();
+                open >>= 1;
             }
         }
     }
 
+    #[inline(always)]
     fn skip_key(&mut self) -> ReadResult<()> {
         if self.peek_token() != Some(b'"') {
             return Err(self.error("a key is missing"));
@@ -430,6 +502,7 @@ impl<'a> Reader<'a> {
         self.colon()
     }
 
+    #[inline(always)]
     fn colon(&mut self) -> ReadResult<()> {
         if self.peek_token() != Some(b':') {
             return Err(self.error("a colon is missing"));
@@ -450,8 +523,6 @@ impl<'a> Reader<'a> {
             return Err(self.error("not an object"));
         }
         let first = self.keys.len();
-        // Engines sort most keys. Then the comparison with the previous key finds a duplicate one.
-        let mut is_sorted = true;
         self.skip_whitespace();
         if !self.eat(b'}') {
             loop {
@@ -461,8 +532,6 @@ impl<'a> Reader<'a> {
                 let key = self.string()?;
                 self.colon()?;
                 if !self.is_checked {
-                    is_sorted =
-                        is_sorted && self.keys.get(first..).and_then(<[_]>::last).is_none_or(|last| *last < key);
                     self.keys.push(key.clone());
                 }
                 read_field(self, key)?;
@@ -476,14 +545,12 @@ impl<'a> Reader<'a> {
                 }
             }
         }
-        let keys = self.keys.get_mut(first..).unwrap_or_default();
-        if !is_sorted {
-            // The stable sort is faster here: it merges runs that are sorted already.
-            keys.sort();
-            is_sorted = keys.is_sorted_by(|one, next| one < next);
+        if self.keys.len() == first {
+            return Ok(());
         }
+        let is_twice = has_duplicate(self.keys.get_mut(first..).unwrap_or_default());
         self.keys.truncate(first);
-        if is_sorted { Ok(()) } else { Err(ReadError::new(start, "a key stands twice in this object")) }
+        if is_twice { Err(ReadError::new(start, "a key stands twice in this object")) } else { Ok(()) }
     }
 
     /// Reads a list. `read_element` is called with each position and must read or skip the element.

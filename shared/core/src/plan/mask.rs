@@ -1,8 +1,9 @@
 //! Masks: which parts of a value are sensitive, and which are unknown until the apply (`R25`, `R26`).
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
-use crate::plan::json::{JsonKind, MAX_DEPTH, ReadResult, Reader};
+use crate::plan::json::{JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
 use crate::plan::value::Value;
 
 /// The mask of one value. The reader drops the parts that mark nothing, so every mask except [`Mask::Clear`] marks
@@ -15,13 +16,34 @@ pub(crate) enum Mask<'a> {
     /// Marks the whole value: `true`.
     Whole,
     /// Marks parts of an object, sorted by key.
-    Keys(Box<[(Cow<'a, str>, Mask<'a>)]>),
+    Keys(Arc<[(Cow<'a, str>, Mask<'a>)]>),
     /// Marks parts of a list. Elements without a mark are kept, because the length must equal that of the value.
-    Items(Box<[Mask<'a>]>),
+    Items(Arc<[Mask<'a>]>),
 }
 
 /// The mask of a part that the mask of its container does not mention.
 pub(crate) static CLEAR: Mask<'static> = Mask::Clear;
+
+/// The last masks that were read, with their texts. Neighbouring resources have the same masks, so they share them.
+#[derive(Default)]
+pub(crate) struct RecentMasks<'a>([(&'a str, Mask<'a>); 8]);
+
+impl<'a> RecentMasks<'a> {
+    /// Like [`Mask::read`].
+    pub(crate) fn read(&mut self, reader: &mut Reader<'a>) -> ReadResult<Mask<'a>> {
+        if let Some((_, mask)) = self.0.iter().find(|(text, _)| reader.skip_repeated(text)) {
+            return Ok(mask.clone());
+        }
+        let mut mask = Mask::Clear;
+        let text = reader.source_of(|r| Mask::read(r).map(|read| mask = read))?;
+        if text.starts_with(['{', '[']) {
+            self.0.rotate_right(1);
+            let [newest, ..] = &mut self.0;
+            *newest = (text, mask.clone());
+        }
+        Ok(mask)
+    }
+}
 
 impl<'a> Mask<'a> {
     /// Reads the next value as a mask. A string or a number is an error.
@@ -63,16 +85,47 @@ impl<'a> Mask<'a> {
         }
     }
 
+    /// Reads the next value, which is at `depth`, and appends only its marked parts to `found`. It is an error if the shape of the
+    /// mask is not exactly that of the value.
+    pub(crate) fn read_marked(
+        &self,
+        reader: &mut Reader<'a>,
+        depth: usize,
+        found: &mut Vec<Value<'a>>,
+    ) -> ReadResult<()> {
+        match self {
+            Self::Clear => Value::check_at(reader, depth),
+            Self::Whole => Value::read_inner(reader, depth).map(|value| found.push(value)),
+            Self::Keys(_) => reader.object(|r, key| match self.field(&key) {
+                Self::Clear => Value::check_at(r, depth + 1),
+                mask => mask.read_marked(r, depth + 1, found),
+            }),
+            Self::Items(masks) => {
+                let mut length = 0;
+                reader.array(|r, position| {
+                    length += 1;
+                    self.element(position).read_marked(r, depth + 1, found)
+                })?;
+                if length == masks.len() { Ok(()) } else { Err(reader.error("a mask of another length")) }
+            }
+        }
+    }
+
     /// Whether the mask marks nothing.
     pub(crate) const fn is_clear(&self) -> bool {
         matches!(self, Self::Clear)
     }
 
     /// The mask of the field `key`.
+    #[inline]
     pub(crate) fn field(&self, key: &str) -> &Self {
         match self {
+            // Most masks mark few fields, and their names differ in length.
+            Self::Keys(keys) if keys.len() <= 8 => {
+                keys.iter().find(|(name, _)| name == key).map_or(&CLEAR, |(_, mask)| mask)
+            }
             Self::Keys(keys) => keys
-                .binary_search_by(|(name, _)| name.as_ref().cmp(key))
+                .binary_search_by(|(name, _)| key_order(name, key))
                 .ok()
                 .and_then(|found| keys.get(found))
                 .map_or(&CLEAR, |(_, mask)| mask),
@@ -181,6 +234,22 @@ mod tests {
                 "a mask that is neither true, false nor a container",
                 "`{text}`"
             );
+        }
+    }
+
+    #[test]
+    fn recent_masks_are_those_of_their_texts() {
+        let mut rng = fastrand::Rng::with_seed(1);
+        let mut texts: Vec<String> = ["true", "false", "null", "{}", "[]", "[1]", "[true"].map(String::from).into();
+        for _ in 0..12 {
+            let [one, other] = [(); 2].map(|()| texts[rng.usize(..5)].clone());
+            texts.extend([format!("[{one},{other}]"), format!(r#"{{"a":{one},"b":[{other}]}}"#)]);
+        }
+        let mut recent = RecentMasks::default();
+        for _ in 0..2000 {
+            let text = &texts[rng.usize(..texts.len())];
+            let mut reader = Reader::of(text);
+            assert_eq!(recent.read(&mut reader).and_then(|read| reader.end().map(|()| read)), mask(text), "{text}");
         }
     }
 }

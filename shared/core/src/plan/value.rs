@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use crate::plan::json::{JsonKind, MAX_DEPTH, ReadResult, Reader};
+use crate::plan::json::{JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
 
 /// The value of an attribute or an output. Other crates get values only from a projection, because the readers of this
 /// type are private to this crate.
@@ -26,7 +26,29 @@ pub enum Value<'a> {
 impl<'a> Value<'a> {
     /// Reads the next value, at most [`MAX_DEPTH`] levels deep.
     pub(crate) fn read(reader: &mut Reader<'a>) -> ReadResult<Self> {
-        Self::read_at(reader, 0, &mut Parts::default())
+        Self::read_inner(reader, 0)
+    }
+
+    /// The same for a value inside `depth` containers.
+    pub(super) fn read_inner(reader: &mut Reader<'a>, depth: usize) -> ReadResult<Self> {
+        Self::read_at(reader, depth, &mut Parts::default())
+    }
+
+    /// Like [`Value::read`], but an object gets only the fields that `wanted` accepts.
+    pub(crate) fn read_fields(reader: &mut Reader<'a>, wanted: impl Fn(&str) -> bool) -> ReadResult<Self> {
+        if reader.kind()? != JsonKind::Object {
+            return Self::read(reader);
+        }
+        let mut parts = Parts::of_resource();
+        reader.object(|r, key| {
+            if !wanted(&key) {
+                return Self::check_at(r, 1);
+            }
+            let field = Self::read_at(r, 1, &mut parts)?;
+            parts.fields.push((key, field));
+            Ok(())
+        })?;
+        Ok(Self::Object(parts.object_from(0)))
     }
 
     /// The object or list of which `text` is the JSON.
@@ -74,23 +96,35 @@ impl<'a> Value<'a> {
         Self::check_at(reader, 0)
     }
 
-    fn check_at(reader: &mut Reader<'a>, depth: usize) -> ReadResult<()> {
+    #[inline(always)]
+    pub(super) fn check_at(reader: &mut Reader<'a>, depth: usize) -> ReadResult<()> {
         let kind = reader.kind()?;
         if depth > MAX_DEPTH {
             return Err(reader.error("containers inside each other too deep"));
         }
         match kind {
-            JsonKind::Array => reader.array(|r, _| Self::check_at(r, depth + 1)),
-            JsonKind::Object => reader.object(|r, _| Self::check_at(r, depth + 1).map_err(|error| error.within("*"))),
+            JsonKind::Array => Self::check_list(reader, depth),
+            JsonKind::Object => Self::check_object(reader, depth),
             scalar => reader.skip_scalar(scalar),
         }
+    }
+
+    // Only containers cost a call.
+    #[inline(never)]
+    fn check_list(reader: &mut Reader<'a>, depth: usize) -> ReadResult<()> {
+        reader.array(|r, _| Self::check_at(r, depth + 1))
+    }
+
+    #[inline(never)]
+    fn check_object(reader: &mut Reader<'a>, depth: usize) -> ReadResult<()> {
+        reader.object(|r, _| Self::check_at(r, depth + 1).map_err(|error| error.within("*")))
     }
 
     /// The field `key` of an object.
     pub(crate) fn field(&self, key: &str) -> Option<&Self> {
         match self {
             Self::Object(fields) => {
-                let found = fields.binary_search_by(|(name, _)| name.as_ref().cmp(key)).ok()?;
+                let found = fields.binary_search_by(|(name, _)| key_order(name, key)).ok()?;
                 fields.get(found).map(|(_, value)| value)
             }
             _ => None,
@@ -191,11 +225,16 @@ struct Parts<'a> {
 }
 
 impl<'a> Parts<'a> {
+    /// With room for the attributes of a small resource.
+    fn of_resource() -> Self {
+        Self { items: Vec::new(), fields: Vec::with_capacity(16) }
+    }
+
     /// Takes the fields from `first` on, sorted by their keys.
     fn object_from(&mut self, first: usize) -> Box<[(Cow<'a, str>, Value<'a>)]> {
         let fields = self.fields.get_mut(first..).unwrap_or_default();
         // The stable sort is faster here: it merges runs that are sorted already.
-        fields.sort_by(|(one, _), (other, _)| one.cmp(other));
+        fields.sort_by(|(one, _), (other, _)| key_order(one, other));
         self.fields.drain(first..).collect()
     }
 }
@@ -205,8 +244,12 @@ impl<'a> Parts<'a> {
 pub(crate) struct RawValue<'a>(&'a str);
 
 impl<'a> RawValue<'a> {
-    /// Checks the next value and keeps its text. Null is `None`.
-    pub(crate) fn read(reader: &mut Reader<'a>) -> ReadResult<Option<Self>> {
+    /// Checks the next value and keeps its text. Null is `None`. It needs no check if it repeats `former`, as in each resource
+    /// that stays.
+    pub(crate) fn read(reader: &mut Reader<'a>, former: Option<Self>) -> ReadResult<Option<Self>> {
+        if former.is_some_and(|former| reader.skip_repeated(former.0)) {
+            return Ok(former);
+        }
         let text = reader.source_of(Value::check)?;
         Ok((text != "null").then_some(Self(text)))
     }
@@ -214,7 +257,15 @@ impl<'a> RawValue<'a> {
     /// Two objects without the fields that both write alike, which are most. `None` if one is no object.
     pub(crate) fn parse_differing(sides: [Self; 2]) -> Option<[Value<'a>; 2]> {
         sides.iter().all(|side| side.0.starts_with('{')).then_some(())?;
-        let [old, new] = sides.map(Self::fields);
+        let [mut old, mut new] = sides.map(Self::fields);
+        // Most objects keep their keys and the order of them, so that little is left to sort.
+        let mut others = new.iter();
+        let alike: Vec<bool> = old.iter().map(|field| others.next() == Some(field)).collect();
+        for fields in [&mut old, &mut new] {
+            let mut alike = alike.iter();
+            fields.retain(|_| alike.next() != Some(&true));
+            fields.sort_unstable();
+        }
         Some([(&old, &new), (&new, &old)].map(|(own, other)| {
             let differing = own.iter().filter(|field| other.binary_search(field).is_err());
             Value::Object(differing.filter_map(|(key, text)| Some((key.clone(), Self(text).parse().ok()?))).collect())
@@ -226,13 +277,12 @@ impl<'a> RawValue<'a> {
         self.0
     }
 
-    /// The JSON texts of the fields of an object, sorted by key.
+    /// The JSON texts of the fields of an object.
     fn fields(self) -> Vec<(Cow<'a, str>, &'a str)> {
-        let mut fields = Vec::new();
+        let mut fields = Vec::with_capacity(16);
         drop(
             Reader::of_checked(self.0).object(|r, key| r.source_of(Reader::skip).map(|text| fields.push((key, text)))),
         );
-        fields.sort_unstable();
         fields
     }
 
@@ -241,7 +291,7 @@ impl<'a> RawValue<'a> {
     /// # Errors
     /// Never, because the text was checked.
     pub(crate) fn parse(self) -> ReadResult<Value<'a>> {
-        Value::read(&mut Reader::of_checked(self.0))
+        Value::read_at(&mut Reader::of_checked(self.0), 0, &mut Parts::of_resource())
     }
 
     /// Parses the value. An object gets only the fields that `wanted` accepts.
@@ -249,20 +299,7 @@ impl<'a> RawValue<'a> {
     /// # Errors
     /// Never, because the text was checked.
     pub(crate) fn parse_fields(self, wanted: impl Fn(&str) -> bool) -> ReadResult<Value<'a>> {
-        let mut reader = Reader::of_checked(self.0);
-        if reader.kind()? != JsonKind::Object {
-            return self.parse();
-        }
-        let mut parts = Parts::default();
-        reader.object(|r, key| {
-            if !wanted(&key) {
-                return r.skip();
-            }
-            let field = Value::read_at(r, 1, &mut parts)?;
-            parts.fields.push((key, field));
-            Ok(())
-        })?;
-        Ok(Value::Object(parts.object_from(0)))
+        Value::read_fields(&mut Reader::of_checked(self.0), wanted)
     }
 }
 
@@ -323,16 +360,39 @@ mod tests {
             &"[".repeat(1000),
         ] {
             let mut reader = Reader::new(bad.as_bytes()).unwrap();
-            assert_eq!(RawValue::read(&mut reader).err(), read(bad).err(), "{bad}");
+            assert_eq!(RawValue::read(&mut reader, None).err(), read(bad).err(), "{bad}");
         }
         let text = " {\"a\":[1,\"\\n\",{}]}";
-        let raw = RawValue::read(&mut Reader::new(text.as_bytes()).unwrap()).unwrap().unwrap();
+        let raw = RawValue::read(&mut Reader::new(text.as_bytes()).unwrap(), None).unwrap().unwrap();
         assert_eq!(raw.parse(), read(text));
-        assert!(RawValue::read(&mut Reader::new(b" null").unwrap()).unwrap().is_none());
+        assert!(RawValue::read(&mut Reader::new(b" null").unwrap(), None).unwrap().is_none());
     }
 
     #[test]
     fn debug_output_contains_no_value() {
         assert_eq!(format!("{:?}", read(r#"{"password":"hunter2"}"#).unwrap()), "Object");
+    }
+
+    #[test]
+    fn the_differing_fields_are_those_of_the_whole_objects() {
+        let mut rng = fastrand::Rng::with_seed(1);
+        for _ in 0..2000 {
+            let texts = [(); 2].map(|()| {
+                let mut keys = ["a", "b", "c", "d", "e"];
+                keys.swap(rng.usize(..5), rng.usize(..5));
+                let fields: Vec<_> =
+                    keys.iter().take(rng.usize(..6)).map(|key| format!(r#""{key}":{}"#, rng.u8(..2))).collect();
+                format!("{{{}}}", fields.join(","))
+            });
+            let [old, new] = texts.each_ref().map(|text| read(text).unwrap());
+            let expected = [(&old, &new), (&new, &old)].map(|(own, other)| {
+                Value::Object(own.fields().iter().filter(|field| !other.fields().contains(field)).cloned().collect())
+            });
+            assert_eq!(
+                RawValue::parse_differing(texts.each_ref().map(|text| RawValue(text))),
+                Some(expected),
+                "{texts:?}"
+            );
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! Echoes: copies of masked values in places that the engine or a provider does not mask.
 
+mod clean;
 mod copies;
 mod encodings;
 mod exceptions;
@@ -11,6 +12,7 @@ mod v3;
 
 use crate::plan::mask::Mask;
 use crate::plan::value::Value;
+use crate::projection::echo::clean::CleanTexts;
 use crate::projection::rules::Rules;
 
 pub(super) use encodings::unescaped;
@@ -74,9 +76,9 @@ impl<'d> MaskedStrings<'d> {
     /// Builds the search for copies of these strings. The policy declares the values `public`.
     pub(crate) fn into_echoes(self, public: &[String]) -> Echoes {
         match self {
-            Self::V1(masked) => Echoes { older: Some(Older::V1(masked.into_echoes())), newest: Secrets::default() },
-            Self::V2(masked) => Echoes { older: Some(Older::V2(masked.into_echoes())), newest: Secrets::default() },
-            Self::V3(masked) => Echoes { older: None, newest: masked.into_secrets(public) },
+            Self::V1(masked) => Echoes::new(Some(Older::V1(masked.into_echoes())), Secrets::default()),
+            Self::V2(masked) => Echoes::new(Some(Older::V2(masked.into_echoes())), Secrets::default()),
+            Self::V3(masked) => Echoes::of_newest(masked.secrets(public)),
         }
     }
 }
@@ -84,7 +86,9 @@ impl<'d> MaskedStrings<'d> {
 /// Finds copies of masked strings by older rules, by the newest ones, or by both.
 pub(crate) struct Echoes {
     older: Option<Older>,
-    pub(super) newest: Secrets,
+    newest: Secrets,
+    /// It is true of these two only, so neither may change.
+    clean: CleanTexts,
 }
 
 enum Older {
@@ -93,6 +97,28 @@ enum Older {
 }
 
 impl Echoes {
+    fn new(older: Option<Older>, newest: Secrets) -> Self {
+        Self { older, newest, clean: CleanTexts::default() }
+    }
+
+    /// The search by the newest rules alone.
+    pub(super) fn of_newest(newest: Secrets) -> Self {
+        Self::new(None, newest)
+    }
+
+    /// The search by the same older rules, and for `newest`.
+    pub(super) fn with_newest(self, newest: Secrets) -> Self {
+        Self::new(self.older, newest)
+    }
+
+    pub(super) const fn newest(&self) -> &Secrets {
+        &self.newest
+    }
+
+    pub(super) fn into_newest(self) -> Secrets {
+        self.newest
+    }
+
     /// The rules that decide how values are laid out.
     pub(crate) const fn rules(&self) -> Rules {
         match self.older {
@@ -113,11 +139,13 @@ impl Echoes {
 
     /// Whether `text` is or contains a copy.
     pub(crate) fn in_text(&self, text: &str) -> bool {
-        self.newest.is_in(text)
-            || self.older.as_ref().is_some_and(|older| match older {
-                Older::V1(echoes) => echoes.in_text(text),
-                Older::V2(copies) => copies.in_text(text),
-            })
+        self.clean.search(text, || {
+            self.newest.is_in(text)
+                || self.older.as_ref().is_some_and(|older| match older {
+                    Older::V1(echoes) => echoes.in_text(text),
+                    Older::V2(copies) => copies.in_text(text),
+                })
+        })
     }
 
     fn in_number(&self, digits: &str) -> bool {

@@ -7,6 +7,7 @@ use std::borrow::Cow;
 
 use crate::pattern::Pattern;
 use crate::plan::document::{OutputRow, RowChange};
+use crate::plan::json::key_order;
 use crate::plan::mask::{CLEAR, Mask};
 use crate::plan::path::{self, OwnedPathStep, PathStep};
 use crate::plan::value::Value;
@@ -121,7 +122,7 @@ fn first_key<'m, T>(fields: Fields<'m, '_, T>) -> Option<&'m str> {
 
 fn lowest<'m>(one: Option<&'m str>, other: Option<&'m str>) -> Option<&'m str> {
     match (one, other) {
-        (Some(one), Some(other)) => Some(one.min(other)),
+        (Some(one), Some(other)) => Some(std::cmp::min_by(one, other, |one, other| key_order(one, other))),
         (one, other) => one.or(other),
     }
 }
@@ -142,7 +143,7 @@ pub(super) fn collect_masked_strings<'d>(
     redacted: &[&Pattern],
     masked: &mut MaskedStrings<'d>,
 ) {
-    collect_below(DiffNode::root(change), redacted, &mut String::new(), masked);
+    collect_below(DiffNode::root(change), redacted, &mut String::with_capacity(64), masked);
 }
 
 fn collect_below<'d>(node: DiffNode<'_, 'd>, redacted: &[&Pattern], path: &mut String, masked: &mut MaskedStrings<'d>) {
@@ -191,10 +192,10 @@ impl<'l> ChangeProjector<'l> {
     /// The attributes of a change, sorted by path.
     pub(super) fn attributes<'m, 'd>(&self, change: &'m RowChange<'m, 'd>) -> Vec<Attribute<&'m Value<'d>>> {
         let root = DiffNode::root(change);
-        let mut out = Vec::new();
-        let mut path = String::new();
+        let mut path = String::with_capacity(64);
         let objects = [root.before, root.after].into_iter().flatten().all(|value| matches!(value, Value::Object(_)));
         let children = root.children();
+        let mut out = Vec::with_capacity(children.len() * 2);
         let hides_key = |(step, _): &(PathStep<'_>, _)| match step {
             PathStep::Key(key) => self.echoes.in_text(key),
             PathStep::Position(_) => false,
@@ -221,7 +222,7 @@ impl<'l> ChangeProjector<'l> {
                 path.clear();
             }
         }
-        out.sort_unstable_by(|one, other| one.path.cmp(&other.path));
+        out.sort_unstable_by(|one, other| key_order(&one.path, &other.path));
         if self.echoes.rules() >= Rules::V3 {
             for attribute in out.iter_mut().filter(|one| one.before.or(one.after) == Some(Shown::Sensitive)) {
                 attribute.outline = self.outline_of(root, attribute).filter(Outline::says_something).map(Box::new);
@@ -252,7 +253,7 @@ impl<'l> ChangeProjector<'l> {
             return whole();
         }
         if self.hides(&node, path) {
-            return Outline::of_texts(node.before, node.after, &self.echoes.newest).unwrap_or_else(whole);
+            return Outline::of_texts(node.before, node.after, self.echoes.newest()).unwrap_or_else(whole);
         }
         // A container has one entry if all its parts are hidden.
         let length = path.len();

@@ -41,7 +41,7 @@ impl Secrets {
         masked.within("", false);
         known.iter().for_each(|known| masked.add_at("", &Value::String(known.text.as_str().into())));
         read_state(state, redactions, &mut masked).ok()?;
-        Some(masked.into_echoes(&redactions.public).newest)
+        Some(masked.into_echoes(&redactions.public).into_newest())
     }
 }
 

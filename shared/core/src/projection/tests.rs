@@ -281,3 +281,33 @@ fn a_view_accepts_only_canonical_projections() {
     }
     assert!(ProjectionView::parse(format!("{text} ").as_bytes()).is_err());
 }
+
+#[test]
+fn a_search_is_used_again_only_if_it_lacks_no_former_value() {
+    let mut rng = fastrand::Rng::with_seed(1);
+    let texts = ["k9xq27ab4", "m7rz81cd5", "w3tp64ef6", "h5vn90gh7"];
+    for _ in 0..300 {
+        let changes = [(); 3].map(|()| {
+            let [old, new] = [(); 2].map(|()| texts[rng.usize(..texts.len())]);
+            let marked = rng.u8(..3) == 0;
+            format!(r#""actions":["update"],"before":{{"a":"{old}"}},"after":{{"a":"{new}"}},"after_sensitive":{{"a":{marked}}}"#)
+        });
+        let (text, redactions) = (rows(&changes.each_ref().map(String::as_str)), Redactions::nothing());
+        let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+        let anew = Secrets::of_texts(&sensitive_texts_of_plan(&document, &redactions));
+        let search = Secrets::of(&document, &redactions);
+        assert_eq!(texts.map(|one| search.is_in(one)), texts.map(|one| anew.is_in(one)), "{text}");
+    }
+}
+
+#[test]
+fn the_state_gives_the_secrets_before_a_shape_that_no_engine_writes() {
+    let state = r#"{"format_version":"1.2","prior_state":{"values":{"root_module":{"resources":[
+        {"values":{"a":"k9xq27ab4","b":"readable-1"},"sensitive_values":{"a":true}},
+        {"values":{"a":"m7rz81cd5","b":{"c":1,"c":2}},"sensitive_values":{"a":true}},
+        {"sensitive_values":{"a":true},"values":{"a":"w3tp64ef6"}},
+        {"sensitive_values":7}]}}},"resource_changes":[]}"#;
+    let document = PlanDocument::parse_untrusted(state.as_bytes()).unwrap();
+    let found = sensitive_texts_of_plan(&document, &Redactions::nothing());
+    assert_eq!(Vec::from_iter(found.iter().map(|one| &one.text)), ["k9xq27ab4", "w3tp64ef6"]);
+}

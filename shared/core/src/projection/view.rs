@@ -23,8 +23,8 @@ pub struct ViewError {
     pub offset: usize,
 }
 
-impl From<ReadError> for ViewError {
-    fn from(error: ReadError) -> Self {
+impl From<Box<ReadError>> for ViewError {
+    fn from(error: Box<ReadError>) -> Self {
         Self { problem: error.problem, offset: error.offset }
     }
 }

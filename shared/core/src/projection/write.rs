@@ -129,7 +129,7 @@ fn attributes<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribu
         if let Some(outline) = &attribute.outline {
             let [before, after] = [&outline.before, &outline.after].map(|side| side.as_ref().map(Shown::Known));
             out.push(b',');
-            entry(out, &format!("{}{SUFFIX}", attribute.path), before.as_ref(), after.as_ref());
+            entry(out, &[&attribute.path, SUFFIX].concat(), before.as_ref(), after.as_ref());
         }
     });
     out.push(b'}');
@@ -138,11 +138,15 @@ fn attributes<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribu
 fn entry<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, key: &str, before: Option<&Shown<V>>, after: Option<&Shown<V>>) {
     write_string(out, key);
     out.extend_from_slice(b":{");
-    let sides = [("\"after\":", after), ("\"before\":", before)];
-    write_list(out, sides.into_iter().filter_map(|(key, side)| Some((key, side?))), |out, (key, side)| {
-        out.extend_from_slice(key.as_bytes());
-        shown(out, side);
-    });
+    if let Some(after) = after {
+        out.extend_from_slice(br#""after":"#);
+        shown(out, after);
+        out.extend(before.map(|_| b','));
+    }
+    if let Some(before) = before {
+        out.extend_from_slice(br#""before":"#);
+        shown(out, before);
+    }
     out.push(b'}');
 }
 

@@ -6,7 +6,7 @@ use plangate_core::guardrails::policy::{CustomRules, Policy};
 use plangate_core::guardrails::{GuardContext, Guardrails, Reason, RuleEngine, RuleResult};
 use plangate_core::overview::{Overview, TextStyle};
 use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, ProjectionView, Redactions};
+use plangate_core::projection::{Projection, ProjectionView, Redactions, Rules};
 use plangate_core::types::PlanExit;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -204,6 +204,29 @@ proptest! {
         reversed(&document, &mut text);
         let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
         prop_assert_eq!(project(&document), Projection::of(&other, &Redactions::nothing()).into_bytes());
+    }
+
+    #[test]
+    fn a_side_that_repeats_the_other_counts_like_one_that_is_written_anew(mut document in documents(), same_masks: bool) {
+        for row in document["resource_changes"].as_array_mut().unwrap() {
+            row["change"]["after"] = row["change"]["before"].clone();
+            if same_masks {
+                row["change"]["after_sensitive"] = row["change"]["before_sensitive"].clone();
+            }
+        }
+        // It shows which strings count as secrets.
+        let copies: Vec<_> = (0..12).map(|n| json!({"after": format!("token-{n:02}-\"é\n<x>"), "actions": ["create"]})).collect();
+        document["output_changes"] = copies.into_iter().enumerate().map(|(n, copy)| (n.to_string(), copy)).collect();
+        let text = document.to_string().replace("\"after\":{", "\"after\":{ ").replace("\"after\":[", "\"after\":[ ");
+        let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+        prop_assert_eq!(project(&document), Projection::of(&other, &Redactions::nothing()).into_bytes());
+    }
+
+    #[test]
+    fn format_1_is_the_same_directly_and_from_format_2(document in documents()) {
+        let text = document.to_string();
+        let direct = Projection::by(Rules::NEWEST, 1, &PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing());
+        prop_assert_eq!(direct.into_bytes(), ProjectionView::parse(&project(&document)).unwrap().to_format_1());
     }
 
     #[test]

@@ -58,8 +58,8 @@ impl<'m, 'd> Unset<'m, 'd> {
         });
         let proven: Vec<&str> = proven.collect();
         let rest = unknown.keys().iter().filter(|(key, mask)| *mask != Mask::Whole || !proven.contains(&key.as_ref()));
-        let rest: Box<[_]> = rest.cloned().collect();
-        Some(if rest.is_empty() { Mask::Clear } else { Mask::Keys(rest) })
+        let rest: Vec<_> = rest.cloned().collect();
+        Some(if rest.is_empty() { Mask::Clear } else { Mask::Keys(rest.into()) })
     }
 }
 

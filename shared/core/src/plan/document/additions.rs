@@ -7,7 +7,7 @@ use crate::plan::actions::Actions;
 use crate::plan::document::details::is_keyword;
 use crate::plan::document::rows::{Row, RowChange, read_row};
 use crate::plan::json::{JsonKind, ReadResult, Reader};
-use crate::plan::mask::{CLEAR, Mask};
+use crate::plan::mask::{CLEAR, Mask, RecentMasks};
 use crate::plan::value::Value;
 
 /// The sections of a plan document that only format 2 of a projection shows.
@@ -69,7 +69,7 @@ impl<'a> Additions<'a> {
                 Ok(true)
             }
             ("resource_drift", JsonKind::Array) => {
-                let read = |reader: &mut Reader<'a>| Ok(read_row(reader)?.0);
+                let read = |reader: &mut Reader<'a>| Ok(read_row(reader, &mut RecentMasks::default())?.0);
                 entries(reader, &mut self.drift, read, || None)
             }
             ("action_invocations", JsonKind::Array) => {
@@ -163,7 +163,7 @@ fn read_deferred<'a>(reader: &mut Reader<'a>) -> ReadResult<Deferred<'a>> {
         match key.as_ref() {
             "reason" => reason = Some(r.string()?).filter(|reason| is_keyword(reason)),
             "resource_change" => {
-                let (row, _) = read_row(r)?;
+                let (row, _) = read_row(r, &mut RecentMasks::default())?;
                 (address, actions) = (Some(row.address), Some(row.actions));
             }
             "action_invocation" => address = read_invocation(r)?.address,

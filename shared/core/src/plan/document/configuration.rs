@@ -12,11 +12,14 @@ const MAX_MODULES: usize = 64;
 const SECTION: &str = "configuration";
 
 impl<'a> GuardFacts<'a> {
-    /// Reads `configuration`.
-    pub(crate) fn read_configuration(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
+    /// Reads `configuration`. `variables` gets the text that declares those of the root module.
+    pub(crate) fn read_configuration(&mut self, reader: &mut Reader<'a>, variables: &mut &'a str) -> ReadResult<()> {
         self.fields(reader, |facts, r, key| match key {
             "provider_config" => facts.fields(r, |facts, r, key| facts.read_provider(key, r)),
-            "root_module" => facts.read_module(r, "", 0),
+            "root_module" => facts.fields(r, |facts, r, key| match key {
+                "variables" => r.source_of(Reader::skip).map(|text| *variables = text),
+                _ => facts.read_module_field(r, key, "", 0),
+            }),
             _ => r.skip(),
         })
     }
@@ -64,17 +67,21 @@ impl<'a> GuardFacts<'a> {
         if depth > MAX_MODULES {
             return self.skip_not_understood(SECTION, reader);
         }
-        self.fields(reader, |facts, r, key| match key {
-            "resources" => facts.list(SECTION, r, |facts, r| facts.read_block(r, prefix)),
-            "module_calls" => facts.fields(r, |facts, r, name| {
+        self.fields(reader, |facts, r, key| facts.read_module_field(r, key, prefix, depth))
+    }
+
+    fn read_module_field(&mut self, reader: &mut Reader<'a>, key: &str, prefix: &str, depth: usize) -> ReadResult<()> {
+        match key {
+            "resources" => self.list(SECTION, reader, |facts, r| facts.read_block(r, prefix)),
+            "module_calls" => self.fields(reader, |facts, r, name| {
                 let below = format!("{prefix}module.{name}.");
                 facts.fields(r, |facts, r, key| match key {
                     "module" => facts.read_module(r, &below, depth + 1),
                     _ => r.skip(),
                 })
             }),
-            _ => r.skip(),
-        })
+            _ => reader.skip(),
+        }
     }
 
     fn read_block(&mut self, reader: &mut Reader<'a>, prefix: &str) -> ReadResult<()> {
@@ -109,14 +116,14 @@ impl<'a> GuardFacts<'a> {
             }),
             _ => r.skip(),
         })?;
-        let address = format!("{prefix}{}", address.as_deref().unwrap_or_default());
+        let address = || format!("{prefix}{}", address.as_deref().unwrap_or_default());
         for provisioner in provisioners {
-            self.provisioners.push((address.clone(), provisioner.unwrap_or(Cow::Borrowed("unknown"))));
+            self.provisioners.push((address(), provisioner.unwrap_or(Cow::Borrowed("unknown"))));
         }
         match (mode.as_deref(), kind) {
             (Some("managed"), Some(_)) => {}
             (Some("data" | "ephemeral"), Some(kind)) => {
-                self.sources.entry(kind).or_default().push(address);
+                self.sources.entry(kind).or_default().push(address());
             }
             _ => self.set_not_understood(SECTION),
         }

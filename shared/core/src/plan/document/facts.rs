@@ -73,7 +73,6 @@ impl<'a> GuardFacts<'a> {
                 Ok(())
             }
             PROVIDERS_SECTION => self.aws.read_section(reader),
-            "configuration" => self.read_configuration(reader),
             _ => reader.skip(),
         }
     }

@@ -6,7 +6,7 @@ use crate::plan::actions::Actions;
 use crate::plan::document::details::RowDetails;
 use crate::plan::document::facts::{GuardFacts, RowFacts};
 use crate::plan::json::{ReadResult, Reader};
-use crate::plan::mask::Mask;
+use crate::plan::mask::{Mask, RecentMasks};
 use crate::plan::value::{RawValue, Value};
 
 /// The planned changes, in document order.
@@ -52,19 +52,6 @@ struct RawSides<'a> {
 }
 
 impl<'a> Row<'a> {
-    /// An object of the state, as an entry without an address and without a change.
-    pub(super) fn stored(kind: Cow<'a, str>, before: Option<RawValue<'a>>, before_sensitive: Mask<'a>) -> Self {
-        let masks = Some(Box::new(Masks { before_sensitive, ..Masks::default() }));
-        Self {
-            address: "".into(),
-            kind,
-            actions: Actions::NoOp,
-            details: None,
-            masks,
-            sides: RawSides { before, after: None },
-        }
-    }
-
     /// Whether the apply leaves the object and its entry in the state as they are.
     pub(crate) fn is_unchanged(&self) -> bool {
         self.actions.is_no_op() && !self.is_relocated()
@@ -82,7 +69,7 @@ impl<'a> Row<'a> {
 
     /// The change with all its values.
     pub(crate) fn change(&self) -> RowChange<'_, 'a> {
-        self.change_with(RawValue::parse)
+        self.change_with(self.sides, RawValue::parse)
     }
 
     /// The change with the values of those attributes that a sensitivity mask marks, and of `type`, which tells what kind
@@ -90,15 +77,34 @@ impl<'a> Row<'a> {
     pub(crate) fn masked_change(&self) -> RowChange<'_, 'a> {
         let masks = self.masks();
         let marked = |key: &str| masks.before_sensitive.marks_field(key) || masks.after_sensitive.marks_field(key);
-        self.change_with(|side| side.parse_fields(|key| key == "type" || marked(key)))
+        self.change_with(self.sides, |side| side.parse_fields(|key| key == "type" || marked(key)))
+    }
+
+    /// The marked values of both sides, if one mask fits both exactly. Then no side hides more of the other.
+    pub(crate) fn marked_values(&self) -> Option<Vec<Value<'a>>> {
+        let Masks { before_sensitive, after_sensitive, .. } = self.masks();
+        let [before, after] = [self.sides.before, self.sides.after].map(|side| side.map(RawValue::source));
+        let mask = match (before, after) {
+            (None, _) if before_sensitive.is_clear() => after_sensitive,
+            (_, None) if after_sensitive.is_clear() => before_sensitive,
+            _ if before_sensitive == after_sensitive => before_sensitive,
+            _ => return None,
+        };
+        let mut found = Vec::new();
+        for side in before.into_iter().chain(after.filter(|_| after != before)) {
+            mask.read_marked(&mut Reader::of_checked(side), 0, &mut found).ok()?;
+        }
+        Some(found)
     }
 
     /// The change without the attributes that stay.
     pub(crate) fn difference(&self) -> RowChange<'_, 'a> {
         match self.sides.before.zip(self.sides.after).and_then(|sides| RawValue::parse_differing(sides.into())) {
-            Some([old, new]) => {
-                RowChange { before: Some(old), after: Some(new), ..self.change_with(|_| Ok(Value::Null)) }
-            }
+            Some([old, new]) => RowChange {
+                before: Some(old),
+                after: Some(new),
+                ..self.change_with(RawSides::default(), RawValue::parse)
+            },
             None => self.change(),
         }
     }
@@ -108,14 +114,18 @@ impl<'a> Row<'a> {
         self.sides.before?.parse_fields(|key| key == "arn").ok()?.get("arn").text().map(str::to_owned)
     }
 
-    fn change_with(&self, parse: impl Fn(RawValue<'a>) -> ReadResult<Value<'a>>) -> RowChange<'_, 'a> {
+    fn change_with(
+        &self,
+        sides: RawSides<'a>,
+        parse: impl Fn(RawValue<'a>) -> ReadResult<Value<'a>>,
+    ) -> RowChange<'_, 'a> {
         // Parsing cannot fail, because the text was checked.
         let parsed = |side: Option<RawValue<'a>>| side.and_then(|side| parse(side).ok());
         let masks = self.masks();
         RowChange {
             actions: &self.actions,
-            before: parsed(self.sides.before),
-            after: parsed(self.sides.after),
+            before: parsed(sides.before),
+            after: parsed(sides.after),
             before_sensitive: &masks.before_sensitive,
             after_sensitive: &masks.after_sensitive,
             after_unknown: &masks.after_unknown,
@@ -164,8 +174,9 @@ impl OutputRow<'_> {
 impl<'a> PlannedChanges<'a> {
     /// Reads `resource_changes`. The facts about each row are appended to `facts`.
     pub(crate) fn read_rows(&mut self, reader: &mut Reader<'a>, facts: &mut GuardFacts<'a>) -> ReadResult<()> {
+        let mut recent = RecentMasks::default();
         reader.array(|r, _| {
-            let (row, row_facts) = read_row(r)?;
+            let (row, row_facts) = read_row(r, &mut recent)?;
             self.rows.push(row);
             facts.rows.push(row_facts);
             Ok(())
@@ -186,7 +197,10 @@ impl<'a> PlannedChanges<'a> {
 }
 
 /// Reads an entry of `resource_changes` or `resource_drift`.
-pub(super) fn read_row<'a>(reader: &mut Reader<'a>) -> ReadResult<(Row<'a>, RowFacts<'a>)> {
+pub(super) fn read_row<'a>(
+    reader: &mut Reader<'a>,
+    recent: &mut RecentMasks<'a>,
+) -> ReadResult<(Row<'a>, RowFacts<'a>)> {
     let mut address = None;
     let mut kind = None;
     let mut change = None;
@@ -196,7 +210,7 @@ pub(super) fn read_row<'a>(reader: &mut Reader<'a>) -> ReadResult<(Row<'a>, RowF
         "address" => read_text(r, "address", &mut address),
         "type" => read_text(r, "type", &mut kind),
         "change" => {
-            change = Some(read_change(r, &mut details).map_err(|error| error.within("change"))?);
+            change = Some(read_change(r, &mut details, recent).map_err(|error| error.within("change"))?);
             Ok(())
         }
         "provider_name" => facts.read_provider(r),
@@ -218,17 +232,21 @@ pub(super) fn read_row<'a>(reader: &mut Reader<'a>) -> ReadResult<(Row<'a>, RowF
 
 type ReadChange<'a> = (Actions, Option<Box<Masks<'a>>>, RawSides<'a>);
 
-fn read_change<'a>(reader: &mut Reader<'a>, details: &mut RowDetails<'a>) -> ReadResult<ReadChange<'a>> {
+fn read_change<'a>(
+    reader: &mut Reader<'a>,
+    details: &mut RowDetails<'a>,
+    recent: &mut RecentMasks<'a>,
+) -> ReadResult<ReadChange<'a>> {
     let mut actions = None;
     let mut masks = Masks::default();
     let mut sides = RawSides::default();
     reader.object(|r, key| match key.as_ref() {
         "actions" => read_actions(r, &mut actions),
-        "before" => read_raw_value(r, "before", &mut sides.before),
-        "after" => read_raw_value(r, "after", &mut sides.after),
-        "before_sensitive" => read_mask(r, "before_sensitive", &mut masks.before_sensitive),
-        "after_sensitive" => read_mask(r, "after_sensitive", &mut masks.after_sensitive),
-        "after_unknown" => read_mask(r, "after_unknown", &mut masks.after_unknown),
+        "before" => read_raw_value(r, "before", None, &mut sides.before),
+        "after" => read_raw_value(r, "after", sides.before, &mut sides.after),
+        "before_sensitive" => read_mask(r, recent, "before_sensitive", &mut masks.before_sensitive),
+        "after_sensitive" => read_mask(r, recent, "after_sensitive", &mut masks.after_sensitive),
+        "after_unknown" => read_mask(r, recent, "after_unknown", &mut masks.after_unknown),
         other => details.read_change_field(other, r),
     })?;
     let actions = actions.ok_or_else(|| reader.error("a change without actions ends here"))?;
@@ -239,14 +257,15 @@ fn read_change<'a>(reader: &mut Reader<'a>, details: &mut RowDetails<'a>) -> Rea
 fn read_output<'a>(reader: &mut Reader<'a>, name: Cow<'a, str>) -> ReadResult<OutputRow<'a>> {
     let mut actions = None;
     let [mut before, mut after] = [None, None];
+    let recent = &mut RecentMasks::default();
     let [mut before_sensitive, mut after_sensitive, mut after_unknown] = [Mask::Clear, Mask::Clear, Mask::Clear];
     reader.object(|r, key| match key.as_ref() {
         "actions" => read_actions(r, &mut actions),
         "before" => read_value(r, "before", &mut before),
-        "before_sensitive" => read_mask(r, "before_sensitive", &mut before_sensitive),
+        "before_sensitive" => read_mask(r, recent, "before_sensitive", &mut before_sensitive),
         "after" => read_value(r, "after", &mut after),
-        "after_sensitive" => read_mask(r, "after_sensitive", &mut after_sensitive),
-        "after_unknown" => read_mask(r, "after_unknown", &mut after_unknown),
+        "after_sensitive" => read_mask(r, recent, "after_sensitive", &mut after_sensitive),
+        "after_unknown" => read_mask(r, recent, "after_unknown", &mut after_unknown),
         _ => r.skip(),
     })?;
     let actions = actions.ok_or_else(|| reader.error("a change without actions ends here"))?;
@@ -264,13 +283,23 @@ fn read_value<'a>(reader: &mut Reader<'a>, name: &'static str, slot: &mut Option
     Ok(())
 }
 
-fn read_raw_value<'a>(reader: &mut Reader<'a>, name: &'static str, slot: &mut Option<RawValue<'a>>) -> ReadResult<()> {
-    *slot = RawValue::read(reader).map_err(|error| error.within(name))?;
+fn read_raw_value<'a>(
+    reader: &mut Reader<'a>,
+    name: &'static str,
+    former: Option<RawValue<'a>>,
+    slot: &mut Option<RawValue<'a>>,
+) -> ReadResult<()> {
+    *slot = RawValue::read(reader, former).map_err(|error| error.within(name))?;
     Ok(())
 }
 
-fn read_mask<'a>(reader: &mut Reader<'a>, name: &'static str, slot: &mut Mask<'a>) -> ReadResult<()> {
-    *slot = Mask::read(reader).map_err(|error| error.within(name))?;
+fn read_mask<'a>(
+    reader: &mut Reader<'a>,
+    recent: &mut RecentMasks<'a>,
+    name: &'static str,
+    slot: &mut Mask<'a>,
+) -> ReadResult<()> {
+    *slot = recent.read(reader).map_err(|error| error.within(name))?;
     Ok(())
 }
 

@@ -4,20 +4,66 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::plan::document::rows::Row;
+use crate::plan::actions::Actions;
+use crate::plan::document::rows::RowChange;
 use crate::plan::json::{JsonKind, MAX_DEPTH, ReadResult, Reader};
-use crate::plan::mask::Mask;
-use crate::plan::value::{RawValue, Value};
+use crate::plan::mask::{CLEAR, Mask, RecentMasks};
+use crate::plan::value::Value;
 
 /// The text of each section. It is empty if the section is missing.
 #[derive(Default)]
 pub(crate) struct Sources<'a> {
     pub(super) variables: &'a str,
-    pub(super) prior_state: &'a str,
+    prior_state: &'a str,
     pub(super) configuration: &'a str,
+    /// The part of it that declares the variables of the root module.
+    pub(super) declared_variables: &'a str,
+    /// The objects with a sensitive value in the state before the plan. Only there is what data sources have read.
+    pub(crate) masked_objects: Vec<StoredObject<'a>>,
+}
+
+/// An object in the state before the plan.
+pub(crate) struct StoredObject<'a> {
+    pub(crate) kind: Cow<'a, str>,
+    /// JSON that is not checked for duplicate keys and for its depth. With such a fault, the object has no values.
+    values: &'a str,
+    sensitive: Mask<'a>,
+}
+
+impl<'a> StoredObject<'a> {
+    /// The object as the first side of a change, with the attributes that are `wanted` or marked, and with `type`.
+    pub(crate) fn change(&self, wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
+        let wanted = |key: &str| wanted(key) || key == "type" || self.sensitive.marks_field(key);
+        RowChange {
+            actions: &Actions::NoOp,
+            before: Value::read_fields(&mut Reader::of(self.values), wanted).ok().filter(|read| *read != Value::Null),
+            after: None,
+            before_sensitive: &self.sensitive,
+            after_sensitive: &CLEAR,
+            after_unknown: &CLEAR,
+        }
+    }
+
+    /// The marked values, if the mask fits exactly.
+    pub(crate) fn marked_values(&self) -> Option<Vec<Value<'a>>> {
+        let mut found = Vec::new();
+        self.sensitive.read_marked(&mut Reader::of(self.values), 0, &mut found).ok().map(|()| found)
+    }
+
+    /// Its ARN.
+    pub(super) fn arn(&self) -> Option<String> {
+        self.change(|key| key == "arn").before?.get("arn").text().map(str::to_owned)
+    }
 }
 
 impl<'a> Sources<'a> {
+    /// Reads `prior_state`. It finds the masked objects on the way, because the section is a large part of the document.
+    pub(super) fn read_state(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
+        let read = |r: &mut Reader<'a>| read_objects(r, |_, mask| !mask.is_clear(), &mut self.masked_objects);
+        self.prior_state = reader.source_of(|r| r.skip_with(read))?;
+        Ok(())
+    }
+
     /// The variables of the root module, with their values.
     pub(crate) fn variables(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
         let entries = entries(self.variables, &[]).into_iter();
@@ -26,7 +72,7 @@ impl<'a> Sources<'a> {
 
     /// The names of those that are declared as sensitive.
     pub(crate) fn sensitive_variables(&self) -> BTreeSet<Cow<'a, str>> {
-        let declared = entries(self.configuration, &["root_module", "variables"]).into_iter();
+        let declared = entries(self.declared_variables, &[]).into_iter();
         declared.filter(|(_, one)| one.field("sensitive") == Some(&Value::Bool(true))).map(|(name, _)| name).collect()
     }
 
@@ -63,16 +109,11 @@ impl<'a> Sources<'a> {
         names
     }
 
-    /// The objects with a sensitive value in the state before the plan. Only there is what data sources have read.
-    pub(crate) fn masked_objects(&self) -> Vec<Row<'a>> {
-        self.objects(|_, mask| !mask.is_clear())
-    }
-
     /// The objects in the state before the plan that are wanted for their type and their mask.
-    pub(super) fn objects(&self, is_wanted: Wanted) -> Vec<Row<'a>> {
-        let mut rows = Vec::new();
-        visit(self.prior_state, &["values", "root_module"], |reader| read_module(reader, 0, is_wanted, &mut rows));
-        rows
+    pub(super) fn objects(&self, is_wanted: Wanted) -> Vec<StoredObject<'a>> {
+        let mut objects = Vec::new();
+        visit(self.prior_state, &[], |reader| read_objects(reader, is_wanted, &mut objects));
+        objects
     }
 
     /// The JSON of the expressions of each resource block, by its address. `dynamic` blocks are missing.
@@ -164,15 +205,16 @@ fn find_parameters(module: &Value<'_>, mut secrets: BTreeSet<String>, names: &mu
 
 /// Calls `read` at `path` of a section. A shape that no engine writes ends the reading and does not prevent a projection.
 fn visit<'a>(section: &'a str, path: &[&str], mut read: impl FnMut(&mut Reader<'a>) -> ReadResult<()>) {
-    fn descend<'a>(
-        reader: &mut Reader<'a>,
-        path: &[&str],
-        read: &mut impl FnMut(&mut Reader<'a>) -> ReadResult<()>,
-    ) -> ReadResult<()> {
-        let Some((step, rest)) = path.split_first() else { return read(reader) };
-        reader.object(|r, key| if key == *step { descend(r, rest, read) } else { r.skip() })
-    }
     drop(descend(&mut Reader::of_checked(section), path, &mut read));
+}
+
+fn descend<'a>(
+    reader: &mut Reader<'a>,
+    path: &[&str],
+    read: &mut impl FnMut(&mut Reader<'a>) -> ReadResult<()>,
+) -> ReadResult<()> {
+    let Some((step, rest)) = path.split_first() else { return read(reader) };
+    reader.object(|r, key| if key == *step { descend(r, rest, read) } else { r.skip() })
 }
 
 /// The fields of the object at `path` of a section.
@@ -189,15 +231,21 @@ fn entries<'a>(section: &'a str, path: &[&str]) -> Vec<(Cow<'a, str>, Value<'a>)
     entries
 }
 
+fn read_objects<'a>(reader: &mut Reader<'a>, is_wanted: Wanted, objects: &mut Vec<StoredObject<'a>>) -> ReadResult<()> {
+    let mut recent = RecentMasks::default();
+    descend(reader, &["values", "root_module"], &mut |r| read_module(r, 0, is_wanted, &mut recent, objects))
+}
+
 fn read_module<'a>(
     reader: &mut Reader<'a>,
     depth: usize,
     is_wanted: Wanted,
-    rows: &mut Vec<Row<'a>>,
+    recent: &mut RecentMasks<'a>,
+    objects: &mut Vec<StoredObject<'a>>,
 ) -> ReadResult<()> {
     reader.object(|r, key| match (key.as_ref(), r.kind()?) {
         ("child_modules", JsonKind::Array) if depth < MAX_DEPTH => {
-            r.array(|r, _| read_module(r, depth + 1, is_wanted, rows))
+            r.array(|r, _| read_module(r, depth + 1, is_wanted, recent, objects))
         }
         ("resources", JsonKind::Array) => r.array(|r, _| {
             let (mut kind, mut values, mut mask) = (Cow::Borrowed(""), "", Mask::Clear);
@@ -205,13 +253,13 @@ fn read_module<'a>(
                 match key.as_ref() {
                     "type" => kind = r.string()?,
                     "values" => values = r.source_of(Reader::skip)?,
-                    "sensitive_values" => mask = Mask::read(r)?,
+                    "sensitive_values" => mask = recent.read(r)?,
                     _ => r.skip()?,
                 }
                 Ok(())
             })?;
             if is_wanted(&kind, &mask) {
-                rows.extend(RawValue::read(&mut Reader::of(values)).ok().map(|values| Row::stored(kind, values, mask)));
+                objects.push(StoredObject { kind, values, sensitive: mask });
             }
             Ok(())
         }),

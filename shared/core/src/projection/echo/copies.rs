@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::projection::echo::encodings::{from_base64, is_marked, joined, password_of_address, unescaped, unwrapped};
-use crate::projection::echo::search::{LongStrings, ShortStrings};
+use crate::projection::echo::search::{LongStrings, ShortStrings, Strings};
 use crate::projection::rules::Rules;
 
 /// Only this many bytes of a longer secret are compared. Every text with the same beginning is hidden too.
@@ -36,7 +36,7 @@ impl Copies {
         words: BTreeSet<String>,
         delimited: Vec<String>,
         short: Vec<String>,
-        long: Vec<String>,
+        long: Strings,
     ) -> Self {
         Self {
             words,

@@ -7,7 +7,7 @@ use std::borrow::Cow;
 
 use base64::Engine as _;
 use base64::alphabet;
-use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
+use base64::engine::general_purpose::STANDARD_NO_PAD;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 
 /// The length of the shortest Base64 that is decoded, in characters.
@@ -64,7 +64,9 @@ fn unescaped_once(text: &str) -> Option<String> {
                 match (first, u8::try_from(code)) {
                     // Each of these escapes encodes one byte, and several bytes can form a character.
                     (b'%', Ok(byte)) => out.push(byte),
-                    _ => out.extend(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER).to_string().bytes()),
+                    _ => out.extend(
+                        char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER).encode_utf8(&mut [0; 4]).bytes(),
+                    ),
                 }
                 rest = tail.get(length..).unwrap_or_default();
             }
@@ -165,15 +167,24 @@ pub(super) fn without_white_space(text: &str) -> String {
 /// What base64 of a text contains if `secret` is in that text, for each of the three positions that it can have in a group
 /// of three bytes, and in both alphabets.
 pub(super) fn in_base64(secret: impl AsRef<[u8]>) -> Vec<String> {
-    let mut forms = Vec::new();
+    let (mut forms, padded) = (Vec::with_capacity(6), [&[0; 2], secret.as_ref()].concat());
     for before in 0..3_usize {
-        let shifted = [vec![0; before].as_slice(), secret.as_ref()].concat();
+        let shifted = padded.get(2 - before..).unwrap_or_default();
         // Characters at both ends also depend on the bytes beside the secret.
         let first = (before * 8).div_ceil(6);
         let end = shifted.len() * 8 / 6;
-        for engine in [STANDARD_NO_PAD, URL_SAFE_NO_PAD] {
-            forms.extend(engine.encode(&shifted).get(first..end).map(str::to_owned));
+        let mut standard = STANDARD_NO_PAD.encode(shifted);
+        standard.truncate(end);
+        if first > end {
+            continue;
         }
+        standard.drain(..first);
+        let url_safe = standard
+            .bytes()
+            .any(|byte| byte == b'+' || byte == b'/')
+            .then(|| standard.replace('+', "-").replace('/', "_"));
+        forms.push(standard);
+        forms.extend(url_safe);
     }
     forms.dedup();
     forms
@@ -247,7 +258,12 @@ fn bytes_of(run: &[u8]) -> Option<Vec<u8>> {
 
 /// The hexadecimal forms of a secret.
 pub(super) fn in_hex(secret: &str) -> [String; 2] {
-    [hex::encode(secret), hex::encode_upper(secret)]
+    let mut digits = vec![0; secret.len() * 2];
+    // The length fits, and the digits are ASCII.
+    let _ = hex::encode_to_slice(secret, &mut digits);
+    let lower = String::from_utf8(digits).unwrap_or_default();
+    let upper = lower.to_ascii_uppercase();
+    [lower, upper]
 }
 
 /// The password in the address `scheme://user:password@host`.
@@ -261,6 +277,8 @@ pub(super) fn password_of_address(text: &str) -> Option<Cow<'_, str>> {
 
 #[cfg(test)]
 mod tests {
+    use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+
     use super::*;
 
     #[test]
@@ -306,5 +324,23 @@ mod tests {
     fn the_password_of_an_address_is_found() {
         assert_eq!(password_of_address("postgres://svc:a%40b@db/orders").as_deref(), Some("a@b"));
         assert_eq!(password_of_address("see https://example.com/a@b:c"), None);
+    }
+
+    #[test]
+    fn the_encoded_forms_are_those_of_the_libraries() {
+        let mut rng = fastrand::Rng::with_seed(1);
+        for _ in 0..2000 {
+            let secret: String = (0..rng.usize(..12)).map(|_| rng.char('\0'..'\u{100}')).collect();
+            assert_eq!(in_hex(&secret), [hex::encode(&secret), hex::encode_upper(&secret)]);
+            let mut expected = Vec::new();
+            for (before, first) in [("", 0), ("a", 2), ("ab", 3)] {
+                let text = format!("{before}{secret}");
+                for engine in [STANDARD_NO_PAD, URL_SAFE_NO_PAD] {
+                    expected.extend(engine.encode(&text).get(first..text.len() * 8 / 6).map(str::to_owned));
+                }
+            }
+            expected.dedup();
+            assert_eq!(in_base64(&secret), expected, "{secret:?}");
+        }
     }
 }

@@ -5,6 +5,7 @@
 //! length.
 
 use std::ops::Range;
+use std::sync::OnceLock;
 
 /// The number of bytes that are looked up at once.
 const BLOCK: usize = 4;
@@ -22,10 +23,10 @@ struct Starts {
 }
 
 impl Starts {
-    fn of<'s>(strings: impl ExactSizeIterator<Item = &'s str>, window: usize) -> Self {
+    fn of<'s>(strings: impl Iterator<Item = &'s str>, count: usize, window: usize) -> Self {
         let blocks = window + 1 - BLOCK;
         // With eight places for a block, seven of eight blocks of other texts are skipped.
-        let places = (strings.len() * blocks * 8).next_power_of_two().clamp(1 << 10, 1 << 21);
+        let places = (count * blocks * 8).next_power_of_two().clamp(1 << 10, 1 << 21);
         let mut starts = Self { window, skips: vec![u8::try_from(blocks).unwrap_or(1); places] };
         for text in strings {
             for (at, block) in text.as_bytes().windows(BLOCK).take(blocks).enumerate() {
@@ -57,27 +58,92 @@ impl Starts {
     }
 }
 
+/// Many strings in one allocation. Each secret has about seven forms.
+#[derive(Default)]
+pub(super) struct Strings {
+    joined: String,
+    places: Vec<Range<usize>>,
+}
+
+impl Strings {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &str> {
+        self.places.iter().filter_map(|place| self.joined.get(place.clone()))
+    }
+
+    pub(super) fn add(&mut self, text: &str) {
+        self.places.push(self.joined.len()..self.joined.len() + text.len());
+        self.joined.push_str(text);
+    }
+}
+
+impl<S: AsRef<str>> FromIterator<S> for Strings {
+    fn from_iter<I: IntoIterator<Item = S>>(texts: I) -> Self {
+        let mut strings = Self::default();
+        texts.into_iter().for_each(|text| strings.add(text.as_ref()));
+        strings
+    }
+}
+
 /// Finds long strings anywhere in a text.
 pub(super) struct LongStrings {
     starts: Starts,
+    joined: String,
+    /// The places of the strings in `joined`, by a hash of their first bytes. The length is zero or a power of two.
+    groups: Vec<Group>,
+}
+
+/// Strings with the same hash of their first bytes.
+#[derive(Clone, Default)]
+struct Group {
+    places: Vec<Range<usize>>,
     /// Sorted, and none starts with another one. So the only candidate at a position is the last string that is not
-    /// greater than the text there.
-    strings: Vec<String>,
+    /// greater than the text there. Most groups are never looked at, so they are sorted when they are.
+    sorted: OnceLock<Vec<Range<usize>>>,
+}
+
+/// Which of `count` groups has the strings that start like `text`.
+fn group_of(text: &[u8], count: usize) -> Option<usize> {
+    let first = text.first_chunk::<MIN_LONG>()?.iter().fold(0, |all, byte| all << 8 | u64::from(*byte));
+    let mixed = first.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 40;
+    Some(usize::try_from(mixed).unwrap_or(0) & count.checked_sub(1)?)
 }
 
 impl LongStrings {
     /// A search for `strings`. Those with fewer than six bytes are ignored.
-    pub(super) fn of(mut strings: Vec<String>) -> Self {
-        strings.retain(|text| text.len() >= MIN_LONG);
-        strings.sort_unstable();
-        // A text that contains a string also contains each of its beginnings. In byte order the shorter one comes first.
-        strings.dedup_by(|longer, shorter| longer.starts_with(shorter.as_str()));
-        let window = strings.iter().map(String::len).min().unwrap_or(MAX_WINDOW).min(MAX_WINDOW);
-        Self { starts: Starts::of(strings.iter().map(String::as_str), window), strings }
+    pub(super) fn of(mut strings: Strings) -> Self {
+        strings.places.retain(|place| place.len() >= MIN_LONG);
+        let count = strings.places.len();
+        let window = strings.places.iter().map(Range::len).min().unwrap_or(MAX_WINDOW).min(MAX_WINDOW);
+        let starts = Starts::of(strings.iter(), count, window);
+        let Strings { joined, places } = strings;
+        let count = if count == 0 { 0 } else { (count / 32).next_power_of_two() };
+        let mut groups = vec![Group::default(); count];
+        for place in places {
+            let at = joined.as_bytes().get(place.clone()).and_then(|text| group_of(text, count));
+            if let Some(group) = at.and_then(|at| groups.get_mut(at)) {
+                group.places.push(place);
+            }
+        }
+        Self { starts, joined, groups }
     }
 
     pub(super) const fn is_empty(&self) -> bool {
-        self.strings.is_empty()
+        self.groups.is_empty()
+    }
+
+    /// The length of the shortest string with which `text` starts.
+    fn at_start_of(&self, text: &[u8]) -> Option<usize> {
+        let string = |place: &Range<usize>| self.joined.as_bytes().get(place.clone()).unwrap_or_default();
+        let group = self.groups.get(group_of(text, self.groups.len())?)?;
+        let sorted = group.sorted.get_or_init(|| {
+            let mut places = group.places.clone();
+            places.sort_unstable_by_key(string);
+            // A text that contains a string also contains each of its beginnings. In byte order the shorter one comes first.
+            places.dedup_by(|longer, shorter| string(longer).starts_with(string(shorter)));
+            places
+        });
+        let candidate = string(sorted.get(sorted.partition_point(|place| string(place) <= text).checked_sub(1)?)?);
+        text.starts_with(candidate).then_some(candidate.len())
     }
 
     pub(super) fn is_in(&self, text: &str) -> bool {
@@ -93,11 +159,8 @@ impl LongStrings {
                 && let Some(start) = self.starts.next(bytes, from)
             {
                 from = start + 1;
-                let here = bytes.get(start..).unwrap_or_default();
-                let after = self.strings.partition_point(|one| one.as_bytes() <= here);
-                let candidate = after.checked_sub(1).and_then(|last| self.strings.get(last));
-                if let Some(found) = candidate.filter(|one| here.starts_with(one.as_bytes())) {
-                    return Some(start..start + found.len());
+                if let Some(length) = self.at_start_of(bytes.get(start..).unwrap_or_default()) {
+                    return Some(start..start + length);
                 }
             }
             None
@@ -123,7 +186,7 @@ impl ShortStrings {
         let mut lengths: Vec<usize> = strings.iter().map(String::len).collect();
         lengths.sort_unstable();
         lengths.dedup();
-        Self { starts: Starts::of(strings.iter().map(String::as_str), BLOCK), strings, lengths }
+        Self { starts: Starts::of(strings.iter().map(String::as_str), strings.len(), BLOCK), strings, lengths }
     }
 
     pub(super) const fn is_empty(&self) -> bool {
@@ -165,7 +228,7 @@ mod tests {
     use super::*;
 
     fn long(strings: &[&str]) -> LongStrings {
-        LongStrings::of(strings.iter().map(|text| (*text).to_owned()).collect())
+        LongStrings::of(strings.iter().collect())
     }
 
     #[test]
@@ -190,6 +253,25 @@ mod tests {
         }
         for text in ["hunter24", "awxyz", "wxyzw", "éwxyz", "wxy"] {
             assert!(!search.is_in(text, true), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_shortest_string_at_each_position_is_found_among_many() {
+        let mut rng = fastrand::Rng::with_seed(1);
+        for count in [0, 1, 10, 100, 1000] {
+            for least in [3, 7, 9] {
+                let mut text =
+                    |length| (0..rng.usize(length)).map(|_| ['a', 'b', 'c'][rng.usize(..3)]).collect::<String>();
+                let strings: Vec<String> = (0..count).map(|_| text(least..14)).collect();
+                let text: String = strings.iter().take(30).map(|one| text(0..9) + one).collect();
+                let expected = (0..text.len()).filter_map(|at| {
+                    let found = strings.iter().filter(|one| one.len() >= MIN_LONG && text[at..].starts_with(*one));
+                    Some(at..at + found.map(String::len).min()?)
+                });
+                let search = LongStrings::of(strings.iter().collect());
+                assert_eq!(Vec::from_iter(search.find_in(&text)), Vec::from_iter(expected));
+            }
         }
     }
 }

@@ -85,7 +85,7 @@ impl<'d> MaskedStrings<'d> {
     pub(super) fn into_echoes(self) -> Box<Copies> {
         let mut forms = Forms::default();
         self.each(|text, rated| forms.add(text, rated));
-        Box::new(Copies::new(Rules::V2, forms.words, forms.short, Vec::new(), forms.long))
+        Box::new(Copies::new(Rules::V2, forms.words, forms.short, Vec::new(), forms.long.iter().collect()))
     }
 }
 

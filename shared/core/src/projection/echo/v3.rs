@@ -1,14 +1,14 @@
 //! Rules 3: every marked value is a secret, whatever it looks like, unless it is a listed exception.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeSet, HashMap};
 use std::ops::Range;
 
 use crate::plan::value::Value;
 use crate::projection::echo::copies::{Copies, MAX_COMPARED_BYTES, MAX_ENCODED_BYTES, prefix};
 use crate::projection::echo::encodings::{in_base64, in_hex, password_of_address, unescaped, without_white_space};
 use crate::projection::echo::exceptions::{PORTS, is_exempt, is_too_short};
-use crate::projection::echo::search::MIN_LONG;
+use crate::projection::echo::search::{MIN_LONG, Strings};
 use crate::projection::rules::Rules;
 
 /// A line or a JSON string of a secret is searched for alone if it has this many bytes.
@@ -37,16 +37,20 @@ impl std::fmt::Debug for SensitiveText {
 }
 
 /// The masked strings and numbers of a document.
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub(crate) struct MaskedStrings<'d> {
     /// Each with whether it is withheld: then no exception but the length covers it.
-    strings: BTreeMap<Cow<'d, str>, bool>,
+    strings: HashMap<Cow<'d, str>, bool>,
     pub(super) in_plain_parameter: bool,
 }
 
 impl<'d> MaskedStrings<'d> {
     pub(crate) fn is_empty(&self) -> bool {
         self.strings.is_empty()
+    }
+
+    pub(crate) fn contains(&self, text: &str) -> bool {
+        self.strings.contains_key(text)
     }
 
     pub(super) fn add_marked(&mut self, path: &str, value: &Value<'d>) {
@@ -71,10 +75,13 @@ impl<'d> MaskedStrings<'d> {
     }
 
     /// The secrets with their parts, and the exceptions.
-    fn divide(self, public: &[String]) -> (Vec<SensitiveText>, BTreeSet<String>) {
+    fn divide(&self, public: &[String]) -> (Vec<SensitiveText>, BTreeSet<String>) {
         let public: BTreeSet<&str> = public.iter().map(|text| text.trim()).collect();
         let (mut secrets, mut exempt) = (Vec::new(), BTreeSet::new());
-        for (text, is_withheld) in self.strings {
+        let mut sorted: Vec<(&str, bool)> =
+            self.strings.iter().map(|(text, is_withheld)| (&**text, *is_withheld)).collect();
+        sorted.sort_unstable();
+        for (text, is_withheld) in sorted {
             let mut add = |text: &str| {
                 let is_secret =
                     if is_withheld { !is_too_short(text) } else { !is_exempt(text) && !public.contains(text) };
@@ -86,7 +93,7 @@ impl<'d> MaskedStrings<'d> {
                 is_secret
             };
             // A secret that was read from a file ends in a newline, and a copy of it often does not.
-            if add(text.trim()) {
+            if add(text.trim()) && !is_simple(text) {
                 for part in parts(text.trim()) {
                     add(&part);
                 }
@@ -99,7 +106,7 @@ impl<'d> MaskedStrings<'d> {
         self.divide(&[]).0
     }
 
-    pub(super) fn into_secrets(self, public: &[String]) -> Secrets {
+    pub(crate) fn secrets(&self, public: &[String]) -> Secrets {
         let (secrets, exempt) = self.divide(public);
         Secrets::new(&secrets, exempt)
     }
@@ -109,6 +116,11 @@ impl<'d> MaskedStrings<'d> {
 fn is_word(text: &str) -> bool {
     text.len() < MIN_LONG
         && (text.bytes().all(|byte| byte.is_ascii_lowercase()) || text.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
+/// Whether a secret has no other [`spellings`] and no [`parts`], as most passwords and tokens.
+fn is_simple(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.' | b'+' | b'/'))
 }
 
 /// The name and the value of a line such as `export KEY="value"` or `- key: value`.
@@ -197,30 +209,41 @@ impl Secrets {
     }
 
     fn new(texts: &[SensitiveText], exempt: BTreeSet<String>) -> Self {
-        let (mut delimited, mut anywhere, mut whole) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut delimited, mut anywhere, mut whole) = (Strings::default(), Strings::default(), Vec::new());
         for SensitiveText { text, is_word } in texts {
-            // Database clients take the password directly behind this option.
-            for form in spellings(text).into_iter().chain(is_word.then(|| format!("-p{text}"))) {
+            let mut add = |form: &str| {
                 let forms = if *is_word { &mut delimited } else { &mut anywhere };
-                let start = prefix(&form, MAX_COMPARED_BYTES);
+                let start = prefix(form, MAX_COMPARED_BYTES);
                 if start.contains(char::is_whitespace) {
-                    forms.extend([without_white_space(start), start.replace(' ', "+")]);
+                    forms.add(&without_white_space(start));
+                    forms.add(&start.replace(' ', "+"));
                 }
-                forms.push(start.to_owned());
-                whole.push(without_white_space(&form));
+                forms.add(start);
+                whole.push(without_white_space(form));
+            };
+            if is_simple(text) {
+                add(text);
+            } else {
+                spellings(text).iter().for_each(|form| add(form));
+            }
+            // Database clients take the password directly behind this option.
+            if *is_word {
+                add(&format!("-p{text}"));
             }
             let start = prefix(text, MAX_ENCODED_BYTES);
-            anywhere.extend(in_hex(start).into_iter().chain(in_base64(start)));
+            in_hex(start).iter().chain(&in_base64(start)).for_each(|form| anywhere.add(form));
             // Decoding finds UTF-16 only of ASCII.
             if !start.is_ascii() {
                 for order in [u16::to_le_bytes, u16::to_be_bytes] {
-                    anywhere.extend(in_base64(start.encode_utf16().flat_map(order).collect::<Vec<_>>()));
+                    let units: Vec<u8> = start.encode_utf16().flat_map(order).collect();
+                    in_base64(units).iter().for_each(|form| anywhere.add(form));
                 }
             }
         }
         whole.sort_unstable();
-        let (long, short) = anywhere.into_iter().partition(|form| form.len() >= MIN_LONG);
-        Self { copies: Copies::new(Rules::V3, exempt, delimited, short, long), whole }
+        let delimited = delimited.iter().map(str::to_owned).collect();
+        let short = anywhere.iter().filter(|form| form.len() < MIN_LONG).map(str::to_owned).collect();
+        Self { copies: Copies::new(Rules::V3, exempt, delimited, short, anywhere), whole }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -278,4 +301,22 @@ pub(super) struct Span {
     pub(super) range: Range<usize>,
     /// Of an encoded copy, the range can be only the beginning.
     pub(super) is_encoded: bool,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_simple_secret_has_one_spelling_and_no_parts() {
+        let mut rng = fastrand::Rng::with_seed(1);
+        for _ in 0..20_000 {
+            let words = ["", "key", "n", "41", "long-Enough_1.0+/"];
+            let [one, other] = [(); 2].map(|()| words[rng.usize(..words.len())]);
+            let text = format!("{one}{}{other}", rng.char('\0'..'\u{a1}'));
+            if is_simple(&text) {
+                assert_eq!((spellings(&text), parts(&text)), ([text.clone()].into(), Vec::new()));
+            }
+        }
+    }
 }
