@@ -67,12 +67,13 @@ impl<'p> PlanFile<'p> {
 /// The place of a document that is surrounded by other text. `None` if the bytes are only a document, or have none.
 fn surrounded_document(bytes: &[u8]) -> Option<(usize, usize)> {
     let starts_with_it = bytes.trim_ascii_start().starts_with(b"{");
-    let last_line = bytes.trim_ascii_end().rsplit(|byte| *byte == b'\n').next().unwrap_or_default();
+    // Engines write the document on one line, so this passes all of it.
+    let text = bytes.trim_ascii_end();
+    let last_line = memchr::memrchr(b'\n', text).and_then(|at| text.get(at + 1..)).unwrap_or(text);
     if starts_with_it && !is_workflow_command(last_line) {
         return None;
     }
-    let line_starts =
-        std::iter::once(0).chain(bytes.iter().enumerate().filter(|(_, byte)| **byte == b'\n').map(|(at, _)| at + 1));
+    let line_starts = std::iter::once(0).chain(memchr::memchr_iter(b'\n', bytes).map(|at| at + 1));
     let starts = line_starts.filter(|start| bytes.get(*start) == Some(&b'{')).take(MAX_STARTS);
     starts.into_iter().find_map(|start| {
         let (outline, length) = Outline::read(bytes.get(start..)?)?;

@@ -2,7 +2,7 @@
 
 use plangate_core::guardrails::providers;
 use plangate_core::overview::Overview;
-use plangate_core::projection::{Projection, Redactions};
+use plangate_core::projection::{Projection, Redactions, Rules};
 use plangate_page::Page;
 
 use crate::args::offline::Project;
@@ -27,14 +27,11 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         None => Redactions::nothing(),
     };
-    let projected = Projection::of(&document, &redactions);
     if console.json {
-        match args.format {
-            1 => console.out_exact(&projection::in_format_1(projected.bytes())?)?,
-            _ => console.out_exact(projected.bytes())?,
-        }
+        console.out_exact(Projection::by(Rules::NEWEST, args.format, &document, &redactions).bytes())?;
         return Ok(Exit::Success);
     }
+    let projected = Projection::of(&document, &redactions);
     let mut overview = Overview::of(&projection::view(projected.bytes())?);
     overview.notes.extend(providers::targets(&document, &redactions, None).iter().map(format::provider));
     if let Some(file) = &args.change.html {
