@@ -164,8 +164,9 @@ fmt: ## format the Rust code
 bench: bench-core bench-growth bench-run bench-page ## run all benchmarks: the decision core, large control planes, the cost of a run, and the page
 
 .PHONY: bench-core
-bench-core: prerequisites ## measure the decision core on documents of 5, 50 and 200 MB and on audits of 1,000 and 10,000 events, and check its limits
-	@cargo bench --locked --package plangate-core --bench core
+bench-core: setup ## measure the decision core on documents of 5 to 200 MB and on audits, and the release program against jq; check their limits
+	@programs=$$($(PYTHON) -m deploy.package --programs plangate plangate-runner) && \
+		cargo bench --locked --package plangate-core --bench core -- "$$(realpath "$$programs")/plangate"
 
 .PHONY: bench-growth
 bench-growth: setup build ## count the requests and bytes of each operation in control planes of three sizes, and time the command line for two audits and two bundles

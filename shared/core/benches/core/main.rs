@@ -1,10 +1,12 @@
-//! `make bench`: measures the decision core on large plan documents, and compares the results with limits.
+//! `make bench-core`: measures the decision core on large plan documents, and compares the results with limits.
 //!
 //! Digest, reader, projection and guardrails run together on documents of several sizes. They must reach half the speed
 //! at which `serde_json` skips the same document and SHA-256 hashes it. The peak memory may be 1.25 times the size of
-//! the document, and the time must grow in proportion to the size. For comparison, the same run also measures `jq` and
+//! the document, and the time must grow in proportion to the size. For comparison, the same run also measures
 //! a DOM parser. Each measurement has its own process, so that it does not include the memory of another one. The two
 //! compared speeds are measured alternately.
+//!
+//! The argument is the path of the release program. It is measured against `jq`: see [`program`].
 //!
 //! Then audits of a thousand and of ten thousand events are verified. The time for one event may grow by a limited
 //! factor only. And a change of 200 workspaces has to be ordered within a second.
@@ -16,12 +18,14 @@
 #![allow(clippy::print_stdout, clippy::indexing_slicing, reason = "the figures are what it is for")]
 
 mod audit;
+mod fleet;
 mod measure;
 mod ordering;
 mod plans;
+mod program;
 
+use std::path::Path;
 use std::process::{Command, ExitCode, Stdio};
-use std::time::Instant;
 use std::{env, error, fs};
 
 use measure::What;
@@ -34,10 +38,6 @@ const SIZES: [usize; 3] = [5, 50, 200];
 const LEAST_SPEED: f64 = 0.5;
 /// The maximum memory, relative to the size of the document.
 const MOST_MEMORY: f64 = 1.25;
-/// The size of a plan in which many resources change, in megabytes.
-const BUSY_SIZE: usize = 46;
-/// The minimum speed of the projection of such a plan, relative to `jq` reading the same file.
-const LEAST_JQ: f64 = 11.0;
 /// The maximum factor by which the time for one byte grows from the smallest to the largest document, relative to
 /// skipping and hashing. A quadratic algorithm would have a factor of forty. The same limit applies to the time for one
 /// event of an audit.
@@ -55,7 +55,14 @@ fn main() -> Outcome<ExitCode> {
             Ok(ExitCode::SUCCESS)
         }
         Some("ordering") => ordering::seconds(200).map(|_| ExitCode::SUCCESS),
-        Some("--bench") => compare(),
+        Some("program") => {
+            let program = arguments.next().ok_or("program PATH")?;
+            compare(|folder| program::compare(&program, folder))
+        }
+        Some("--bench") => Err("give the path of the release program, as `make bench-core` does".into()),
+        Some(program) if arguments.any(|argument| argument == "--bench") => {
+            compare(|folder| Ok([compare_core(folder)?, program::compare(program, folder)?].concat()))
+        }
         // `cargo test` starts benchmarks too, but the results of an unoptimised build are meaningless.
         _ => Ok(ExitCode::SUCCESS),
     }
@@ -72,58 +79,50 @@ fn measured(what: What, path: &str) -> Outcome<Vec<f64>> {
     Ok(text.split_whitespace().map(str::parse).collect::<Result<_, _>>()?)
 }
 
-/// The time in seconds that `jq` needs to read the file. `None` if it is not installed.
-fn jq(path: &str) -> Option<f64> {
-    let start = Instant::now();
-    let status = Command::new("jq").args([".resource_changes | length", path]).stdout(Stdio::null()).status().ok()?;
-    status.success().then(|| start.elapsed().as_secs_f64())
-}
-
-fn compare() -> Outcome<ExitCode> {
+/// Runs `measure` with a temporary folder, and prints the broken bounds that it returns.
+fn compare(measure: impl FnOnce(&Path) -> Outcome<Vec<String>>) -> Outcome<ExitCode> {
     let folder = env::temp_dir().join(format!("plangate-bench-{}", std::process::id()));
     fs::create_dir_all(&folder)?;
-    let result = compare_in(&folder);
+    let result = measure(&folder);
     fs::remove_dir_all(&folder)?;
-    result
+    let broken = result?;
+    for bound in &broken {
+        println!("BROKEN {bound}");
+    }
+    Ok(if broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// The results for one document.
 struct Figures {
     speed: f64,
     memory: f64,
-    /// The speed of the projection alone, relative to `jq` reading the same file, if that is installed.
-    jq: Option<f64>,
 }
 
 /// Measures a document of `size` megabytes and prints a line.
-fn figures(folder: &std::path::Path, size: usize, changing: u64) -> Outcome<Figures> {
+fn figures(folder: &Path, size: usize, changing: u64) -> Outcome<Figures> {
     let path = folder.join(format!("{size}.json"));
     let path = path.to_str().ok_or("the temporary folder's name is not UTF-8")?;
     let text = plans::document(size * 1_000_000, changing);
     let bytes = text.len() as f64;
     fs::write(path, text)?;
-    let [core, floor, projected] = measured(What::Speed, path)?[..] else { return Err("three figures".into()) };
+    let [core, floor] = measured(What::Speed, path)?[..] else { return Err("two figures".into()) };
     let [peak] = measured(What::Memory, path)?[..] else { return Err("one figure".into()) };
     let [dom] = measured(What::Dom, path)?[..] else { return Err("one figure".into()) };
     let (speed, memory) = (floor / core, peak / bytes);
-    let times = |factor: f64| format!("{factor:.1}x");
-    let jq = jq(path).map(|seconds| seconds / projected);
     println!(
-        "{:>4} MB {:>6.0} ms {:>6.0} ms {speed:>7.2} {memory:>8.2} {:>8} {:>8}",
-        size,
+        "{size:>4} MB {:>6.0} ms {:>6.0} ms {speed:>7.2} {memory:>8.2} {:>7.1}x",
         core * 1e3,
         floor * 1e3,
-        times(dom / core),
-        jq.map_or("absent".to_owned(), times),
+        dom / core
     );
     fs::remove_file(path)?;
-    Ok(Figures { speed, memory, jq })
+    Ok(Figures { speed, memory })
 }
 
-fn compare_in(folder: &std::path::Path) -> Outcome<ExitCode> {
+fn compare_core(folder: &Path) -> Outcome<Vec<String>> {
     let mut broken = Vec::new();
     let mut speeds = Vec::new();
-    println!("{:>7} {:>9} {:>9} {:>7} {:>8} {:>8} {:>8}", "size", "core", "skip+sha", "speed", "memory", "DOM", "jq");
+    println!("{:>7} {:>9} {:>9} {:>7} {:>8} {:>8}", "size", "core", "skip+sha", "speed", "memory", "DOM");
     for size in SIZES {
         let figures = figures(folder, size, plans::ORDINARY)?;
         speeds.push(figures.speed);
@@ -138,15 +137,7 @@ fn compare_in(folder: &std::path::Path) -> Outcome<ExitCode> {
             broken.push(format!("{size} MB: {memory:.2} times the document in memory, at most {MOST_MEMORY}"));
         }
     }
-    println!("a plan of {BUSY_SIZE} MB in which {} % of the resources change:", plans::BUSY);
-    let busy = figures(folder, BUSY_SIZE, plans::BUSY)?;
-    if busy.memory > MOST_MEMORY {
-        broken.push(format!("a busy plan: {:.2} times the document in memory, at most {MOST_MEMORY}", busy.memory));
-    }
-    if let Some(jq) = busy.jq.filter(|jq| *jq < LEAST_JQ) {
-        broken.push(format!("a busy plan: {jq:.1} times the speed of jq, at least {LEAST_JQ}"));
-    }
-    println!("and without bounds, a plan in which everything changes:");
+    println!("without bounds, a plan in which everything changes:");
     figures(folder, SIZES[1], plans::EVERYTHING)?;
     let growth = speeds.first().zip(speeds.last()).map_or(1.0, |(smallest, largest)| smallest / largest);
     println!("a byte of the largest takes {growth:.2} times as long as one of the smallest");
@@ -160,11 +151,6 @@ fn compare_in(folder: &std::path::Path) -> Outcome<ExitCode> {
     if ordering::seconds(200)? > 1.0 {
         broken.push("ordering 200 workspaces takes more than a second".to_owned());
     }
-    for bound in &broken {
-        println!("BROKEN {bound}");
-    }
-    println!(
-        "speed: of the floor's; memory: of the document; DOM: times as long as the core; jq: times as long as the projection"
-    );
-    Ok(if broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    println!("speed: of the floor's; memory: of the document; DOM: times as long as the core");
+    Ok(broken)
 }

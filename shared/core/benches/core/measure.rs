@@ -17,8 +17,7 @@ use crate::{Outcome, plans};
 /// The kind of measurement.
 #[derive(Clone, Copy)]
 pub(crate) enum What {
-    /// The time of the core, and alternately the times in which `serde_json` skips the document and SHA-256 hashes it, and
-    /// in which the document is read and projected only.
+    /// The time of the core, and alternately the time in which `serde_json` skips the document and SHA-256 hashes it.
     Speed,
     /// The peak memory of the core.
     Memory,
@@ -50,18 +49,18 @@ pub(crate) fn run(what: What, path: &str) -> Outcome<Vec<f64>> {
     // Run once on a small document first, so that the result does not include the memory and time of the
     // initialisation.
     core(plans::document(10_000, plans::ORDINARY).as_bytes())?;
-    let before = resident("VmRSS")?;
+    let before = resident("self", "VmRSS")?;
     let bytes = read(path)?;
     Ok(match what {
         What::Memory => {
             core(&bytes)?;
-            vec![resident("VmHWM")? - before]
+            vec![resident("self", "VmHWM")? - before]
         }
         What::Dom => vec![seconds(|| tree(&bytes))?],
         What::Speed => {
-            let mut shortest = [f64::INFINITY; 3];
+            let mut shortest = [f64::INFINITY; 2];
             for _ in 0..ROUNDS {
-                let round = [seconds(|| core(&bytes))?, seconds(|| floor(&bytes))?, seconds(|| project(&bytes))?];
+                let round = [seconds(|| core(&bytes))?, seconds(|| floor(&bytes))?];
                 shortest.iter_mut().zip(round).for_each(|(shortest, round)| *shortest = shortest.min(round));
             }
             shortest.to_vec()
@@ -85,18 +84,13 @@ fn seconds(work: impl FnOnce() -> Outcome<()>) -> Outcome<f64> {
     Ok(start.elapsed().as_secs_f64())
 }
 
-/// A memory value of this process from `/proc/self/status`, in bytes.
-fn resident(field: &str) -> Outcome<f64> {
-    let status = fs::read_to_string("/proc/self/status")?;
+/// A memory value of a process from `/proc`, in bytes.
+pub(crate) fn resident(process: &str, field: &str) -> Outcome<f64> {
+    let status = fs::read_to_string(format!("/proc/{process}/status"))?;
     let line =
         status.lines().find_map(|line| line.strip_prefix(field)).ok_or("the kernel gives no account of memory")?;
     let kibibytes: f64 = line.trim_start_matches(':').trim().trim_end_matches(" kB").parse()?;
     Ok(kibibytes * 1024.0)
-}
-
-fn project(bytes: &[u8]) -> Outcome<()> {
-    black_box(Projection::of(&PlanDocument::parse_untrusted(bytes)?, &Redactions::nothing()));
-    Ok(())
 }
 
 fn core(bytes: &[u8]) -> Outcome<()> {

@@ -1,0 +1,129 @@
+//! Measures `plangate project` as it ships: the release program as a whole process, against `jq` reading the same file.
+//!
+//! Both are measured in processor time, user and system, which other processes disturb less than the clock.
+
+use std::fs;
+use std::io::Read as _;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use crate::fleet::{self, Secrets};
+use crate::measure::resident;
+use crate::{MOST_MEMORY, Outcome, plans};
+
+/// The size of the documents, in bytes.
+const SIZE: usize = 46_000_000;
+/// How often each command runs. They alternate, and the shortest time counts.
+const ROUNDS: usize = 3;
+/// The memory that is allowed besides the share of the document, in bytes.
+const FIXED_MEMORY: f64 = 30e6;
+
+/// The outputs, with their arguments.
+const OUTPUTS: [(&str, &[&str]); 3] = [
+    ("format 2", &["--json", "project", "--format", "2"]),
+    ("format 1", &["--json", "project"]),
+    ("text", &["project"]),
+];
+
+/// A document, and the bounds for it.
+struct Case {
+    name: &'static str,
+    document: fn() -> String,
+    /// For each of [`OUTPUTS`]: the minimum speed, relative to `jq`, and the maximum memory besides [`FIXED_MEMORY`], relative to
+    /// the document.
+    bounds: [(f64, f64); 3],
+}
+
+/// The speeds leave room for a busy machine.
+const CASES: [Case; 3] = [
+    Case {
+        name: "mixed",
+        document: || plans::document(SIZE, plans::BUSY),
+        bounds: [(10.0, MOST_MEMORY), (10.0, MOST_MEMORY), (3.0, 1.5)],
+    },
+    Case {
+        name: "fleet",
+        document: || fleet::document(SIZE, Secrets::Numbered),
+        bounds: [(6.0, MOST_MEMORY), (6.0, MOST_MEMORY), (2.0, 2.25)],
+    },
+    Case {
+        name: "secrets",
+        document: || fleet::document(SIZE, Secrets::Random),
+        bounds: [(3.5, 1.5), (3.5, 1.5), (1.5, 2.25)],
+    },
+];
+
+/// What a process has used.
+#[derive(Clone, Copy)]
+struct Usage {
+    seconds: f64,
+    bytes: f64,
+}
+
+/// The processor time of all children that have ended, in seconds.
+fn seconds_of_children() -> Outcome<f64> {
+    let stat = fs::read_to_string("/proc/self/stat")?;
+    let (_, fields) = stat.rsplit_once(')').ok_or("the kernel gives no account of time")?;
+    // `cutime` and `cstime`, in hundredths of a second.
+    let ticks = fields.split_whitespace().skip(13).take(2).map(str::parse::<f64>);
+    Ok(ticks.sum::<Result<f64, _>>()? / 100.0)
+}
+
+fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
+    let before = seconds_of_children()?;
+    let mut command = Command::new(program);
+    command.args(arguments).arg(file).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.spawn().map_err(|error| format!("{program}: {error}"))?;
+    let mut output = child.stdout.take().ok_or("a process without output")?;
+    let (mut bytes, mut buffer) = (0.0, vec![0; 1 << 16]);
+    // The kernel tells the peak only while the process lives. An output that is larger than the pipe keeps it alive.
+    while output.read(&mut buffer)? > 0 {
+        bytes = resident(&child.id().to_string(), "VmHWM").unwrap_or(bytes);
+    }
+    let ended = child.wait_with_output()?;
+    if !ended.status.success() {
+        return Err(format!("{program} failed: {}", String::from_utf8_lossy(&ended.stderr)).into());
+    }
+    Ok(Usage { seconds: seconds_of_children()? - before, bytes })
+}
+
+/// Measures `program` and prints a table. Returns the bounds that it breaks.
+pub(crate) fn compare(program: &str, folder: &Path) -> Outcome<Vec<String>> {
+    let mut broken = Vec::new();
+    println!(
+        "{:<8} {:<8} {:>9} {:>9} {:>6} {:>6} {:>7} {:>7}",
+        "plan", "output", "plangate", "jq", "speed", "least", "memory", "most"
+    );
+    for Case { name, document, bounds } in CASES {
+        let file = folder.join(format!("{name}.json"));
+        fs::write(&file, document())?;
+        let size = fs::metadata(&file)?.len() as f64;
+        let (mut jq, mut usages) = (f64::INFINITY, [Usage { seconds: f64::INFINITY, bytes: 0.0 }; 3]);
+        for _ in 0..ROUNDS {
+            jq = jq.min(run("jq", &[".resource_changes | length"], &file)?.seconds);
+            for (usage, (_, arguments)) in usages.iter_mut().zip(OUTPUTS) {
+                let Usage { seconds, bytes } = run(program, arguments, &file)?;
+                *usage = Usage { seconds: usage.seconds.min(seconds), bytes: usage.bytes.max(bytes) };
+            }
+        }
+        fs::remove_file(&file)?;
+        for ((usage, (output, _)), (least, share)) in usages.into_iter().zip(OUTPUTS).zip(bounds) {
+            let (speed, memory, most) = (jq / usage.seconds, usage.bytes / 1e6, (size * share + FIXED_MEMORY) / 1e6);
+            println!(
+                "{name:<8} {output:<8} {:>6.0} ms {:>6.0} ms {speed:>5.1}x {least:>5.1}x {memory:>4.0} MB {most:>4.0} MB",
+                usage.seconds * 1e3,
+                jq * 1e3
+            );
+            if speed < least {
+                broken.push(format!("{name}, {output}: {speed:.1} times the speed of jq, at least {least}"));
+            }
+            if usage.bytes < size {
+                return Err(format!("{name}, {output}: the process ended before its memory was measured").into());
+            }
+            if memory > most {
+                broken.push(format!("{name}, {output}: {memory:.0} MB of memory, at most {most:.0}"));
+            }
+        }
+    }
+    Ok(broken)
+}
