@@ -163,10 +163,11 @@ fmt: ## format the Rust code
 .PHONY: bench
 bench: bench-core bench-growth bench-run bench-page ## run all benchmarks: the decision core, large control planes, the cost of a run, and the page
 
+BENCH_CORE := cargo bench --locked --quiet --package plangate-core --bench core --
+
 .PHONY: bench-core
 bench-core: setup ## measure the decision core on documents of 5 to 200 MB and on audits, and the release program against jq; check their limits
-	@programs=$$($(PYTHON) -m deploy.package --programs plangate plangate-runner) && \
-		cargo bench --locked --package plangate-core --bench core -- "$$(realpath "$$programs")/plangate"
+	@programs=$$($(PYTHON) -m deploy.package --programs plangate); $(BENCH_CORE) "$$programs/plangate"
 
 .PHONY: bench-growth
 bench-growth: setup build ## count the requests and bytes of each operation in control planes of three sizes, and time the command line for two audits and two bundles
@@ -237,8 +238,9 @@ destroy: setup ## delete the stacks of SETTINGS; state, audit and keys stay
 
 .PHONY: bench-run
 bench-run: setup build provider real-tools ## measure the calls and cost of a run, and its time with the release programs and the real AWS provider
-	@programs=$$($(PYTHON) -m deploy.package --programs); $(REAL) $(PYTHON) -m tests.bench --programs "$$programs" \
-		--mirror "$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(if $(RESOURCES),--resources $(RESOURCES))
+	@programs=$$($(PYTHON) -m deploy.package --programs); failed=0; $(REAL) $(PYTHON) -m tests.bench --programs "$$programs" \
+		--mirror "$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(if $(RESOURCES),--resources $(RESOURCES)) || failed=$$?; \
+		$(BENCH_CORE) program "$$programs/plangate"; exit $$failed
 
 .PHONY: bench-page
 bench-page: setup build ## measure the size of the page with 3 to 5,000 changes, and the time until it can be used, in Chromium

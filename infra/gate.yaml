@@ -629,6 +629,7 @@ Resources:
         - {Id: abandoned-uploads, Status: Enabled, AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}}
         - {Id: documents, Status: Enabled, Prefix: documents/, ExpirationInDays: !Ref DocumentDays, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
         - {Id: results-of-auditors, Status: Enabled, Prefix: queries/, ExpirationInDays: 7, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
+        - {Id: waiting-tasks, Status: Enabled, Prefix: waiting/, ExpirationInDays: 7, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
       NotificationConfiguration: {EventBridgeConfiguration: {EventBridgeEnabled: true}} # for ReceiptRule
 
   # The denials also apply to administrators of the account. To bypass one, they have to change this policy first, which is logged.
@@ -660,6 +661,7 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/claims/*
           - !Sub ${ExchangeBucket.Arn}/results/*
           - !Sub ${ExchangeBucket.Arn}/logs/*
+          - !Sub ${ExchangeBucket.Arn}/waiting/*
           Condition: {"Null": {s3:if-none-match: "true"}, Bool: {s3:ObjectCreationOperation: "true"}}
         - Sid: NeverDeleted
           Effect: Deny
@@ -673,6 +675,7 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/claims/*
           - !Sub ${ExchangeBucket.Arn}/results/*
           - !Sub ${ExchangeBucket.Arn}/logs/*
+          - !Sub ${ExchangeBucket.Arn}/waiting/*
           - !Sub ${ExchangeBucket.Arn}/outputs/*
         - Sid: PurgeAloneDeletesBundles # a bundle can contain a secret
           Effect: Deny
@@ -727,6 +730,16 @@ Resources:
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
+        - Sid: PlansNeverHandOver
+          Effect: Deny
+          Principal: "*"
+          Action: s3:PutObject
+          Resource: !Sub "${ExchangeBucket.Arn}/waiting/*"
+          Condition:
+            ArnNotLike:
+              aws:PrincipalArn:
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-*"
         - Sid: WorkspaceRolesAndConclusionsAloneWriteLogs
           Effect: Deny
           Principal: "*"
@@ -785,6 +798,7 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/waiting/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/outputs/*/head.json
           Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
@@ -800,6 +814,7 @@ Resources:
           - !Sub ${ExchangeBucket.Arn}/claims/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/results/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/logs/${!aws:PrincipalTag/plangate-workspace}/*
+          - !Sub ${ExchangeBucket.Arn}/waiting/${!aws:PrincipalTag/plangate-workspace}/*
           - !Sub ${ExchangeBucket.Arn}/outputs/${!aws:PrincipalTag/plangate-workspace}/*
           Condition: {ArnLike: {aws:PrincipalArn: [!Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/plan/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*", !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/break-glass/*"]}}
         # The review function of a workspace reads the projections of that workspace.
@@ -1040,6 +1055,10 @@ Resources:
           Effect: Allow
           Action: s3:PutObject
           Resource: [!Sub "${ExchangeBucket.Arn}/claims/*", !Sub "${ExchangeBucket.Arn}/logs/*"]
+        - Sid: CloseHandovers
+          Effect: Allow
+          Action: [s3:PutObject, s3:GetObject]
+          Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/handover"
         - Sid: ReadRunnerLog
           Effect: Allow
           Action: logs:GetLogEvents
@@ -1467,6 +1486,14 @@ Resources:
             Effect: Allow
             Action: [s3:PutObject, s3:GetObject]
             Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply*.json"
+          - Sid: SeeWaitingTasks
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/waiting/*"
+          - Sid: CloseHandovers
+            Effect: Allow
+            Action: s3:PutObject
+            Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/handover"
           - Sid: SignApplyOrders
             Effect: Allow
             Action: kms:Sign
@@ -2088,6 +2115,10 @@ Resources:
             Resource:
             - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
             - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
+          - Sid: ReadHeartbeats
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"
   SweepFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -2113,6 +2144,7 @@ Resources:
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
+          PLANGATE_TASK_DEFINITION: !Ref TaskDefinition
 
   # drift: proposes plan-only runs for periodic drift checks, after changed outputs, and to confirm applies. It starts nothing else, and
   # writes neither locks nor documents.
@@ -2768,7 +2800,7 @@ Resources:
         detail-type: [Object Created]
         detail:
           bucket: {name: [!Ref ExchangeBucket]}
-          object: {key: [{prefix: receipts/}]}
+          object: {key: [{prefix: receipts/}, {prefix: waiting/}]} # and the heartbeats of tasks that were started ahead
       Targets: [{Id: sweep, Arn: !GetAtt SweepFunction.Arn, InputTransformer: {InputPathsMap: {receipt: $.detail.object.key}, InputTemplate: '{"receipt": <receipt>}'}}]
   ReceiptPermission:
     Type: AWS::Lambda::Permission
@@ -2783,7 +2815,7 @@ Resources:
         detail:
           clusterArn: [!GetAtt Cluster.Arn]
           lastStatus: [STOPPED]
-          $or: # the runner ends with 0 only after a receipt with which the execution has continued
+          $or: # the runner ends with 0 only if the execution does not wait for that
           - stopCode: [{anything-but: EssentialContainerExited}]
           - containers: {exitCode: [{anything-but: 0}]}
       Targets: [{Id: sweep, Arn: !GetAtt SweepFunction.Arn, InputPath: $.detail}]
