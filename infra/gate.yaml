@@ -730,7 +730,7 @@ Resources:
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
-        - Sid: PlansNeverHandOver
+        - Sid: ApplyRolesAndTheirStepsAloneHandOver
           Effect: Deny
           Principal: "*"
           Action: s3:PutObject
@@ -739,7 +739,9 @@ Resources:
             ArnNotLike:
               aws:PrincipalArn:
               - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
-              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-*"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
         - Sid: WorkspaceRolesAndConclusionsAloneWriteLogs
           Effect: Deny
           Principal: "*"

@@ -158,7 +158,7 @@ ExchangeBucketPolicy:
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
-      - Sid: PlansNeverHandOver
+      - Sid: ApplyRolesAndTheirStepsAloneHandOver
         Effect: Deny
         Principal: "*"
         Action: s3:PutObject
@@ -167,7 +167,9 @@ ExchangeBucketPolicy:
           ArnNotLike:
             aws:PrincipalArn:
             - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/apply/*"
-            - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-*"
+            - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"
+            - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-conclude"
+            - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-sweep"
       - Sid: WorkspaceRolesAndConclusionsAloneWriteLogs
         Effect: Deny
         Principal: "*"

@@ -41,6 +41,7 @@ NOT_THE_GATES = {
 # Resources with a wildcard inside, and why no narrower one would do. Each has to be in use. The resource `*` is Metadata's to explain.
 WILDCARDS = {
     r"\$\{\w+Bucket\.Arn\}/[a-z]+/\*(/[a-z*./]+\.json)?": "objects of one folder: keys hold ids that do not exist yet",
+    r"\$\{ExchangeBucket\.Arn\}/waiting/\*/(handover|heartbeat-\*)": "objects of waiting tasks: keys hold ids of runs, and heartbeats their numbers",
     r"\$\{ArchiveBucket\.Arn\}/\*": "the auditor reads the whole archive",
     r"arn:aws:s3:::\S+/\*(\.tflock|/[a-z*]+\.(json|log))?": "objects of one folder of a workspace: keys hold ids of runs",
     r"arn:aws:logs:\S+:log-group:[^*]+:\*": "the streams of one log group: Lambda and ECS name them",

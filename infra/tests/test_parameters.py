@@ -206,7 +206,7 @@ def test_tags_of_the_stack_reach_its_tasks():
     from templates import state_machine
 
     tasks = [state for state in state_machine()["States"].values() if state.get("Resource", "").startswith("arn:${Partition}:states:::ecs:runTask")]
-    assert len(tasks) == 2 and all(state["Arguments"]["PropagateTags"] == "TASK_DEFINITION" for state in tasks)
+    assert len(tasks) == 3 and all(state["Arguments"]["PropagateTags"] == "TASK_DEFINITION" for state in tasks)
 
 
 def test_an_operator_finds_what_there_is():

@@ -25,6 +25,8 @@ WRITERS = {
     f"documents/{OURS}/%.json": {f"plangate-{OURS}-plan"},
     f"projections/{OURS}/%.json": {"plangate-project"},
     f"claims/{OURS}/%": {f"plangate-{OURS}-apply", "plangate-conclude", "plangate-sweep"},
+    f"waiting/{OURS}/%/handover": {f"plangate-{OURS}-apply", "plangate-authorize", "plangate-conclude", "plangate-sweep"},
+    f"waiting/{OURS}/%/heartbeat-0": {f"plangate-{OURS}-apply"},
     f"results/{OURS}/%.json": {f"plangate-{OURS}-apply"},
     f"logs/{OURS}/%/plan.log": {f"plangate-{OURS}-plan", "plangate-conclude", "plangate-sweep"},
     f"logs/{OURS}/%/apply.log": {f"plangate-{OURS}-apply", "plangate-conclude", "plangate-sweep"},

@@ -24,7 +24,7 @@ def test_a_run_that_a_person_approves_takes_twelve_states(gate):
 def test_a_task_has_the_security_groups_of_the_parameter_besides_its_own(gate):
     run = gate.start("MachinePlanOnlyArn", project=[{"changes": False}]).answer("admit")
     definition = gate.stack.client("stepfunctions").describe_state_machine(stateMachineArn=gate.outputs["MachinePlanOnlyArn"])["definition"]
-    assert "runner" in run.end()[1] and len(re.findall(r"'sg-\w+,sg-1a,sg-2b'", definition)) == 2
+    assert "runner" in run.end()[1] and len(re.findall(r"'sg-\w+,sg-1a,sg-2b'", definition)) == 3
 
 
 @pytest.mark.parametrize(("machine", "script", "last"), [

@@ -182,7 +182,7 @@ def documents_expire(found):
                 days = texts(rules[prefix]["ExpirationInDays"])[0].strip("${}") if prefix in rules else None
                 if days is None or found["Parameters"][days].get("MinValue", 0) <= 7 or "NoncurrentVersionExpiration" not in rules[prefix]:
                     yield f"{name}: {prefix} stays, or goes too early"
-                if others := set(rules) - {prefix, "queries/", "providers/"}:  # results of auditors, who can ask again; packages that registries have
+                if others := set(rules) - {prefix, "queries/", "providers/", "waiting/"}:  # results of auditors; packages that registries have; objects of tasks that have ended
                     yield f"{name}: {sorted(others)} expire too"
 
 
@@ -268,7 +268,7 @@ def everything_is_sealed(found):
 
 def records_are_create_only(found):
     """What is written once stays: no put without If-None-Match, and no delete by a role of ours."""
-    prefixes = {"ExchangeBucket": ["orders", "receipts", "documents", "projections", "claims", "results", "logs"], "ArchiveBucket": ["events", "witnesses", "tampering"], "StateBucket": ["artifacts"]}
+    prefixes = {"ExchangeBucket": ["orders", "receipts", "documents", "projections", "claims", "results", "logs", "waiting"], "ArchiveBucket": ["events", "witnesses", "tampering"], "StateBucket": ["artifacts"]}
     once = {"Null": {"s3:if-none-match": "true"}, "Bool": {"s3:ObjectCreationOperation": "true"}}
     for policy in of_type(found, "AWS::S3::BucketPolicy").values():
         bucket = texts(policy["Bucket"])[0].strip("${}")

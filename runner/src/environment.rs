@@ -4,8 +4,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use plangate_core::config::workspace::LONGEST_WAIT;
 use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::ahead::{AHEAD, LONGEST_WAIT};
+use plangate_core::protocol::ahead::AHEAD;
 use plangate_core::record_format::RecordFormat;
 use plangate_core::types::Phase;
 

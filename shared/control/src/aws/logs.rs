@@ -59,6 +59,11 @@ impl LiveLogs for CloudWatchLogs {
     async fn page(&self, run: &RunId, phase: Phase, from: Option<&str>) -> Result<LogPage, WorkflowError> {
         let Some(task) = self.tasks.of(run, phase).await?.into_iter().next() else { return Ok(LogPage::default()) };
         let task = task.task_arn.as_deref().and_then(|arn| arn.rsplit('/').next()).unwrap_or_default();
+        // A position names its task, because another one can follow a task that was started ahead. Older positions name none.
+        let from = from.and_then(|from| match from.rsplit_once('~') {
+            Some((token, of)) => (of == task).then_some(token),
+            None => Some(from),
+        });
         let input = GetLogEvents {
             log_group_name: &self.group,
             log_stream_name: format!("runner/runner/{task}"),
@@ -68,7 +73,8 @@ impl LiveLogs for CloudWatchLogs {
         match self.logs.call::<LogEvents>("GetLogEvents", &input).await {
             Ok(answer) => {
                 let printed = answer.events.into_iter().flatten().filter_map(|event| event.message);
-                Ok(LogPage { lines: printed::text(printed), next: answer.next_forward_token })
+                let next = answer.next_forward_token.map(|token| format!("{token}~{task}"));
+                Ok(LogPage { lines: printed::text(printed), next })
             }
             // The task has not logged anything yet.
             Err(error) if error.code() == Some("ResourceNotFoundException") => Ok(LogPage::default()),

@@ -122,17 +122,24 @@ async fn a_task_that_has_logged_nothing_has_an_empty_page() {
         bodies.map(|body| Reply::new(200, body.to_string())).to_vec()
     };
     let events = json!({"events": [{"timestamp": 1, "message": "Planning"}], "nextForwardToken": "f/1"}).to_string();
-    let logged = LogPage { lines: vec!["Planning".to_owned()], next: Some("f/1".to_owned()) };
+    let logged = LogPage { lines: vec!["Planning".to_owned()], next: Some("f/1~a".to_owned()) };
     let absent = fails(400, "ResourceNotFoundException");
-    for (last, page) in [(Reply::new(200, events), logged), (absent, LogPage::default())] {
+    let events = Reply::new(200, events);
+    for (last, page, from, token) in [
+        (events.clone(), logged.clone(), "f/0~a", Some("f/0")),
+        (events, logged, "f/0~another-task", None),
+        (absent, LogPage::default(), "f/0", Some("f/0")),
+    ] {
         let server = Server::scripted(&[found(), vec![last]].concat());
         let config = config(&server.address());
         let tasks = EcsTasks::new(&config, "cluster".to_owned());
         let logs = CloudWatchLogs::new(&config, tasks, "group".to_owned());
-        assert_eq!(logs.page(&run(), Phase::Plan, Some("f/0")).await.unwrap(), page);
+        assert_eq!(logs.page(&run(), Phase::Plan, Some(from)).await.unwrap(), page);
         let request = server.seen().pop().unwrap().json();
-        let expected = json!({"logGroupName": "group", "logStreamName": "runner/runner/a", "startFromHead": true,
-            "nextToken": "f/0"});
+        let mut expected = json!({"logGroupName": "group", "logStreamName": "runner/runner/a", "startFromHead": true});
+        if let Some(token) = token {
+            expected["nextToken"] = json!(token);
+        }
         assert_eq!(request, expected);
     }
 }

@@ -17,7 +17,6 @@ use crate::config::task_size::TaskSize;
 use crate::config::{SpecError, plain, require, slack_id};
 use crate::ids::{DocumentId, WorkspaceId};
 use crate::plan::setup::is_folder_name;
-use crate::protocol::ahead::LONGEST_WAIT;
 use crate::schema;
 use crate::types::Phase;
 
@@ -30,6 +29,8 @@ pub const LONGEST_REVIEW_POLICY: usize = 8000;
 
 /// The maximum duration of a phase, in minutes.
 const LONGEST_PHASE: u16 = 720;
+/// The most minutes that a task waits for the order of its apply.
+pub const LONGEST_WAIT: u16 = 60;
 /// How long the state machine lets every task exist, in seconds.
 const SHORTEST_TASK: u32 = 3600;
 /// How much longer than its phase a task may exist, in seconds.

@@ -8,9 +8,6 @@ use crate::types::Phase;
 /// What such a task has in the place of its phase. Older runners refuse it, and so cannot take an order without the handover.
 pub const AHEAD: &str = "ahead";
 
-/// The longest wait, in minutes.
-pub const LONGEST_WAIT: u16 = 60;
-
 /// The handover if the waiting task has taken the order.
 pub const TAKEN: &[u8] = b"taken";
 /// The handover if no waiting task can take the order any more.
