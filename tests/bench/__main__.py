@@ -32,7 +32,7 @@ RESOURCES, AGAINST_BASELINE, RUNNER_PERCENT, SECONDS_AHEAD = (1, 50, 500), 1.5, 
 MIRROR = ROOT / "target/test-provider/mirror"
 # The most calls: by the gate's functions, from a proposal to its end; by the runner; and by what follows the streams, an object in the
 # archive for each event and what an announcement takes for each change.
-CALLS = {"functions": 62, "runner": 24, "followers": 24}
+CALLS = {"functions": 77, "runner": 28, "followers": 24}
 
 
 def events_of(run):

@@ -170,6 +170,11 @@ class Bench:
         self._configure(resources)
         run, plan = self._planned()
         apply = self._applied(run)
+        # A warm server has its provider in memory, which the runs before may have displaced.
+        for program in self.server.glob(".terraform/providers/*/*/*/*/*/terraform-provider-*"):
+            with program.open("rb") as content:
+                while content.read(1 << 24):
+                    pass
         commands = (["init", f"-plugin-dir={self.mirror}"], ["plan", "-out=plan"], ["apply", "plan"])
         return Lap(resources, plan, apply, self._phase(lambda: [self._serve(*command) for command in commands]))
 

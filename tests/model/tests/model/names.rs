@@ -22,7 +22,7 @@ fn the_execution_is_in_the_states_of_the_state_machine() {
     let named = |line: &str| line.strip_prefix("    \"")?.split_once("\": {").map(|(name, _)| name.to_owned());
     let mut states: BTreeSet<String> = machine.lines().filter_map(named).collect();
     // Choices take no time and call nobody: in the model the step before tells where it goes on.
-    for choice in ["HasChanges", "Route", "Verdict"] {
+    for choice in ["HasChanges", "IsInShadow", "Route", "Verdict"] {
         assert!(states.remove(choice), "the state machine has no `{choice}` any more");
     }
     // Nobody waits for this review, and it changes no run.
