@@ -87,7 +87,10 @@ def asked(definition):
         # With functions that do not know it, a refusal of ECS ends the run, as it does in their release.
         if "capacity" in payload:
             continue
-        routed = [name for rule in (*state.get("Catch", []), *state.get("Retry", [])) for name in rule["ErrorEquals"]]
+        # Older functions start no task ahead, so their executions never meet `TakenAhead`, nor wait for such a task.
+        if "token" in payload and function_name(arguments["FunctionName"]) == "conclude":
+            continue
+        routed = [name for rule in (*state.get("Catch", []), *state.get("Retry", [])) for name in rule["ErrorEquals"] if name != "TakenAhead"]
         one = Asked(frozenset(payload if isinstance(payload, dict) else _SENT.findall(payload)), frozenset(_ANSWERED.findall(json.dumps(state))),
                     frozenset(name for name in routed if not name.startswith(_NOT_OURS)))
         name = function_name(arguments["FunctionName"])
