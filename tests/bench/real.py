@@ -30,7 +30,7 @@ resource "aws_cloudwatch_log_group" "all" {{
   name  = "/{owner}/${{count.index}}"
 }}
 """
-# Stands for a program, and notes its name, its beginning, and the processor time of all that it has started. `times` starts no process.
+# Wraps a program, and notes its name, its beginning, and the processor time of all that it has started. `times` starts no process.
 NOTED = """#!/bin/bash
 begun=$EPOCHREALTIME
 {prelude}

@@ -1,6 +1,6 @@
-//! The task of an apply that was started ahead: who answers the order, and when the task stops waiting.
+//! The task of an apply that was started ahead: the handover of the order, and the end of the wait.
 //!
-//! Nobody stops a waiting task, because it may just have taken the order. It ends by itself when it finds the handover closed.
+//! A waiting task is never stopped, because it may just have taken the order. It ends by itself when it finds the handover closed.
 
 use std::time::Duration;
 

@@ -1,6 +1,6 @@
 //! Generates plan documents that are hard for the masking: thousands of small instances, each with marked values.
 //!
-//! Four of seven instances change. Keys are not sorted, and each value stands in the state and in the configuration too. The same
+//! Four of seven instances change. Keys are not sorted, and each value is in the state and in the configuration too. The same
 //! size gives the same bytes.
 
 use std::fmt::Write as _;

@@ -76,7 +76,7 @@ fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
     let mut child = command.spawn().map_err(|error| format!("{program}: {error}"))?;
     let mut output = child.stdout.take().ok_or("a process without output")?;
     let (mut bytes, mut buffer) = (0.0, vec![0; 1 << 16]);
-    // The kernel tells the peak only while the process lives. An output that is larger than the pipe keeps it alive.
+    // The kernel reports the peak only while the process lives. An output that is larger than the pipe keeps it alive.
     while output.read(&mut buffer)? > 0 {
         bytes = resident(&child.id().to_string(), "VmHWM").unwrap_or(bytes);
     }
