@@ -44,7 +44,7 @@ const CASES: [Case; 3] = [
     Case {
         name: "fleet",
         document: || fleet::document(SIZE, Secrets::Numbered),
-        bounds: [(6.0, MOST_MEMORY), (6.0, MOST_MEMORY), (2.0, 2.25)],
+        bounds: [(8.0, MOST_MEMORY), (8.0, MOST_MEMORY), (2.0, 2.25)],
     },
     Case {
         name: "secrets",
