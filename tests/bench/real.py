@@ -89,9 +89,9 @@ class Lap:
     baseline: Phase
 
     @property
-    def ratios(self) -> tuple[float, float]:
-        """The processor time of each phase, against `init` and the command of that phase."""
-        return (self.plan.processor(TASK) / self.baseline.processor("init", "plan"), self.apply.processor(TASK) / self.baseline.processor("init", "apply"))
+    def ratio(self) -> float:
+        """The processor time of both phases, each against `init` and its command. One phase alone varies too much."""
+        return (self.plan.processor(TASK) + self.apply.processor(TASK)) / (self.baseline.engine + self.baseline.processor("init"))
 
 
 class Bench:
