@@ -19,7 +19,7 @@ from local import deploy
 from local.slack import CHANNEL, Slack
 from local.stack import REGION, Stack
 
-PROVIDER = 'terraform {\n  required_providers {\n    sample = {\n      source = "plangate/sample"\n    }\n  }\n}\n\n'
+PROVIDER = 'terraform {\n  required_providers {\n    sample = {\n      source = "registry.terraform.io/plangate/sample"\n    }\n  }\n}\n\n'
 
 
 @pytest.fixture
