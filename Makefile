@@ -163,7 +163,7 @@ fmt: ## format the Rust code
 .PHONY: bench
 bench: bench-core bench-growth bench-run bench-page ## run all benchmarks: the decision core, large control planes, the cost of a run, and the page
 
-BENCH_CORE := cargo bench --locked --quiet --package plangate-core --bench core --
+BENCH_CORE := cargo bench --locked --quiet --package plangate-records --bench core --
 
 .PHONY: bench-core
 bench-core: setup ## measure the decision core on documents of 5 to 200 MB and on audits, and the release program against jq; check their limits

@@ -63,7 +63,7 @@ def reasons(code: Json) -> str:
 
     findings = [(reason, meaning, f"`{setting}`" if setting else "none") for reason, meaning, setting in coded("findings")]
     return page(
-        "Reasons", "the lists of codes in shared/core and shared/wire", "The codes are stable. A release can add new ones.",
+        "Reasons", "the lists of codes in shared/records, shared/guardrails and shared/wire", "The codes are stable. A release can add new ones.",
         "## Refusals", prose("Why the API refused a request: `error.reason`. See docs/guides/api.md#refusals."),
         table(["reason", "status", "when", "what to do next"], coded("refusals")),
         "## Failures", "Why a run failed: `failure.reason` in its record.",
@@ -81,4 +81,4 @@ def metrics(published: Json) -> str:
     rows = [(f"`{each['name']}`", each["unit"], dimension(each["by"]), each["meaning"]) for each in published["metrics"]]
     introduction = (f"The namespace is `{published['namespace']}`, and each metric has the dimension `{published['gate']}`. "
                     "See docs/operate/monitoring.md#metrics.")
-    return page("Metrics", "shared/core/src/audit/measure.rs", prose(introduction), table(["metric", "unit", "second dimension", "meaning"], rows))
+    return page("Metrics", "shared/records/src/audit/measure.rs", prose(introduction), table(["metric", "unit", "second dimension", "meaning"], rows))

@@ -10,7 +10,7 @@ Then, here:
 
     .venv/bin/python -m tests.access_classes schema.json versions.json
 
-Replace each `?` with a class. shared/core/src/guardrails/access/table/classes.rs explains the classes, and its test fails until no `?` is left. Types that a
+Replace each `?` with a class. shared/guardrails/src/access/table/classes.rs explains the classes, and its test fails until no `?` is left. Types that a
 newer version of the provider no longer has stay, because configurations may use an older version.
 """
 
@@ -19,7 +19,7 @@ import pathlib
 import sys
 from typing import Any
 
-FILES = pathlib.Path(__file__).resolve().parents[1] / "shared/core/src/guardrails/access/table/classes"
+FILES = pathlib.Path(__file__).resolve().parents[1] / "shared/guardrails/src/access/table/classes"
 
 
 def merged(text: str, types: set[str], version: str) -> str:

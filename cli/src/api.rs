@@ -14,9 +14,9 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, SystemTime};
 
 use http::{Method, Uri};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::receipt::PhaseFailure;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_wire::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

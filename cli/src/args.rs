@@ -27,7 +27,7 @@ pub(crate) mod values;
 use std::path::PathBuf;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 
 use self::approvers::ApproversCommand;
 use self::audit::Audit;

@@ -19,10 +19,10 @@ mod signed_approvals;
 mod signed_receipts;
 pub(crate) mod verify;
 
-use plangate_core::audit::{AuditEvent, ChainHead, EventKind};
-use plangate_core::run::approvers::in_words;
-use plangate_core::run::{Actor, Choice, DecisionRecord, Surface};
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{AuditEvent, ChainHead, EventKind};
+use plangate_records::run::approvers::in_words;
+use plangate_records::run::{Actor, Choice, DecisionRecord, Surface};
 use plangate_wire::EventView;
 use serde::Serialize;
 

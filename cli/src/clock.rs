@@ -2,7 +2,7 @@
 
 use std::time::SystemTime;
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 
 use crate::error::CliError;
 

@@ -3,9 +3,9 @@
 use std::io;
 
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
+use plangate_base::digest::Digest;
 use plangate_bundle::BundleError;
-use plangate_core::audit::ChainError;
-use plangate_core::digest::Digest;
+use plangate_records::audit::ChainError;
 use plangate_wire::{ApiErrorBody, Reason};
 
 use crate::exit::Exit;
@@ -132,7 +132,7 @@ pub(crate) enum CliError {
     )]
     ChainCut {
         /// The status in the record.
-        status: plangate_core::run::lifecycle::Status,
+        status: plangate_records::run::lifecycle::Status,
     },
     /// A file of the user has invalid content.
     #[error("`{path}`: {detail}")]

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 
 /// An exit code. The numbers are stable, and [`HELP`] documents them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,11 +1,11 @@
 //! Formats values for people: times, sizes, tables, and text of unknown origin, whose control characters are escaped.
 
 use jiff::tz::TimeZone;
-pub(crate) use plangate_core::display::{inert, inert_line, moment_utc};
-use plangate_core::plan::provider_target::ProviderTarget;
-use plangate_core::review::verdict::Remark;
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+pub(crate) use plangate_base::display::{inert, inert_line, moment_utc};
+use plangate_base::time::Timestamp;
+use plangate_plan::provider_target::ProviderTarget;
+use plangate_records::review::verdict::Remark;
+use plangate_records::run::Actor;
 use plangate_wire::{FreezeScope, FreezeView};
 
 /// A date and time in the reader's time zone, with the name of the zone: `2026-11-30 06:00:00 CET`.

@@ -2,11 +2,10 @@
 
 use clap::CommandFactory as _;
 use plangate_approval::{ApproversList, ApproversParameter, Statement};
-use plangate_core::audit::measure::{GATE, Metric, NAMESPACE};
-use plangate_core::failure::FailureReason;
-use plangate_core::guardrails;
-use plangate_core::review::Cause;
-use plangate_core::schema::catalog::{Catalog, Side};
+use plangate_base::schema::catalog::{Catalog, Side};
+use plangate_records::audit::measure::{GATE, Metric, NAMESPACE};
+use plangate_records::failure::FailureReason;
+use plangate_records::review::Cause;
 use plangate_wire::{Reason, published_files};
 use serde_json::{Value, json};
 
@@ -29,7 +28,7 @@ pub(crate) fn print(console: &Console) -> Result<Exit, CliError> {
         "command": command(&program),
         "refusals": rows(Reason::ALL, |each| json!([each, each.status(), each.meaning(), each.next_step()])),
         "failures": rows(FailureReason::ALL, |each| json!([each, each.meaning(), each.next_step()])),
-        "findings": rows(guardrails::Reason::ALL, |each| json!([each, each.meaning(), each.setting()])),
+        "findings": rows(plangate_guardrails::Reason::ALL, |each| json!([each, each.meaning(), each.setting()])),
         "causes": rows(Cause::ALL, |each| json!([each, each.meaning()])),
         "metrics": { "namespace": NAMESPACE, "gate": GATE, "metrics": rows(Metric::ALL, metric) },
     }))?;

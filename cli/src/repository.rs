@@ -8,7 +8,7 @@ pub(crate) mod settings;
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{Limits, Source, Value};
-use plangate_core::config::repository::{Assignment, RepositorySettings, plain};
+use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
 
 use crate::error::CliError;
 use crate::repository::settings::SettingsFile;

@@ -5,9 +5,9 @@ mod order;
 
 use std::path::Path;
 
-use plangate_core::config::grant::Action;
-use plangate_core::run::lifecycle::Status;
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
+use plangate_records::config::grant::Action;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer};
 use serde::Serialize;
 

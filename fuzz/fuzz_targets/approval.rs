@@ -8,7 +8,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use libfuzzer_sys::fuzz_target;
 use plangate_approval::{ApproverKey, Approvers, ApproversSummary, Expected, PublicKey, SignedApproval, Statement};
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 
 static APPROVERS: LazyLock<Approvers> = LazyLock::new(|| {
     let keys = [

@@ -3,11 +3,11 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use plangate_core::overview::{Overview, TextStyle};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::guardrails::{GuardContext, Guardrails};
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::projection::{Projection, ProjectionView, Redactions};
+use plangate_overview::{Overview, TextStyle};
+use plangate_plan::document::PlanDocument;
+use plangate_guardrails::{GuardContext, Guardrails};
+use plangate_guardrails::policy::Policy;
+use plangate_plan::projection::{Projection, ProjectionView, Redactions};
 use serde_json::Value;
 
 fuzz_target!(|bytes: &[u8]| {

@@ -20,9 +20,9 @@ use aws_sdk_s3::types::ServerSideEncryption;
 use aws_smithy_http_client::tls;
 use base64::Engine as _;
 use plangate_aws::{KMS, Service};
-use plangate_core::digest::Digest;
-use plangate_core::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
-use plangate_core::protocol::receipt_keys::RECEIPT_SIGNATURE;
+use plangate_base::digest::Digest;
+use plangate_records::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
+use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
 use tokio::runtime::{Builder, Handle};
 
 use crate::cloud::{Cloud, Fetched, Place, Protection, Put, Secret, Session, Token};

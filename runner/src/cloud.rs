@@ -6,8 +6,8 @@ use std::io::Read;
 use std::path::Path;
 use std::time::SystemTime;
 
-use plangate_core::digest::Digest;
-use plangate_core::types::StoredObject;
+use plangate_base::digest::Digest;
+use plangate_base::types::StoredObject;
 
 use crate::error::{Result, RunnerError, io};
 use crate::stop::Stop;

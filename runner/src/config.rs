@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use plangate_core::config::workspace::{Engine, EngineName};
-use plangate_core::untrusted;
+use plangate_base::untrusted;
+use plangate_records::config::workspace::{Engine, EngineName};
 use serde::Deserialize;
 
 use crate::error::{Result, RunnerError};
 
 const CONFIG_LIMIT: usize = 256 * 1024;
 
-plangate_core::schema_tag!(pub ConfigSchema = "plangate.runner.v1");
+plangate_base::schema_tag!(pub ConfigSchema = "plangate.runner.v1");
 
 /// Everything that does not come from the work order.
 #[derive(Debug, Clone, Deserialize)]

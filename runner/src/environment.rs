@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use plangate_core::config::workspace::LONGEST_WAIT;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::ahead::AHEAD;
-use plangate_core::record_format::RecordFormat;
-use plangate_core::types::Phase;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::RecordFormat;
+use plangate_base::types::Phase;
+use plangate_records::config::workspace::LONGEST_WAIT;
+use plangate_records::protocol::ahead::AHEAD;
 
 use crate::error::{Result, RunnerError};
 

@@ -2,10 +2,10 @@
 
 use std::fmt::Display;
 
+use plangate_base::untrusted::UntrustedError;
 use plangate_bundle::BundleError;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::untrusted::UntrustedError;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
 
 /// The runner's one error.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -25,7 +25,7 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 use ring::rand::{SecureRandom, SystemRandom};
 use rustix::fs::Mode;
 use rustix::process::DumpableBehavior;

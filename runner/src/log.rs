@@ -7,8 +7,8 @@ pub(crate) mod printed;
 use std::io::Write;
 use std::path::Path;
 
-use plangate_core::projection::SensitiveText;
-use plangate_core::protocol::log_parts::MAX_PARTS;
+use plangate_plan::projection::SensitiveText;
+use plangate_records::protocol::log_parts::MAX_PARTS;
 
 use crate::cloud::Secret;
 use crate::error::Result;
@@ -175,8 +175,8 @@ impl Log {
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::digest::Digest;
-    use plangate_core::protocol::log_parts::next_part_line;
+    use plangate_base::digest::Digest;
+    use plangate_records::protocol::log_parts::next_part_line;
 
     use super::*;
 

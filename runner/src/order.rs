@@ -1,13 +1,13 @@
 //! Reading the work order: for an apply first its signature, then whether it is for this task and still valid.
 
 use base64::Engine as _;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::keys::{order_key, signatures_key};
-use plangate_core::protocol::order::{ORDER_LIMIT, SignatureAlgorithm, Signatures, WorkOrder};
-use plangate_core::protocol::public_key::p256_point;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{order_key, signatures_key};
+use plangate_records::protocol::order::{ORDER_LIMIT, SignatureAlgorithm, Signatures, WorkOrder};
+use plangate_records::protocol::public_key::p256_point;
 use ring::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 
 use crate::cloud::{Cloud, Place};

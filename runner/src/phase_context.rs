@@ -2,11 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::order::WorkOrder;
-use plangate_core::protocol::receipt::OrphanedLock;
-use plangate_core::time::Timestamp;
-use plangate_core::types::{LockFile, Phase};
+use plangate_base::time::Timestamp;
+use plangate_base::types::{LockFile, Phase};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::WorkOrder;
+use plangate_records::protocol::receipt::OrphanedLock;
 
 use crate::cloud::Cloud;
 use crate::config::{Config, EngineUser};

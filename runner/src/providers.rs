@@ -10,9 +10,9 @@ pub(crate) mod package_hash;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use plangate_base::digest::Digest;
 use plangate_bundle::{Dialect, LockFile};
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
+use plangate_records::failure::FailureReason;
 
 use crate::error::{Result, RunnerError};
 use crate::providers::package_hash::{h1, hash_package};

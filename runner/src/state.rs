@@ -2,11 +2,11 @@
 
 use std::io::{Cursor, Read};
 
-use plangate_core::config::workspace::StateLocation;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::OrphanedLock;
-use plangate_core::state::StateIdentity;
+use plangate_base::digest::Digest;
+use plangate_records::config::workspace::StateLocation;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::OrphanedLock;
+use plangate_records::state::StateIdentity;
 use serde::Deserialize;
 
 use crate::cloud::{Cloud, Place};

@@ -7,18 +7,18 @@ pub(crate) mod receipt_signature;
 use std::io::Write;
 use std::time::{Duration, Instant};
 
-use plangate_core::config::workspace::{Engine, EngineName};
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::keys::{log_part_key, receipt_key};
-use plangate_core::protocol::log_parts::next_part_line;
-use plangate_core::protocol::order::{Roles, WorkOrder};
-use plangate_core::protocol::receipt::{
+use plangate_base::digest::Digest;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase, StoredObject};
+use plangate_records::config::workspace::{Engine, EngineName};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{log_part_key, receipt_key};
+use plangate_records::protocol::log_parts::next_part_line;
+use plangate_records::protocol::order::{Roles, WorkOrder};
+use plangate_records::protocol::receipt::{
     Applied, Isolation, Planned, RECEIPT_LIMIT, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
 };
-use plangate_core::record_format::Feature;
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase, StoredObject};
 
 use crate::cloud::{Cloud, Place, Protection, store, store_receipt};
 use crate::config::{Config, EngineUser};

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::workspace::{EngineName, SecretReference, Variants};
-use plangate_core::guardrails::toggles::ReassemblyRules;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::purpose::CommitId;
-use plangate_core::suggestion::nearest;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::CommitId;
+use plangate_base::suggestion::nearest;
+use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::workspace::{EngineName, SecretReference, Variants};
 use plangate_wire::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
 
 use crate::api::Api;

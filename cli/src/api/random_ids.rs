@@ -1,6 +1,6 @@
 //! Random ids for requests and workspaces.
 
-use plangate_core::ids::{RequestId, WorkspaceId};
+use plangate_base::ids::{RequestId, WorkspaceId};
 use ring::rand::{SecureRandom as _, SystemRandom};
 
 use crate::error::CliError;

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use plangate_approval::SignedApproval;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::overview::Overview;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_overview::Overview;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
 
 use crate::api::Api;

@@ -5,9 +5,9 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use plangate_approval::{Approvers, ApproversError, ApproversList, ApproversParameter, ListProblem};
-use plangate_core::ids::WorkspaceId;
-use plangate_core::protocol::keys::approvers_parameter;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_records::protocol::keys::approvers_parameter;
 
 use crate::api::parameters::{self, AT_ONCE};
 use crate::error::CliError;

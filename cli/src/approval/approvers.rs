@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use plangate_approval::{APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, ApproversSummary, next_version};
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::protocol::keys::approvers_parameter;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_records::protocol::keys::approvers_parameter;
 use serde::Serialize;
 
 use crate::api::credentials;

@@ -1,8 +1,8 @@
 //! Sends the decision on a run.
 
 use http::Method;
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
+use plangate_base::ids::RunId;
+use plangate_records::run::Choice;
 use plangate_wire::{DecisionAnswer, DecisionRequest};
 
 use crate::api::{Api, RetryPolicy};

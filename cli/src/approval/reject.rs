@@ -1,6 +1,6 @@
 //! `plangate reject`
 
-use plangate_core::run::Choice;
+use plangate_records::run::Choice;
 use plangate_wire::DecisionRequest;
 
 use crate::api::Api;

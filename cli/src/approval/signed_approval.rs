@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use plangate_approval::{APPROVAL_NAMESPACE, Approvers, Expected, SignedApproval, Statement};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::approval::ssh_key;

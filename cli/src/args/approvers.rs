@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use clap::{Args, Subcommand};
 use plangate_approval::{KeyError, PublicKey};
-use plangate_core::ids::{Person, WorkspaceId};
+use plangate_base::ids::{Person, WorkspaceId};
 
 use super::propose::person;
 use crate::files::text_file::read_text;

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::RunId;
-use plangate_core::pattern::Pattern;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::RunId;
+use plangate_base::pattern::Pattern;
+use plangate_base::time::Timestamp;
+use plangate_records::config::grant::Action;
 
 use super::moment::{Period, first_moment, last_moment, period};
 use super::run::RunName;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_base::ids::{RunId, WorkspaceId};
 
 /// Commands to plan and apply by hand while plangate does not work. They need neither network nor API.
 #[derive(Debug, Subcommand)]

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{ChangeId, Person};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{ChangeId, Person};
+use plangate_records::config::DocumentKind;
 
 use super::documents::document_kind;
 use super::propose::person;

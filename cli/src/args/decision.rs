@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 
 use super::follow::interval;
 use super::run::RunName;

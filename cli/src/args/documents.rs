@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 
 use super::run::RunName;
 

@@ -2,7 +2,7 @@
 
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 
 /// The first second that `text` names. A day is one in UTC, as all times of the audit.
 pub(super) fn first_moment(text: &str) -> Result<Timestamp, String> {

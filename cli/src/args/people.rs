@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use plangate_core::config::principal::{IamMatch, SINGLE_SIGN_ON};
-use plangate_core::ids::Person;
+use plangate_base::ids::Person;
+use plangate_records::config::principal::{IamMatch, SINGLE_SIGN_ON};
 
 use super::propose::person;
 

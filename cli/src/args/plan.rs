@@ -1,7 +1,7 @@
 //! How a proposal wants its plan to be made.
 
 use clap::Args;
-use plangate_core::types::PlanOptions;
+use plangate_base::types::PlanOptions;
 
 use crate::error::CliError;
 

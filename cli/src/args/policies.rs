@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 
 use super::documents::DocumentCommand;
 use super::moment::first_moment;

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use plangate_core::ids::Person;
-use plangate_core::purpose::Message;
-use plangate_core::run::Origin;
+use plangate_base::ids::Person;
+use plangate_base::purpose::Message;
+use plangate_records::run::Origin;
 
 use super::follow::Follow;
 use super::plan::PlanArguments;

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use plangate_core::ids::Person;
-use plangate_core::purpose::Message;
+use plangate_base::ids::Person;
+use plangate_base::purpose::Message;
 
 use super::follow::Follow;
 use super::propose::person;

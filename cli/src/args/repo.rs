@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
-use plangate_core::ids::Person;
-use plangate_core::run::purpose::PullRequest;
+use plangate_base::ids::Person;
+use plangate_base::purpose::PullRequest;
 
 use super::follow::interval;
 use super::propose::person;

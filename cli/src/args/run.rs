@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use plangate_core::ids::RunId;
+use plangate_base::ids::RunId;
 
 /// The length of a run id without `run-`.
 const LENGTH: usize = 26;

@@ -2,7 +2,7 @@
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser as _};
 use clap::{Args, ValueEnum};
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 
 use super::follow::interval;
 use super::run::RunName;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use plangate_core::overview::Effect;
+use plangate_overview::Effect;
 
 use super::run::RunName;
 

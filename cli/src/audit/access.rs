@@ -1,8 +1,8 @@
 //! `plangate audit access`: the rights of people on a day or at a time, from the events alone (`R45`, `R52`).
 
-use plangate_core::audit::Chain;
-use plangate_core::config::DocumentKind;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::Chain;
+use plangate_records::config::DocumentKind;
 use serde::Serialize;
 
 use super::chains::{Chains, warn_of_broken, with_export};

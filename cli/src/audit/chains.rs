@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_core::audit::history::TableEvent;
-use plangate_core::audit::{self, AuditEvent, Chain, ChainHead};
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
+use plangate_records::audit::history::TableEvent;
+use plangate_records::audit::{self, AuditEvent, Chain, ChainHead};
 
 use super::export::export_table;
 use super::export_folder::ExportFolder;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::audit::{AuditEvent, Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::purpose::{CommitId, Message, PullRequestId};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, Message, PullRequestId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use serde::Serialize;
 
 use super::chains::Chains;

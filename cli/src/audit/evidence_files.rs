@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::audit::Chain;
-use plangate_core::audit::history::{Fault, Finding, Source};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
 use plangate_page::evidence::Facts;
+use plangate_records::audit::Chain;
+use plangate_records::audit::history::{Fault, Finding, Source};
 use serde::{Deserialize, Serialize};
 
 use super::chains::Chains;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::audit::{AuditEvent, EventKind};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::overview::{self, Overview};
-use plangate_core::projection::ProjectionView;
-use plangate_core::run::DecisionRecord;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_overview::Overview;
 use plangate_page::evidence::{Evidence, Facts, Section};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::{AuditEvent, EventKind};
+use plangate_records::config::grant::Action;
+use plangate_records::run::DecisionRecord;
 
 use super::decisions::RunFacts;
 use super::ledgers::Ledgers;
@@ -112,8 +112,9 @@ impl RunEvidence<'_> {
             let EventKind::GuardrailsEvaluated { outcome, .. } = &event.what else { continue };
             notices
                 .extend(old_masking::is_affected(outcome).then(|| format!("This run was {}.", old_masking::WARNING)));
-            let numbered =
-                (1..).zip(&outcome.findings).map(|(number, one)| (format!("{number}"), overview::finding(one)));
+            let numbered = (1..)
+                .zip(&outcome.findings)
+                .map(|(number, one)| (format!("{number}"), plangate_overview::finding(one)));
             let heading = format!("Findings: {}", outcome.findings_total);
             sections.extend((outcome.findings_total > 0).then(|| Section {
                 heading,

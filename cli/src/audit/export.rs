@@ -7,11 +7,11 @@
 use std::collections::{BTreeMap, HashMap};
 
 use aws_sdk_dynamodb::types::AttributeValue;
-use plangate_core::audit::archive::{
+use plangate_records::audit::archive::{
     EVENTS, TAMPERING, WITNESSES, parse_event_key, parse_place, parse_witness_key, place_key,
 };
-use plangate_core::audit::history::{ArchivedEvent, TableEvent};
-use plangate_core::audit::{AuditEvent, Chain, ChainHead, EVENT_LIMIT, EventKind, witness};
+use plangate_records::audit::history::{ArchivedEvent, TableEvent};
+use plangate_records::audit::{AuditEvent, Chain, ChainHead, EVENT_LIMIT, EventKind, witness};
 
 use super::export_folder::{
     ExportFolder, ExportSchema, Head, NoticedRecord, PreviousExport, Store, StrayEntry, Summary, Version,
@@ -502,7 +502,7 @@ mod tests {
             serde_json::from_str(include_str!("../../../docs/schemas/examples/audit-event.v1.json")).unwrap();
         let mut event = examples.into_iter().find(|event| event["what"]["type"] == "guardrails-evaluated").unwrap();
         let chain: Chain = serde_json::from_value(event["chain"].clone()).unwrap();
-        let today = plangate_core::guardrails::Guardrails::rule_set().version;
+        let today = plangate_guardrails::Guardrails::rule_set().version;
         for (version, warns) in [("3", false), ("6", true), (today, false)] {
             let place = tempfile::tempdir().unwrap();
             let folder = ExportFolder::create(&place.path().join("export")).unwrap();

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::audit::{AuditEvent, Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
+use plangate_records::config::DocumentKind;
 use serde_json::Value;
 
 use super::chains::Chains;

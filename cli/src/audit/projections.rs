@@ -1,9 +1,9 @@
 //! The projections of runs for auditors: from the folder of an export, or else from the exchange bucket.
 
-use plangate_core::audit::{AuditEvent, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::keys::{former_projection_key, projection_key};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::audit::{AuditEvent, EventKind};
+use plangate_records::protocol::keys::{former_projection_key, projection_key};
 
 use super::export_folder::ExportFolder;
 use super::objects::{self, CONCURRENCY};

@@ -1,13 +1,13 @@
 //! Compares signed receipts with the events that the control plane has recorded from them.
 
-use plangate_core::audit::{AuditEvent, Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::receipt::{Applied, Planned, Receipt};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{ApplyRecord, FailedPlan, PlanRecord};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
+use plangate_records::protocol::receipt::{Applied, Planned, Receipt};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{ApplyRecord, FailedPlan, PlanRecord};
 
 use super::export_folder::ExportFolder;
 use crate::error::CliError;

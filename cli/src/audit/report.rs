@@ -1,10 +1,10 @@
 //! `plangate audit report`: all approvals and rejections, as a table for spreadsheets (`R45`, `R52`).
 
-use plangate_core::audit::Chain;
-use plangate_core::ids::RunId;
-use plangate_core::pattern::Pattern;
-use plangate_core::projection::ProjectionView;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::RunId;
+use plangate_base::pattern::Pattern;
+use plangate_base::time::Timestamp;
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::Chain;
 use serde::Serialize;
 
 use super::chains::{Chains, warn_of_broken, with_export};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::ids::WorkspaceId;
-use plangate_core::pattern::Pattern;
-use plangate_core::plan::actions::Actions;
-use plangate_core::plan::value::Value;
-use plangate_core::projection::{ProjectionView, ResourceChange, Shown};
+use plangate_base::ids::WorkspaceId;
+use plangate_base::pattern::Pattern;
+use plangate_plan::actions::Actions;
+use plangate_plan::projection::{ProjectionView, ResourceChange, Shown};
+use plangate_plan::value::Value;
 
 /// The attributes by which people know an object.
 const IDENTIFYING: [&str; 5] = ["arn", "bucket", "id", "identifier", "name"];

@@ -4,12 +4,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, GrantSpec, Scope};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::ids::{DocumentId, Person};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{DocumentId, Person};
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::PrincipalSpec;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -6,14 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use plangate_approval::{Approvers, Expected, SignedApproval, Signer};
-use plangate_core::audit::history::{Fault, Finding, Source};
-use plangate_core::audit::{AuditEvent, Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::protocol::approvers::APPROVALS_LIMIT;
-use plangate_core::protocol::keys::approvals_key;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::history::{Fault, Finding, Source};
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
+use plangate_records::protocol::approvers::APPROVALS_LIMIT;
+use plangate_records::protocol::keys::approvals_key;
+use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::Serialize;
 

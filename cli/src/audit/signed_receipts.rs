@@ -5,16 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::audit::history::{Fault, Finding, Source};
-use plangate_core::audit::{AuditEvent, Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::keys::{receipt_key, receipt_keys_parameter, receipt_of_key};
-use plangate_core::protocol::public_key::p256_point;
-use plangate_core::protocol::receipt::{RECEIPT_LIMIT, Receipt};
-use plangate_core::protocol::receipt_keys::{RECEIPT_SIGNATURE, ReceiptKeys};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::audit::history::{Fault, Finding, Source};
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
+use plangate_records::protocol::keys::{receipt_key, receipt_keys_parameter, receipt_of_key};
+use plangate_records::protocol::public_key::p256_point;
+use plangate_records::protocol::receipt::{RECEIPT_LIMIT, Receipt};
+use plangate_records::protocol::receipt_keys::{RECEIPT_SIGNATURE, ReceiptKeys};
 use ring::signature::{ECDSA_P256_SHA256_ASN1, UnparsedPublicKey};
 
 use super::export_folder::{ExportFolder, RunReceipt, WorkspaceReceiptKeys};

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use plangate_core::audit::Chain;
-use plangate_core::audit::history::{Report, Verifier};
-use plangate_core::schema;
-use plangate_core::schema::catalog::{Catalog, Side};
+use plangate_base::schema;
+use plangate_base::schema::catalog::{Catalog, Side};
+use plangate_records::audit::Chain;
+use plangate_records::audit::history::{Report, Verifier};
 use schemars::JsonSchema;
 use serde::Serialize;
 

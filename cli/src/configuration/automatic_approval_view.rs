@@ -1,9 +1,9 @@
 //! What a workspace approves automatically, for people: the budget of the day, and the comparison of the reviewer with the approvers.
 
-use plangate_core::config::approval_budget::SpentBudget;
-use plangate_core::review::verdict::Judgement;
-use plangate_core::run::Choice;
-use plangate_core::run::shadow_review::{Difference, ShadowComparison};
+use plangate_records::config::approval_budget::SpentBudget;
+use plangate_records::review::verdict::Judgement;
+use plangate_records::run::Choice;
+use plangate_records::run::shadow_review::{Difference, ShadowComparison};
 use serde_json::Value;
 
 use crate::format::{count, inert, moment};

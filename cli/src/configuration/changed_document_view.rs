@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::Effect;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::Effect;
 use plangate_wire::{ChangedDocumentView, DocumentAction};
 use serde_json::Value;
 

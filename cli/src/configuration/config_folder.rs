@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentProblem, FolderDocument};
 use serde::Serialize;
 use serde_json::Value;

@@ -46,7 +46,7 @@ fn text(document: &FolderDocument) -> String {
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::config::DocumentKind;
+    use plangate_records::config::DocumentKind;
 
     use super::*;
 

@@ -1,8 +1,8 @@
 //! Configuration documents for people: one as YAML, which `put` and `edit` read, or many in a table.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::profile::ProfileUse;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::profile::ProfileUse;
 use plangate_wire::{Document, DocumentAnswer, FreezeScope, WorkspaceStatus};
 use serde_json::{Map, Value, json};
 

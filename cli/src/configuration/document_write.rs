@@ -1,7 +1,7 @@
 //! Writes a configuration document, and reports what became of it.
 
 use http::Method;
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentAnswer, DocumentPut};
 
 use crate::api::random_ids;

@@ -1,6 +1,6 @@
 //! Shows changes of the configuration that need a second person.
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 use plangate_wire::{ChangeStatus, ChangeView};
 
 use crate::configuration::changed_document_view::{changed_document, effects};

@@ -1,7 +1,7 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
-use plangate_core::run::state_tracker::ObservedState;
-use plangate_core::state::StateIdentity;
+use plangate_records::run::state_tracker::ObservedState;
+use plangate_records::state::StateIdentity;
 use plangate_wire::{ApplyHoursView, Document, DriftView, KnownView, LockView, SuggestedCommand};
 
 use crate::configuration::automatic_approval_view;

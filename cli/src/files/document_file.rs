@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::published_schema::{self, ScalarType, field_pointer};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::published_schema::{self, ScalarType, field_pointer};
 use plangate_wire::{FolderDocument, Reason};
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use plangate_bundle::encoding::GZIP;
-use plangate_core::plan::document::{DocumentError, PlanDocument};
+use plangate_plan::document::{DocumentError, PlanDocument};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;

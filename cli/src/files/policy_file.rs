@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::guardrails::policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy};
+use plangate_guardrails::policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy};
+use plangate_records::config::DocumentKind;
 
 use crate::error::CliError;
 use crate::files::document_file::{DocumentFile, FILE_LIMIT};

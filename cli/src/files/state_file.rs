@@ -2,7 +2,7 @@
 //! value.
 
 use plangate_bundle::encoding::without_mark;
-use plangate_core::config::plain;
+use plangate_records::config::plain;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::ordering::Graph;
 use plangate_bundle::{DEFAULT_WORKSPACE, Limits, Unlocated, configuration_folders};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::repository::Assignment;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::ordering::Graph;
-use plangate_core::state::StateIdentity;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::repository::Assignment;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::state::StateIdentity;
 use plangate_wire::KnownView;
 use serde::{Deserialize as _, Serialize};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::repository::{Assignment, Workspaces};
+use plangate_records::config::repository::{Assignment, Workspaces};
 use serde_json::json;
 
 use crate::error::CliError;

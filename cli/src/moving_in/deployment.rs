@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use plangate_core::config::workspace::{Engine, EngineName};
-use plangate_core::run::purpose::RepositoryName;
+use plangate_base::purpose::RepositoryName;
+use plangate_records::config::workspace::{Engine, EngineName};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

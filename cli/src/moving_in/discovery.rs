@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{DEFAULT_WORKSPACE, Unlocated};
-use plangate_core::config::repository::{self, Assignment};
+use plangate_records::config::repository::{self, Assignment};
 
 use super::location::LOCAL_WORKSPACES;
 use super::member::{Member, Setup};

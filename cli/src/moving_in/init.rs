@@ -7,12 +7,12 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::RepositoryName;
 use plangate_bundle::{
     Backend, DEFAULT_WORKSPACE, Git, Limits, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders,
 };
-use plangate_core::config::repository::Assignment;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::purpose::RepositoryName;
+use plangate_records::config::repository::Assignment;
 
 use super::assignments;
 use super::deployment::{Common, Deployment};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::ordering::{Graph, ordered};
+use plangate_base::ordering::{Graph, ordered};
 
 /// The workspaces of `graph` by layers. Each reads only workspaces of earlier layers, except in the cycles.
 #[derive(Debug, Default)]

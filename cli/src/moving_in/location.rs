@@ -2,7 +2,7 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use plangate_core::config::reads::RemoteState;
+use plangate_records::config::reads::RemoteState;
 use serde_json::Value;
 
 /// The location of a state that the root module in `folder` names. That of a file is its path from the top of the repository.

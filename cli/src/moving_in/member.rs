@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unit, Unlocated, Value};
-use plangate_core::config::repository::Assignment;
-use plangate_core::config::workspace::WorkspaceSpec;
+use plangate_records::config::repository::Assignment;
+use plangate_records::config::workspace::WorkspaceSpec;
 
 use super::location::location;
 use crate::error::CliError;

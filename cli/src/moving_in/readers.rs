@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::reads::RemoteState;
-use plangate_core::ordering::Graph;
+use plangate_base::ordering::Graph;
+use plangate_records::config::reads::RemoteState;
 use serde::Serialize;
 
 use super::location::location;

@@ -12,14 +12,14 @@ use std::fs::{DirBuilder, File};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, Limits, output_files, typed, unpack_verified};
-use plangate_core::config::aws_roles::GATE_PROFILE;
-use plangate_core::config::plain;
-use plangate_core::config::workspace::EngineName;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::protocol::keys::bundle_key;
-use plangate_core::protocol::order::{ORDER_LIMIT, WorkOrder};
-use plangate_core::types::Phase;
+use plangate_records::config::aws_roles::GATE_PROFILE;
+use plangate_records::config::plain;
+use plangate_records::config::workspace::EngineName;
+use plangate_records::protocol::keys::bundle_key;
+use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 

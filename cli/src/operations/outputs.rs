@@ -1,7 +1,7 @@
 //! `plangate output` and `plangate state list`: what the last apply of a workspace has published.
 
-use plangate_core::ids::WorkspaceId;
-use plangate_core::outputs::Outputs;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::Outputs;
 use plangate_wire::OutputsAnswer;
 use serde_json::{Value, json};
 

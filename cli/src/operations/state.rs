@@ -5,8 +5,8 @@ use aws_credential_types::provider::ProvideCredentials as _;
 use aws_sdk_s3::error::ProvideErrorMetadata as _;
 use aws_sdk_s3::primitives::ByteStream;
 use http::Method;
-use plangate_core::digest::Digest;
-use plangate_core::ids::WorkspaceId;
+use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
 use plangate_wire::{AdoptAnswer, AdoptRequest};
 
 use crate::api::configuration::{proposed_workspace, workspace_id};

@@ -1,7 +1,7 @@
 //! Labelled values in two columns, grouped under headings.
 
-use plangate_core::state::StateIdentity;
-use plangate_core::types::StoredObject;
+use plangate_base::types::StoredObject;
+use plangate_records::state::StateIdentity;
 
 use crate::format::{bytes, inert};
 use crate::output::style::{Paint, Tone};

@@ -1,6 +1,6 @@
 //! Colours of the output: other modules name what a text means, and this one decides how that looks.
 
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 
 /// What a piece of text means.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

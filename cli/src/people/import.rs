@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 use std::path::Path;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::{IamMatch, PrincipalSpec};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{DocumentId, Person};
-use plangate_core::suggestion::nearest;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{DocumentId, Person};
+use plangate_base::suggestion::nearest;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::{IamMatch, PrincipalSpec};
 use serde_json::{Value, json};
 
 use super::identity_store::{Group, IdentityStore, User};

@@ -1,10 +1,10 @@
 //! `plangate people remove`: takes all rights from a leaver.
 
 use http::Method;
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::ids::{Person, RunId};
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::{Person, RunId};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, DocumentAnswer, DocumentPut, Reason, WhoamiAnswer};
 use serde_json::{Value, json};
 

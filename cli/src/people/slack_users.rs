@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use http::Request;
-use plangate_core::config::principal::SlackMatch;
 use plangate_http::{Token, WorkstationClient, address};
+use plangate_records::config::principal::SlackMatch;
 use serde_json::Value;
 
 use crate::api::{ATTEMPTS, pause};

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 
 use include_dir::{Dir, include_dir};
-use plangate_core::conformance::CaseFiles;
+use plangate_conformance::CaseFiles;
 use plangate_rules::Sandbox;
 use serde::Serialize;
 

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
-use plangate_core::guardrails::policy::CustomRules;
-use plangate_core::guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
-use plangate_core::overview::{self, Judged};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::plan::provider_target::Setting;
-use plangate_core::projection::Projection;
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::approvers::{in_words, missing};
-use plangate_core::types::{FindingRecord, GuardrailRecord, RequiredApproval};
+use plangate_base::record_format::RecordFormat;
+use plangate_guardrails::policy::CustomRules;
+use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
+use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
+use plangate_overview::Judged;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::Projection;
+use plangate_plan::provider_target::Setting;
+use plangate_records::run::approvers::{in_words, missing};
 use plangate_rules::{Explanation, Sandbox};
 use serde::Serialize;
 
@@ -61,7 +61,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account: context.account.as_deref() };
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
-        let described = overview::by_gravity(&record.findings, &judged).into_iter().filter_map(|one| {
+        let described = plangate_overview::by_gravity(&record.findings, &judged).into_iter().filter_map(|one| {
             let description = one.description?;
             Some(Effect { finding: one.finding, text: description.text, grades: description.grades })
         });
@@ -74,7 +74,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
             required => format!("  needs approval by {}\n", in_words(&missing(required, std::iter::empty()))),
         };
         let outcome = console.paint.tone(Tone::Wait, "not eligible");
-        let findings: String = overview::explain_all(&record.findings, &judged)
+        let findings: String = plangate_overview::explain_all(&record.findings, &judged)
             .iter()
             .map(|one| format!("  {}\n", one.with_code()))
             .collect();

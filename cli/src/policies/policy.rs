@@ -5,8 +5,8 @@ mod trial;
 
 use std::path::Path;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::conformance::policy_tests;
+use plangate_conformance::policy_tests;
+use plangate_records::config::DocumentKind;
 use plangate_rules::Sandbox;
 use serde_json::json;
 

@@ -1,9 +1,9 @@
 //! `plangate project`
 
-use plangate_core::guardrails::providers;
-use plangate_core::overview::Overview;
-use plangate_core::projection::{Projection, Redactions, Rules};
+use plangate_guardrails::providers;
+use plangate_overview::Overview;
 use plangate_page::Page;
+use plangate_plan::projection::{Projection, Redactions, Rules};
 
 use crate::args::offline::Project;
 use crate::error::CliError;

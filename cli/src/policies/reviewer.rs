@@ -1,10 +1,10 @@
 //! `plangate reviewer`
 
 use http::Method;
-use plangate_core::projection::{Projection, Redactions};
-use plangate_core::review::Cause;
-use plangate_core::review::rules::{self, DEFAULT_RULES, default_rules};
-use plangate_core::review::verdict::{Judgement, Verdict};
+use plangate_plan::projection::{Projection, Redactions};
+use plangate_records::review::Cause;
+use plangate_records::review::rules::{self, DEFAULT_RULES, default_rules};
+use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_rules::{Explanation, Sandbox};
 use plangate_wire::ReviewerTest;
 use serde_json::json;

@@ -1,6 +1,6 @@
 //! `plangate bundle`
 
-use plangate_core::plan::setup::{CheckoutPaths, is_folder_name};
+use plangate_plan::setup::{CheckoutPaths, is_folder_name};
 use serde::Serialize;
 
 use crate::args::offline::BundleFolder;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use plangate_bundle::{
     Bundle, BundleError, CapturedModules, Dialect, Fetcher, Limits, Locker, Source, capture_modules, this_platform,
 };
-use plangate_core::config::workspace::EngineName;
-use plangate_core::plan::setup::CheckoutPaths;
+use plangate_plan::setup::CheckoutPaths;
+use plangate_records::config::workspace::EngineName;
 
 use crate::api::configuration::ProposedWorkspace;
 use crate::error::CliError;

@@ -1,11 +1,11 @@
 //! Creates a run: bundles a folder, uploads the bundle and proposes it.
 
 use http::Method;
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::Message;
+use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Bundle, Source};
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::run::Origin;
-use plangate_core::run::purpose::Message;
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_records::run::Origin;
 use plangate_wire::{BundleAnswer, BundleRequest, ProposeRequest, Reason, RunAnswer};
 
 use crate::api::configuration::ProposedWorkspace;

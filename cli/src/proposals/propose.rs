@@ -1,7 +1,7 @@
 //! `plangate propose` (`R4`)
 
-use plangate_core::run::purpose::Message;
-use plangate_core::types::Kind;
+use plangate_base::purpose::Message;
+use plangate_base::types::Kind;
 use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::Api;

@@ -3,9 +3,9 @@
 use std::io;
 use std::path::Path;
 
+use plangate_base::ids::WorkspaceId;
 use plangate_bundle::{Source, Value};
-use plangate_core::config::repository::Assignment;
-use plangate_core::ids::WorkspaceId;
+use plangate_records::config::repository::Assignment;
 
 use crate::api::Api;
 use crate::api::configuration;

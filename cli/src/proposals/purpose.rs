@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use plangate_core::run::purpose::{CommitId, Message, Purpose};
+use plangate_base::purpose::{CommitId, Message, Purpose};
 
 use crate::repository::ci::Job;
 use crate::repository::git::Checkout;

@@ -3,14 +3,15 @@
 mod changes;
 mod report;
 
+use plangate_base::ids::RunId;
+use plangate_base::purpose::Message;
+use plangate_base::types::Kind;
 use plangate_bundle::Limits;
-use plangate_core::guardrails::toggles::ReassemblyRules;
-use plangate_core::ids::RunId;
-use plangate_core::reassembly::{Chosen, Next, Pass, Stop, next};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::purpose::Message;
-use plangate_core::run::{Origin, Run};
-use plangate_core::types::{GuardrailRecord, Kind};
+use plangate_guardrails::reassembly::{Chosen, Next, Pass, Stop, next};
+use plangate_guardrails::record::GuardrailRecord;
+use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Origin, Run};
 use plangate_wire::RunView;
 
 use self::changes::ChangedFolder;

@@ -1,12 +1,12 @@
 //! `plangate rollback`, `drift undo` and `drift accept`. Each ends in an ordinary run, on which people decide.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::purpose::Message;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Origin, Run};
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::Message;
+use plangate_base::types::{Kind, PlanOptions};
+use plangate_records::config::DocumentKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Origin, Run};
 use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::Api;

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use plangate_base::outputs::Outputs;
+use plangate_base::types::Kind;
 use plangate_bundle::{BundleError, Dialect, Limits, Source, Terragrunt, Unit};
-use plangate_core::outputs::Outputs;
-use plangate_core::types::Kind;
 use plangate_wire::Reason;
 
 use crate::api::Api;

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use plangate_base::purpose::{CommitId, PullRequest};
 use plangate_bundle::Git;
 use plangate_bundle::SETTINGS_FILE_NAMES;
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::purpose::{CommitId, PullRequest};
+use plangate_records::pull_request::PullRequestId;
 use plangate_wire::{MOST_LISTED, Push};
 
 use crate::args::repo::RepoPlan;

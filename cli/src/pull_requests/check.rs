@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use plangate_bundle::{Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders, examine};
-use plangate_core::config::repository::{Assignment, Rule, plain};
+use plangate_records::config::repository::{Assignment, Rule, plain};
 use serde::Serialize;
 
 use super::order;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::repository::Assignment;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::ordering::{Graph, ordered};
+use plangate_base::ids::WorkspaceId;
+use plangate_base::ordering::{Graph, ordered};
+use plangate_records::config::repository::Assignment;
 
 use super::workspaces::RepositoryWorkspace;
 use crate::error::CliError;

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, Source};
-use plangate_core::config::repository::RepositorySettings;
-use plangate_core::run::Origin;
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_records::config::repository::RepositorySettings;
+use plangate_records::run::Origin;
 use plangate_wire::{ProposeRequest, RunView};
 
 use super::change::Changeset;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use http::Method;
-use plangate_core::run::purpose::Label;
+use plangate_base::purpose::Label;
 use plangate_wire::{
     MOST_LISTED, MOST_WORKSPACES, PullRequestAnswer, PullRequestReport, Reason, ReportedResult, ReportedWorkspace,
     RunView,

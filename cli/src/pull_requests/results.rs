@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::overview;
-use plangate_core::projection::ProjectionView;
-use plangate_core::run::lifecycle::Status;
+use plangate_plan::projection::ProjectionView;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 use serde::Serialize;
 
@@ -72,7 +71,7 @@ impl<'a> PlannedWorkspace<'a> {
             _ if self.is_deferred() => format!("planned after the apply of {}", self.earlier),
             (Status::Proposed, _) if !view.run.after.is_empty() => format!("waits for {}", self.earlier),
             (Status::Planned, Some(change)) => {
-                let summary = overview::summary(change);
+                let summary = plangate_overview::summary(change);
                 summary.trim_start_matches("Plan: ").trim_end_matches('.').to_owned()
             }
             (Status::NoChanges, _) => "no changes".to_owned(),

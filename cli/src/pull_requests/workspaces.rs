@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::RepositoryName;
 use plangate_bundle::{Limits, Source, UsageReader, configuration_folders};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::pull_requests::PullRequestRules;
-use plangate_core::config::repository::{Assignment, RepositorySettings, plain};
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::purpose::RepositoryName;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
 use plangate_wire::Document;
 
 use super::change::Changeset;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use plangate_core::run::purpose::{CommitId, Label, Message, PullRequest, Purpose};
+use plangate_base::purpose::{CommitId, Label, Message, PullRequest, Purpose};
 use serde::Deserialize;
 
 use crate::files::text_file::read_text;

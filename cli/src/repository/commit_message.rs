@@ -1,7 +1,7 @@
 //! Reads the title of a change from the message of its commit. The merge commits of GitHub, GitLab and Bitbucket have the title of the
 //! request below their subject, which only names branches.
 
-use plangate_core::run::purpose::{Message, PullRequest, RepositoryName};
+use plangate_base::purpose::{Message, PullRequest, RepositoryName};
 
 /// How the subjects of merge commits begin.
 const MERGES: [&str; 3] = ["Merge pull request #", "Merge branch '", "Merged in "];

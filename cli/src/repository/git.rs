@@ -6,8 +6,8 @@ use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt as _;
 use std::path::{Path, PathBuf};
 
+use plangate_base::purpose::{CommitId, Label, Purpose};
 use plangate_bundle::Git;
-use plangate_core::run::purpose::{CommitId, Label, Purpose};
 
 use crate::repository::commit_message::CommitMessage;
 

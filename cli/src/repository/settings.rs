@@ -5,7 +5,7 @@ use std::path::Path;
 
 use plangate_bundle::SETTINGS_FILE_NAMES;
 use plangate_bundle::encoding::to_utf8;
-use plangate_core::config::repository::RepositorySettings;
+use plangate_records::config::repository::RepositorySettings;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

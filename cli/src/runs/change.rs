@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
-use plangate_core::digest::Digest;
-use plangate_core::overview::{Content, Mark, Marks, Overview, TextStyle};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_overview::{Content, Mark, Marks, Overview, TextStyle};
 use plangate_page::Page;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::api::Api;

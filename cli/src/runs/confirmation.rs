@@ -1,6 +1,6 @@
 //! Whether an apply was confirmed, for people.
 
-use plangate_core::run::confirmation::ConfirmationResult;
+use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_wire::{ConfirmationView, RunView};
 
 use crate::format::count;

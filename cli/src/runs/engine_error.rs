@@ -1,7 +1,7 @@
 //! The engine's own account of a failed phase, from its log.
 
-use plangate_core::run::engine_log::{ApplyProgress, FirstError, failed_phase};
-use plangate_core::types::Phase;
+use plangate_base::types::Phase;
+use plangate_records::run::engine_log::{ApplyProgress, FirstError, failed_phase};
 use plangate_wire::{LogAnswer, RunView};
 
 use crate::api::Api;

@@ -1,10 +1,10 @@
 //! The facts of a decision about a run, for people.
 
+use plangate_base::time::Timestamp;
 pub(crate) use plangate_comment::findings;
-use plangate_core::overview::{self, Explained, Fact, Overview, Weight};
-use plangate_core::review::ReviewRecord;
-use plangate_core::review::verdict::Judgement;
-use plangate_core::time::Timestamp;
+use plangate_overview::{Explained, Fact, Overview, Weight};
+use plangate_records::review::ReviewRecord;
+use plangate_records::review::verdict::Judgement;
 use plangate_wire::RunView;
 
 use crate::format::{distance, inert, moment};
@@ -46,7 +46,7 @@ pub(crate) fn add_facts(
 ) {
     sheet.row("workspace", &inert(view.run.workspace_name()));
     let mut last = "";
-    let mut facts = overview::facts(&view.run, overview, findings, view.waiting());
+    let mut facts = plangate_overview::facts(&view.run, overview, findings, view.waiting());
     let behind_findings = facts.iter().rposition(|fact| fact.label == "finding").map_or(0, |at| at + 1);
     facts.splice(behind_findings..behind_findings, view.run.review.iter().flat_map(objections));
     for Fact { label, text, weight, at, .. } in facts {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::RunId;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::api::Api;

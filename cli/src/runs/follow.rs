@@ -2,14 +2,14 @@
 
 use std::time::{Duration, Instant};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::state::StateIdentity;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::config::DocumentKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::state::StateIdentity;
 use plangate_wire::{RunAnswer, RunView};
 
 use crate::api::Api;

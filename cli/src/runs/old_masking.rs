@@ -1,6 +1,6 @@
 //! Warns of runs that release 0.2 has projected, because it left some secrets readable.
 
-use plangate_core::types::GuardrailRecord;
+use plangate_guardrails::record::GuardrailRecord;
 
 /// Follows the runs that a warning names.
 pub(crate) const WARNING: &str = "projected by release 0.2, which left some secrets readable: projections, findings and reviews \

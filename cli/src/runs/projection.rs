@@ -1,8 +1,8 @@
 //! Downloads the projection of a run and verifies its digest before it is shown.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::projection::ProjectionView;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_plan::projection::ProjectionView;
 use plangate_wire::{ProjectionAnswer, Reason, RunView};
 
 use crate::api::Api;

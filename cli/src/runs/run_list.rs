@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{RunView, RunsAnswer};
 
 use crate::api::Api;

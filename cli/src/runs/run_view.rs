@@ -1,16 +1,16 @@
 //! The record of a run for people (`R52`).
 
-use plangate_core::overview::{Explained, Overview, finding};
-use plangate_core::protocol::approvers::ApproversSummary;
-use plangate_core::review::ReviewRecord;
-use plangate_core::run::approvers::{in_words, missing};
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{
+use plangate_base::time::Timestamp;
+use plangate_base::types::LockFile;
+use plangate_overview::{Explained, Overview, finding};
+use plangate_records::protocol::approvers::ApproversSummary;
+use plangate_records::review::ReviewRecord;
+use plangate_records::run::approvers::{in_words, missing};
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{
     Agreement, ApplyRecord, Choice, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Run,
 };
-use plangate_core::time::Timestamp;
-use plangate_core::types::LockFile;
 use plangate_wire::{AnnotationView, QueueView, RunView};
 
 use crate::format::{self, actor, bytes, count, distance, inert, moment, remark, span};

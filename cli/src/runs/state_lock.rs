@@ -1,9 +1,9 @@
 //! The lock of another process on the state, for people.
 
+use plangate_base::time::Timestamp;
 use plangate_bundle::Dialect;
-use plangate_core::protocol::receipt::OrphanedLock;
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
+use plangate_records::protocol::receipt::OrphanedLock;
+use plangate_records::run::Run;
 
 use crate::format::{inert, moment, span};
 

@@ -1,7 +1,7 @@
 //! What a run waits for, in sentences.
 
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{LockHolder, QueueView, RunView};
 
 use crate::format::{self, inert, moment, span};

@@ -9,7 +9,7 @@ use std::time::Duration;
 use clap::{Command, CommandFactory as _};
 use clap_complete::CompleteEnv;
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 
 use crate::api::Api;
 use crate::api::address::BaseAddress;

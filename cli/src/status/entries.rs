@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::grant::Action;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::approvers::in_words;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::config::grant::Action;
+use plangate_records::run::Run;
+use plangate_records::run::approvers::in_words;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ChangeStatus, ChangeView, Document, FreezeScope, RunView, WhoamiAnswer};
 use serde::Serialize;
 

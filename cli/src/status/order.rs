@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 use plangate_wire::Document;
 
 use super::entries::{Entry, name_of};

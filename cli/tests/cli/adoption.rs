@@ -1,6 +1,6 @@
 //! Bringing an existing state into a workspace: the control plane gets its identity, never its content.
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use plangate_wire::Reason;
 use serde_json::json;
 

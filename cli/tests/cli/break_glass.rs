@@ -4,7 +4,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 
 use crate::gate::{Said, folder, run, write};
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DocumentsAnswer, Reason, RunsAnswer};
 
 use crate::gate::{Gate, Reply, ok, prepared, refuse, run};

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::{Effect, EffectKind};
-use plangate_core::config::published_schema;
-use plangate_core::config::source::Source;
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::{Effect, EffectKind};
+use plangate_records::config::published_schema;
+use plangate_records::config::source::Source;
 use plangate_wire::{
     ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction, DocumentProblem, DocumentProgress,
     DocumentResult, FolderDocument, Reason,
@@ -475,7 +475,7 @@ fn stored(document: &FolderDocument, source: Option<Source>) -> serde_json::Valu
 fn an_exported_gate_is_a_folder_that_changes_nothing() {
     let workspace = |number: u8, name: &str| FolderDocument {
         kind: DocumentKind::Workspace,
-        id: plangate_core::ids::WorkspaceId::new([number; 10]).to_string(),
+        id: plangate_base::ids::WorkspaceId::new([number; 10]).to_string(),
         namespace: "shop / EU".to_owned(),
         owner: "team-pay".to_owned(),
         spec: json!({ "name": name, "engine": { "name": "opentofu", "version": "1.11" }, "variables": { "rate": 1.5, "country": "no", "note": "a:\u{a0}b", "lines": "a:\u{a0}b\n\u{a0}c" } }),
@@ -544,18 +544,20 @@ fn the_example_is_valid() {
         let text = document.spec.to_string();
         let read = match document.kind {
             DocumentKind::Workspace => {
-                serde_json::from_str::<plangate_core::config::workspace::WorkspaceSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::config::workspace::WorkspaceSpec>(&text).map(|_| ())
             }
-            DocumentKind::Policy => {
-                serde_json::from_str::<plangate_core::guardrails::policy::Policy>(&text).map(|_| ())
+            DocumentKind::Policy => serde_json::from_str::<plangate_guardrails::policy::Policy>(&text).map(|_| ()),
+            DocumentKind::Grant => {
+                serde_json::from_str::<plangate_records::config::grant::GrantSpec>(&text).map(|_| ())
             }
-            DocumentKind::Grant => serde_json::from_str::<plangate_core::config::grant::GrantSpec>(&text).map(|_| ()),
             DocumentKind::Principal => {
-                serde_json::from_str::<plangate_core::config::principal::PrincipalSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::config::principal::PrincipalSpec>(&text).map(|_| ())
             }
-            DocumentKind::Group => serde_json::from_str::<plangate_core::config::group::GroupSpec>(&text).map(|_| ()),
+            DocumentKind::Group => {
+                serde_json::from_str::<plangate_records::config::group::GroupSpec>(&text).map(|_| ())
+            }
             DocumentKind::Profile => {
-                serde_json::from_str::<plangate_core::config::profile::ProfileSpec>(&text).map(|_| ())
+                serde_json::from_str::<plangate_records::config::profile::ProfileSpec>(&text).map(|_| ())
             }
         };
         read.unwrap_or_else(|error| panic!("{} {}: {error}", document.kind.as_str(), document.id));

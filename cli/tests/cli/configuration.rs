@@ -4,9 +4,9 @@ use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::profile::ProfileUse;
-use plangate_core::config::source::Source;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::profile::ProfileUse;
+use plangate_records::config::source::Source;
 use plangate_wire::{
     Document, DocumentAnswer, DocumentsAnswer, FreezeScope, LockView, Reason, RunsAnswer, WorkspaceStatus,
 };

@@ -1,7 +1,7 @@
 //! Following a run: a line for each change, an end at the right place, an exit code for the outcome.
 
-use plangate_core::digest::Digest;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ApplyHoursView, LockHolder, LogAnswer, QuarantineView, QueueView, Reason, RunAnswer, RunView};
 
 use crate::gate::{Gate, ok, refuse};

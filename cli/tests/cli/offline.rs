@@ -1,6 +1,6 @@
 //! What needs no gate: bundles, projections, guardrails, and the command line itself.
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 
 use crate::gate::{folder, run, write};
 
@@ -182,7 +182,7 @@ fn help_documents_the_exit_codes() {
 #[test]
 fn a_new_workspace_id_is_one() {
     let said = said(&["workspace", "new-id"]);
-    assert!(said.out.trim_end().parse::<plangate_core::ids::WorkspaceId>().is_ok(), "{said:?}");
+    assert!(said.out.trim_end().parse::<plangate_base::ids::WorkspaceId>().is_ok(), "{said:?}");
 }
 
 #[test]

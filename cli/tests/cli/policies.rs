@@ -3,9 +3,9 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{RunView, RunsAnswer};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Proposing: one bundle, one upload, one run, however often the network fails.
 
-use plangate_core::digest::Digest;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{BundleAnswer, DocumentAnswer, DocumentsAnswer, Reason};
 use serde_json::json;
 

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use plangate_core::digest::Digest;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::PlanOptions;
+use plangate_base::digest::Digest;
+use plangate_base::types::PlanOptions;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{BundleAnswer, Reason, RunAnswer, RunsAnswer};
 use serde_json::{Value, json};
 

@@ -1,9 +1,9 @@
 //! The run to which `plangate rollback` returns.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok};

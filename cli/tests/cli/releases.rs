@@ -1,7 +1,7 @@
 //! Control planes of later and earlier releases.
 
-use plangate_core::digest::Digest;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::Reason;
 use serde_json::{Value, json};
 

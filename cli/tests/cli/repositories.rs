@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Kind;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{BundleAnswer, Reason, RunAnswer};
 use serde_json::{Value, json};
 

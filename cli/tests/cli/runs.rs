@@ -1,12 +1,12 @@
 //! Runs as the gate would record them.
 
-use plangate_core::audit::{Chain, EventKind, GuardrailStatus, SealedEvent};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Origin, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind, GuardrailStatus, SealedEvent};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Origin, Run};
 use plangate_wire::{AuditAnswer, EventView, ProjectionAnswer, RunAnswer};
 use serde_json::json;
 

@@ -96,7 +96,7 @@ fn the_session_of_aws_login_is_used_or_asked_for() {
         },
         "tokenType": "aws_sigv4", "refreshToken": "r", "idToken": "i", "clientId": "c", "dpopKey": "k",
     });
-    let name = format!("{}.json", plangate_core::digest::Digest::of(session.as_bytes()).hex());
+    let name = format!("{}.json", plangate_base::digest::Digest::of(session.as_bytes()).hex());
     std::fs::write(folder.path().join(name), token.to_string()).unwrap();
     let said = run(Some(&gate.address()), &["runs"], &variables);
     assert_eq!(said.code, 0, "{said:?}");

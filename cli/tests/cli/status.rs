@@ -1,7 +1,7 @@
 //! `plangate status`
 
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok};

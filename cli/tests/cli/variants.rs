@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::Path;
 
+use plangate_base::digest::Digest;
 use plangate_bundle::{Bundle, Limits};
-use plangate_core::digest::Digest;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{BundleAnswer, ProposeRequest, Reason, RunAnswer, RunView};
 use serde_json::{Value, json};
 

@@ -1,5 +1,6 @@
 //! The routes that read, write and delete one workspace, policy, grant, principal, group or profile.
 
+use plangate_base::ids::{RequestId, WorkspaceId};
 use plangate_control::Error;
 use plangate_control::Refusal;
 use plangate_control::access::{Caller, not_permitted};
@@ -15,9 +16,8 @@ use plangate_control::runs::shadow_reviews;
 use plangate_control::waiting::apply_hours;
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
-use plangate_core::config::grant::Action;
-use plangate_core::config::{DocumentKind, published_schema};
-use plangate_core::ids::{RequestId, WorkspaceId};
+use plangate_records::config::grant::Action;
+use plangate_records::config::{DocumentKind, published_schema};
 use plangate_wire::{
     AcknowledgeRequest, AdoptRequest, Document, DocumentAnswer, DocumentDelete, DocumentPut, Reason, TransferRequest,
 };

@@ -1,5 +1,7 @@
 //! What the routes of the API work with.
 
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::ports::logs::LiveLogs;
@@ -9,8 +11,6 @@ use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::Workflow;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
-use plangate_core::record_format::RecordFormat;
-use plangate_core::time::Timestamp;
 use plangate_wire::Release;
 
 /// The interfaces to AWS, the settings of this installation, and the time of the request.

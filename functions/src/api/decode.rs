@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::untrusted;
 use plangate_control::Refusal;
 use plangate_control::access::CallerIdentity;
-use plangate_core::untrusted;
 use plangate_wire::{ApiError, ApiErrorBody, BODY_LIMIT, RELEASE_HEADER, Reason, Route, RouteMatch};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_control::access::Caller;
 use plangate_control::configuration::document_pages::{self, Listed, PageSize};
 use plangate_control::documents;
 use plangate_control::workspaces::workspace_overview;
 use plangate_control::{Error, Refusal};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::ids::{DocumentId, WorkspaceId};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
 use plangate_wire::{Document, DocumentsAnswer, Reason};
 
 use crate::api::context::RequestContext;

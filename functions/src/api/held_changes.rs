@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use plangate_base::ids::ChangeId;
 use plangate_control::Error;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::configuration::held_changes;
-use plangate_core::ids::ChangeId;
 use plangate_wire::{ChangeAnswer, ChangeDecisionRequest, ChangesAnswer};
 
 use crate::api::context::RequestContext;

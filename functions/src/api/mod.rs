@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
+use plangate_base::time::Timestamp;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
-use plangate_core::time::Timestamp;
 use plangate_wire::Release;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

@@ -1,9 +1,9 @@
 //! The edge of the API: answers get the shapes of the release that the client understands.
 
+use plangate_base::digest::Digest;
 use plangate_control::Refusal;
 use plangate_control::ports::store::StoredEvent;
-use plangate_core::audit::{self, Chain};
-use plangate_core::digest::Digest;
+use plangate_records::audit::{self, Chain};
 use plangate_wire::{RELEASE_HEADER, Reason, Release, Shapes};
 use serde_json::Value;
 
@@ -78,8 +78,8 @@ pub(crate) fn fit_chain(chain: &Chain, events: &mut [StoredEvent], release: Rele
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::audit::{EventKind, SealedEvent};
-    use plangate_core::run::Actor;
+    use plangate_records::audit::{EventKind, SealedEvent};
+    use plangate_records::run::Actor;
 
     use super::*;
 

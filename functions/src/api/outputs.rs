@@ -1,15 +1,15 @@
 //! The route that returns what a workspace has published.
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::Head;
 use plangate_control::access::Caller;
 use plangate_control::documents::known_workspace;
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::outputs;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_control::{Error, Refusal};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::outputs::Head;
-use plangate_core::protocol::keys::resources_key;
+use plangate_records::config::grant::Action;
+use plangate_records::protocol::keys::resources_key;
 use plangate_wire::{Download, OutputsAnswer, Reason};
 
 use crate::api::context::RequestContext;

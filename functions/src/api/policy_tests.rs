@@ -2,10 +2,10 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_conformance::policy_tests;
 use plangate_control::Refusal;
-use plangate_core::conformance::policy_tests;
-use plangate_core::guardrails::RuleEngine;
-use plangate_core::guardrails::policy::Policy;
+use plangate_guardrails::RuleEngine;
+use plangate_guardrails::policy::Policy;
 use plangate_wire::Reason;
 
 /// How many failed cases a refusal names.

@@ -2,6 +2,8 @@
 
 use std::slice;
 
+use plangate_base::digest::Digest;
+use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::Refusal;
 use plangate_control::access::{Caller, hide_missing_run};
@@ -11,13 +13,11 @@ use plangate_control::ports::objects::log_part_key;
 use plangate_control::runs::confirmations;
 use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_control::table::rows::RunRow;
-use plangate_core::audit::Chain;
-use plangate_core::config::grant::Action;
-use plangate_core::digest::Digest;
-use plangate_core::protocol::log_parts::{MAX_PARTS, names_next_part};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Phase;
+use plangate_records::audit::Chain;
+use plangate_records::config::grant::Action;
+use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{AuditAnswer, EventView, LogAnswer, ProjectionAnswer, Reason, Release, RunAnswer, RunView};
 use serde_json::value::RawValue;
 
@@ -238,7 +238,7 @@ pub(crate) async fn audit(
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::protocol::log_parts::next_part_line;
+    use plangate_records::protocol::log_parts::next_part_line;
 
     use super::*;
 

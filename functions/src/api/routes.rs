@@ -5,7 +5,7 @@ use plangate_control::ports::store::{Key, Store, StoreError};
 use plangate_control::table::keys::{config_key, run_key};
 use plangate_control::table::prefetch::{self, PrefetchedStore};
 use plangate_control::{Error, Refusal};
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{BundleRequest, Reason, Route, RouteMatch};
 
 use crate::api::apply_folder;

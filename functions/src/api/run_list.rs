@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::documents;
 use plangate_control::runs::confirmations;
 use plangate_control::runs::run_lists::{self, Content, ListedRun, RunLists, StatusLists};
 use plangate_control::{Error, Refusal};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::config::grant::Action;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{MOST_RUNS_OF_A_PAGE, RUNS_OF_A_PAGE, Reason, RunView, RunsAnswer};
 
 use crate::api::context::RequestContext;

@@ -1,5 +1,8 @@
 //! The routes that change runs: bundles, proposals, decisions, cancellations and notes.
 
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::Refusal;
 use plangate_control::StepContext;
@@ -12,11 +15,8 @@ use plangate_control::configuration::principals::person_named;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::objects::bundle_key;
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::RunId;
-use plangate_core::record_format::Feature;
-use plangate_core::run::{Origin, Proposer, Surface};
-use plangate_core::types::Kind;
+use plangate_records::config::grant::Action;
+use plangate_records::run::{Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
     DecisionRequest, ProposeRequest, Reason, RunAnswer,

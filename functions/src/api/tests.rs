@@ -8,6 +8,11 @@ mod pull_requests;
 mod signed_approvals;
 
 use async_trait::async_trait;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Counts, Phase, ProjectionRecord, StoredObject};
 use plangate_control::StepContext;
 use plangate_control::background::trial;
 use plangate_control::configuration::document_write::ConfigurationRules;
@@ -20,16 +25,11 @@ use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::{config_key, run_key};
-use plangate_core::audit::Chain;
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::guardrails::{Installation, NoRuleEngine};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::{Proposer, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Counts, Phase, ProjectionRecord, StoredObject};
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_records::audit::Chain;
+use plangate_records::config::DocumentKind;
+use plangate_records::run::{Proposer, Run};
 use plangate_wire::TrialAnswer;
 use serde_json::{Value, json};
 
@@ -542,7 +542,7 @@ async fn a_lock_that_an_ended_run_still_holds_says_so_and_how_it_is_opened() {
     assert_eq!((&held["state"], &held["reason"], &held["steps"]), (&json!("held"), &Value::Null, &Value::Null));
 
     let stored = world.store.get(&run_key(&run.id)).await.unwrap().unwrap();
-    let ended = Run { status: plangate_core::run::lifecycle::Status::Failed, ended_at: Some(now()), ..run.clone() };
+    let ended = Run { status: plangate_records::run::lifecycle::Status::Failed, ended_at: Some(now()), ..run.clone() };
     let body = serde_json::to_string(&ended).unwrap();
     world.store.transact(vec![Write::Put(Item { body, ..stored })]).await.unwrap();
     let held = lock().await;

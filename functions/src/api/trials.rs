@@ -1,11 +1,11 @@
 //! `POST /v1/runs/{id}/trial`: tries a policy on a past run.
 
+use plangate_base::ids::RunId;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
-use plangate_core::config::grant::Action;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::RunId;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::grant::Action;
 use plangate_wire::{Reason, TrialRequest};
 
 use crate::api::context::RequestContext;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::ids::DocumentId;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::table::prefetch::{self, PrefetchedStore};
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::{apply_hours, freeze_state, queue};
-use plangate_core::ids::DocumentId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::{Lock, LockState};
-use plangate_core::types::Kind;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::{Lock, LockState};
 use plangate_wire::{LockHolder, QuarantineView, QueueView, RunView};
 
 use crate::api::context::RequestContext;

@@ -4,8 +4,8 @@
 use plangate_control::access::{CallerIdentity, identify, not_permitted};
 use plangate_control::documents::groups_of;
 use plangate_control::{Error, Refusal};
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::config::principal::{IamMatch, SINGLE_SIGN_ON};
+use plangate_records::config::grant::GrantSpec;
+use plangate_records::config::principal::{IamMatch, SINGLE_SIGN_ON};
 use plangate_wire::{Reason, WhoamiAnswer};
 
 use crate::api::context::RequestContext;

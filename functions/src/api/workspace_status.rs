@@ -1,16 +1,16 @@
 //! The status of a workspace: its lock, its last recorded state and its drift. For a quarantined lock, also the commands that release it.
 
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::StoredObject;
 use plangate_control::Error;
 use plangate_control::ports::objects::claim_key;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::{freeze_state, queue};
 use plangate_control::workspaces::drift_results::{is_conclusive, last_check, last_result};
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::state_tracker::StateTracker;
-use plangate_core::types::StoredObject;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Run;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::state_tracker::StateTracker;
 use plangate_wire::{CurrentView, DriftView, Evidence, KnownView, LockView, OutsideView, SuggestedCommand};
 
 use crate::api::context::RequestContext;

@@ -1,7 +1,7 @@
 //! The function `admit`: the run takes its workspace's lock, or waits in the queue.
 
+use plangate_base::time::Timestamp;
 use plangate_control::steps::admit::admit;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, Done, FunctionError, WaitingInput, run_step};
 
 #[tokio::main(flavor = "current_thread")]

@@ -1,8 +1,8 @@
 //! The function `announce`: puts every status change of a run on an event bus. It follows the stream of the audit table, so no step
 //! of a run waits for it or fails with it.
 
+use plangate_base::time::Timestamp;
 use plangate_control::background::announce::{ChainCache, announce};
-use plangate_core::time::Timestamp;
 use plangate_functions::events::dynamodb_stream::{StreamAnswer, StreamEvent};
 use plangate_functions::runtime::{Clients, FunctionError, run_on_events};
 

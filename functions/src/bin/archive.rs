@@ -1,7 +1,7 @@
 //! The function `archive`: archives the audit events that the table's stream delivers, and on a schedule those that it missed.
 
+use plangate_base::time::Timestamp;
 use plangate_control::background::archive::{Archived, archive, backfill};
-use plangate_core::time::Timestamp;
 use plangate_functions::events::dynamodb_stream::StreamEvent;
 use plangate_functions::runtime::{Clients, FunctionError, run_on_events};
 

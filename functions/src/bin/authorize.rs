@@ -1,8 +1,8 @@
 //! The function `authorize`: signs the apply order of an approved run.
 
+use plangate_base::time::Timestamp;
 use plangate_control::runs::orders::TaskParameters;
 use plangate_control::steps::authorize::authorize;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, StepInput, run_step};
 
 #[tokio::main(flavor = "current_thread")]

@@ -1,13 +1,13 @@
 //! The function `conclude`: ends a run, grants its lock to the next one, and archives its logs.
 
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
 use plangate_control::Error;
 use plangate_control::runs::phase_logs::archive_log;
 use plangate_control::steps::await_apply::await_apply;
 use plangate_control::steps::conclude::conclude;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
 use plangate_functions::runtime::{Clients, ConcludeInput, FunctionError, run_step};
+use plangate_records::run::lifecycle::Status;
 use serde::Serialize;
 
 /// The result, for people who read the execution's history.

@@ -1,8 +1,8 @@
 //! The function `configure`: carries out changes of the configuration that a second person has accepted or rejected, and ends those that have
 //! lapsed. It runs on a schedule, and when `slack` has recorded a decision. Its input has no effect.
 
+use plangate_base::time::Timestamp;
 use plangate_control::configuration::held_changes::{ExecutedChanges, carry_out_due};
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, run_on_events};
 use serde::de::IgnoredAny;
 

@@ -1,10 +1,10 @@
 //! The function `drift`: proposes plan-only runs for the workspaces that are due for a drift check (`R55`) or read changed outputs, and to confirm applies. It runs on a
 //! schedule, and when the execution of an applicable run has ended.
 
+use plangate_base::time::Timestamp;
 use plangate_control::background::confirm::{Confirmations, confirm, confirm_all};
 use plangate_control::background::drift::{DriftSchedule, propose_drift_checks};
 use plangate_control::background::readers;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, random, run_on_events};
 use serde::{Deserialize, Serialize};
 

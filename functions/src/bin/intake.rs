@@ -1,7 +1,7 @@
 //! The function `intake`: verifies the plan's receipt and records the plan.
 
+use plangate_base::time::Timestamp;
 use plangate_control::steps::intake::intake;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, Done, FunctionError, StepInput, run_step};
 
 #[tokio::main(flavor = "current_thread")]

@@ -1,11 +1,11 @@
 //! The function `prepare`: pins the workspace's configuration and orders the plan. It also tells a run whose task ECS has
 //! refused how long to wait.
 
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
 use plangate_control::runs::orders::TaskParameters;
 use plangate_control::steps::prepare::prepare;
 use plangate_control::waiting::capacity::{TaskRefusal, pause};
-use plangate_core::ids::RunId;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, Done, FunctionError, run_step};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 //! The function `project`: renders the plan document as a projection.
 
+use plangate_base::time::Timestamp;
 use plangate_control::steps::project::{Projected, project};
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, StepInput, run_step};
 use serde::Serialize;
 

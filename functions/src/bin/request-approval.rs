@@ -1,7 +1,7 @@
 //! The function `request-approval`: the run waits until a person decides.
 
+use plangate_base::time::Timestamp;
 use plangate_control::steps::request_approval::request_approval;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, Done, FunctionError, WaitingInput, run_step};
 
 #[tokio::main(flavor = "current_thread")]

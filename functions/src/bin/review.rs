@@ -2,9 +2,9 @@
 
 use std::process::ExitCode;
 
+use plangate_base::time::Timestamp;
 use plangate_control::steps::guard::Guarded;
 use plangate_control::steps::review::review;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, StepInput, run_step, run_with_rules};
 use plangate_rules::Sandbox;
 

@@ -4,6 +4,9 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
 use plangate_control::aws::Task;
 use plangate_control::background::sweep::{Swept, sweep, sweep_one};
 use plangate_control::ports::tasks::Tasks as _;
@@ -11,12 +14,9 @@ use plangate_control::ports::workflow::Workflow as _;
 use plangate_control::runs::phase_logs::archive_log;
 use plangate_control::runs::task_ahead::{after_heartbeat, awaiting_token};
 use plangate_control::{Error, StepContext};
-use plangate_core::ids::RunId;
-use plangate_core::protocol::keys::{NO_TASK_TOKEN, receipt_of_key};
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
 use plangate_functions::runtime::{Clients, FunctionError, optional_env, run_on_events};
+use plangate_records::protocol::keys::{NO_TASK_TOKEN, receipt_of_key};
+use plangate_records::run::Run;
 use serde::Deserialize;
 use tracing::Instrument as _;
 

@@ -1,9 +1,9 @@
 //! The function `witness`: writes the last events of all audit chains to the locked bucket, on a schedule. If the control plane has a
 //! bucket in another account for them, it copies them there.
 
+use plangate_base::time::Timestamp;
 use plangate_control::background::witness::{Witnessed, witness};
 use plangate_control::background::witness_copies::copy_witnesses;
-use plangate_core::time::Timestamp;
 use plangate_functions::runtime::{Clients, FunctionError, optional_env, run_on_events};
 use serde::Serialize;
 use serde::de::IgnoredAny;

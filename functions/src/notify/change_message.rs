@@ -1,9 +1,9 @@
 //! The message about a change of the configuration: posted when the change needs a second person, and updated until its end.
 
+use plangate_base::ids::ChangeId;
 use plangate_control::background::notices::{self, Topic};
 use plangate_control::configuration::held_changes;
 use plangate_control::{Error, StepContext};
-use plangate_core::ids::ChangeId;
 use plangate_slack::{CallError, Message};
 use plangate_wire::{ChangeStatus, ChangeView};
 

@@ -4,9 +4,9 @@
 use plangate_control::Error;
 use plangate_control::background::notices::{self, Topic};
 use plangate_control::documents::find_workspace;
-use plangate_core::run::Run;
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::Run;
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, Message, Subject};
 
 use crate::notify::Notifier;

@@ -1,14 +1,14 @@
 //! The function `notify`: messages in Slack about runs, drift, state changes and changes of the configuration, and private ones. It follows the table's stream,
 //! so no step of a run waits for Slack or fails with it.
 
+use plangate_base::ids::{ChangeId, RunId};
+use plangate_base::time::Timestamp;
 use plangate_control::background::notices::Lease;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{Key, Store};
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::{REPLIES, change_of_key, run_of_key};
 use plangate_control::table::rows::RunRow;
-use plangate_core::ids::{ChangeId, RunId};
-use plangate_core::time::Timestamp;
 use tracing::Instrument as _;
 use tracing::field::Empty;
 

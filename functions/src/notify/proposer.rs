@@ -1,12 +1,12 @@
 //! Private messages to proposers: their run was rejected, or failed before a decision. Each is sent once.
 
+use plangate_base::ids::Person;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{self, Topic};
 use plangate_control::configuration::principals::slack_users;
 use plangate_control::documents::find_workspace;
-use plangate_core::ids::Person;
-use plangate_core::run::Run;
-use plangate_core::types::Kind;
+use plangate_records::run::Run;
 use plangate_slack::{CallError, Message, Subject};
 
 use crate::notify::Notifier;

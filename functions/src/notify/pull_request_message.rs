@@ -1,16 +1,16 @@
 //! The message about all runs of a pull request in one channel.
 
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{self, Topic};
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::pull_requests::records;
 use plangate_control::table::rows::RunRow;
 use plangate_control::waiting::decision::waiting;
-use plangate_core::ids::RunId;
-use plangate_core::overview::Waiting;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_overview::Waiting;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, Message, Subject};
 
 use crate::notify::Notifier;

@@ -1,11 +1,11 @@
 //! Private replies, which only one Slack user sees.
 
+use plangate_base::ids::RunId;
 use plangate_control::Error;
 use plangate_control::actions::callbacks::find_reply;
 use plangate_control::background::notices;
 use plangate_control::table::metered::emit;
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::ids::RunId;
+use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_slack::CallError;
 
 use crate::notify::Notifier;

@@ -1,16 +1,16 @@
 //! The message about a run: posted when the run waits for a decision, and updated with each status until its end.
 
+use plangate_base::digest::Digest;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{self, LeasedNotice, Topic};
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::decision::waiting;
-use plangate_core::digest::Digest;
-use plangate_core::overview::Waiting;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::types::Kind;
+use plangate_overview::Waiting;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_slack::message::PROJECTION_LIMIT;
 use plangate_slack::{CallError, Message, Subject};
 

@@ -5,6 +5,10 @@ mod changes;
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
 use plangate_control::Error;
 use plangate_control::StepContext;
 use plangate_control::actions::callbacks::{PrivateReply, store_reply};
@@ -12,18 +16,14 @@ use plangate_control::background::notices::{self, Lease, Topic};
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::table::keys::run_key;
 use plangate_control::table::rows::RunRow;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
-use plangate_core::state::StateIdentity;
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Run;
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
+use plangate_records::state::StateIdentity;
 use plangate_slack::{CallError, Message};
 use serde_json::json;
 
@@ -196,7 +196,7 @@ impl World {
     async fn recorded(&self) -> Vec<String> {
         let events = self.store.events(&Chain::Run(self.run.clone()), 1, 100).await.unwrap();
         let problem = |event: &plangate_control::ports::store::StoredEvent| match serde_json::from_str::<
-            plangate_core::audit::AuditEvent,
+            plangate_records::audit::AuditEvent,
         >(&event.bytes)
         .unwrap()
         .what
@@ -496,7 +496,7 @@ fn rejected(by: &str) -> impl FnOnce(&mut Run) {
 
 fn failed(run: &mut Run) {
     run.status = Status::Failed;
-    run.failure = Some(plangate_core::run::failure(FailureReason::PlanErrored, "exit code 1: hunter2"));
+    run.failure = Some(plangate_records::run::failure(FailureReason::PlanErrored, "exit code 1: hunter2"));
 }
 
 #[tokio::test]

@@ -7,7 +7,7 @@ use plangate_control::memory::{MemoryObjects, MemoryStore};
 use plangate_control::ports::store::{Item, Write};
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::run_key;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
 use super::*;

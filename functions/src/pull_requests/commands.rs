@@ -2,19 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::CommitId;
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
 use plangate_control::access::Caller;
-use plangate_core::config::grant::Action as Permission;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::pull_request::accepted::{Action, Source};
-use plangate_core::pull_request::command::{Command, Named, Verb, listed};
-use plangate_core::pull_request::requirements::wrong_time;
-use plangate_core::record_format::{Feature, RecordFormat};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::purpose::CommitId;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
 use plangate_forge::Account;
+use plangate_records::config::grant::Action as Permission;
+use plangate_records::pull_request::accepted::{Action, Source};
+use plangate_records::pull_request::command::{Command, Named, Verb, listed};
+use plangate_records::pull_request::requirements::wrong_time;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::ReportedResult;
 use serde_json::json;
 

@@ -1,16 +1,16 @@
 //! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
 
+use plangate_base::digest::Digest;
+use plangate_base::purpose::CommitId;
+use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_core::config::pull_requests::Requirement;
-use plangate_core::digest::Digest;
-use plangate_core::pull_request::CommandAnswer;
-use plangate_core::pull_request::command::listed;
-use plangate_core::pull_request::requirements::{Stage, wrong_time};
-use plangate_core::pull_request::status::{Outcome, State, Summary, of_all, of_workspace};
-use plangate_core::run::Run;
-use plangate_core::run::purpose::CommitId;
-use plangate_core::types::Kind;
 use plangate_forge as forge;
+use plangate_records::config::pull_requests::Requirement;
+use plangate_records::pull_request::CommandAnswer;
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::requirements::{Stage, wrong_time};
+use plangate_records::pull_request::status::{Outcome, State, Summary, of_all, of_workspace};
+use plangate_records::run::Run;
 use serde_json::{Value, json};
 
 use crate::pull_requests::commands::FORK;

@@ -2,6 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RequestId, RunId, WorkspaceId};
+use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::decide::decide;
@@ -9,16 +12,13 @@ use plangate_control::pull_requests::proposals::{ApplyRequest, apply, end_reserv
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
-use plangate_core::audit::measure::Measurement;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RequestId, RunId, WorkspaceId};
-use plangate_core::pull_request::accepted::{AcceptedCommand, Action};
-use plangate_core::pull_request::command::{Command, Verb, listed};
-use plangate_core::pull_request::{CommandAnswer, PullRequestId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
-use plangate_core::run::{Choice, Run, Surface};
-use plangate_core::types::Kind;
+use plangate_records::audit::measure::Measurement;
+use plangate_records::pull_request::accepted::{AcceptedCommand, Action};
+use plangate_records::pull_request::command::{Command, Verb, listed};
+use plangate_records::pull_request::{CommandAnswer, PullRequestId};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
+use plangate_records::run::{Choice, Run, Surface};
 use plangate_wire::{CancelRequest, DecisionRequest, Reason};
 
 use crate::pull_requests::commands::{sentence, with_names};

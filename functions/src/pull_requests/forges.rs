@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use plangate_base::purpose::RepositoryName;
 use plangate_control::aws::KmsAppKey;
 use plangate_control::ports::parameters::Parameters as _;
-use plangate_core::run::purpose::RepositoryName;
 use plangate_forge::{AppSigner, CallError, ClientError, Forge, GitHub, GitHubApp, GitLab, GitLabServer, Token};
 
 use crate::runtime::{Cached, Clients, Pause, optional_env};

@@ -7,13 +7,13 @@
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
+use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::due;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::REPORTS;
 use plangate_control::table::metered::emit;
-use plangate_core::audit::measure::Measurement;
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::time::Timestamp;
+use plangate_records::audit::measure::Measurement;
+use plangate_records::pull_request::PullRequestId;
 use tracing::Instrument as _;
 
 use crate::events::dynamodb_stream::{StreamAnswer, StreamEvent};

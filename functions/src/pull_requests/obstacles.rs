@@ -1,14 +1,14 @@
 //! What keeps a pull request from being applied in a workspace, and what people should know before. It only computes.
 
-use plangate_core::config::pull_requests::{ApplyTime, Requirement};
-use plangate_core::display::inert;
-use plangate_core::guardrails::Reason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::pull_request::command::listed;
-use plangate_core::pull_request::requirements::{Readiness, Stage, missing};
-use plangate_core::pull_request::status::Outcome;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::display::inert;
+use plangate_base::ids::WorkspaceId;
 use plangate_forge::Checks;
+use plangate_guardrails::Reason;
+use plangate_records::config::pull_requests::{ApplyTime, Requirement};
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::requirements::{Readiness, Stage, missing};
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::lifecycle::Status;
 
 use crate::pull_requests::situation::Situation;
 

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::ids::WorkspaceId;
-use plangate_core::ordering::{Graph, ordered};
-use plangate_core::pull_request::command::listed;
-use plangate_core::pull_request::status::Outcome;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::ordering::{Graph, ordered};
+use plangate_base::types::Kind;
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 use crate::pull_requests::situation::{Situation, is_open};
 

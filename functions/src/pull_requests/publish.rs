@@ -1,6 +1,8 @@
 //! Showing a pull request's state on its forge: one comment, and the statuses of the newest commit. Nothing is written that is there
 //! already.
 
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
@@ -9,15 +11,13 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::digest::Digest;
-use plangate_core::projection::ProjectionView;
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::pull_request::status::{Outcome, QUEUED};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status as RunStatus;
-use plangate_core::time::Timestamp;
 use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::pull_request::status::{Outcome, QUEUED};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_wire::{QueueView, RunView};
 
 use crate::pull_requests::display::Display;

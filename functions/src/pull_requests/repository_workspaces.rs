@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::RepositoryName;
 use plangate_control::Error;
 use plangate_control::documents::{each_of_workspaces, of_workspaces, workspace_spec, workspaces};
 use plangate_control::ports::store::Store;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::purpose::RepositoryName;
+use plangate_records::config::workspace::WorkspaceSpec;
 use serde_json::Value;
 
 use crate::runtime::Cached;

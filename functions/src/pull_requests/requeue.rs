@@ -1,9 +1,9 @@
 //! When to look at a pull request again if no event comes: webhooks can be lost.
 
+use plangate_base::time::Timestamp;
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_core::pull_request::requirements::Stage;
-use plangate_core::pull_request::status::Outcome;
-use plangate_core::time::Timestamp;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
 
 use crate::pull_requests::display::REPORT_SECONDS;
 use crate::pull_requests::situation::{Situation, is_open};

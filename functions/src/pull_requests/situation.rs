@@ -2,20 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_core::config::pull_requests::PullRequestRules;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::pull_request::requirements::Stage;
-use plangate_core::pull_request::status::Outcome;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::purpose::CommitId;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
 use plangate_forge::{CallError, PullRequestFacts, Readiness};
+use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
 /// What is known.

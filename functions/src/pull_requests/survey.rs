@@ -2,6 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::person_of_account;
 use plangate_control::approvals::candidates::Candidates;
@@ -10,16 +13,13 @@ use plangate_control::pull_requests::records::followed;
 use plangate_control::pull_requests::reports::find_report;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::pull_request::requirements::Stage;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::provenance::RepeatedRun;
-use plangate_core::run::purpose::CommitId;
-use plangate_core::types::Kind;
 use plangate_forge::{CallError, Forge, PullRequestFacts, Readiness};
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::provenance::RepeatedRun;
 
 use crate::pull_requests::situation::{Situation, is_open, reported_runs};
 

@@ -12,19 +12,19 @@ mod world;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use fake_forge::commit;
+use plangate_base::types::Kind;
 use plangate_control::ports::store::{Store as _, Write};
 use plangate_control::pull_requests::events::{Press, put_press, wake};
 use plangate_control::table::keys::config_key;
-use plangate_core::config::DocumentKind;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
 use plangate_forge::{CallError, State};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
 use serde_json::json;
+use world::{ANA, BOB, STRANGER, World, id, workspace};
 
 use crate::events::dynamodb_stream::StreamEvent;
 use crate::pull_requests::wakes::concerned;
-use fake_forge::commit;
-use world::{ANA, BOB, STRANGER, World, id, workspace};
 
 /// Rules that need no reviews and checks.
 fn before_merge() -> serde_json::Value {
@@ -108,7 +108,7 @@ async fn a_merged_change_is_applied_from_the_merge_commit() {
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();
     let [run] = world.applies().try_into().unwrap();
-    assert_eq!(run.bundle.digest, plangate_core::digest::Digest::of(commit('f').as_str().as_bytes()));
+    assert_eq!(run.bundle.digest, plangate_base::digest::Digest::of(commit('f').as_str().as_bytes()));
     assert!(run.proposer.unknown_person, "who merged it has no principal");
 }
 

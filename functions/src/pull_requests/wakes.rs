@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
 use plangate_control::pull_requests::records::followed;
 use plangate_control::table::keys::{pull_request_of_key, pushed_commit_of_key, run_key, run_of_key};
 use plangate_control::table::rows::RunRow;
-use plangate_core::ids::RunId;
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::Origin;
-use plangate_core::types::Kind;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Origin;
 
 /// The pull requests that need a reconciliation, each with the position of its first record. Runs lead to them by their purpose. The end of an
 /// apply concerns all pull requests of its workspace, and the job of a push those that were merged with it.

@@ -6,6 +6,8 @@
 
 use std::sync::LazyLock;
 
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::access::{identify, not_permitted};
 use plangate_control::actions::purge::purge;
@@ -13,8 +15,6 @@ use plangate_control::background::expire_bundles::{ExpiredBundles, expire_bundle
 use plangate_control::ports::objects::ObjectVersions;
 use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
-use plangate_core::record_format::{Feature, RecordFormat};
-use plangate_core::time::Timestamp;
 use plangate_wire::{PurgeRequest, Release, Route, RouteMatch, RunAnswer, RunView};
 use serde::{Deserialize, Serialize};
 

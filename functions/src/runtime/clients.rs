@@ -1,6 +1,9 @@
 //! The AWS clients of a function, created once per process. The function's IAM role decides which calls are allowed.
 
 use aws_config::SdkConfig;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::aws::{
     self, AwsReviewers, CloudWatchLogs, ConfigureFunction, DynamoStore, EcsTasks, EventBridge, GuardFunction,
@@ -8,11 +11,8 @@ use plangate_control::aws::{
 };
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
-use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::record_format::RecordFormat;
-use plangate_core::review::rules::AcceptanceEngine;
-use plangate_core::time::Timestamp;
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::review::rules::AcceptanceEngine;
 use plangate_reviewer::Network;
 
 use crate::runtime::env::{InvalidEnv, optional_env, required_env, seconds_env};

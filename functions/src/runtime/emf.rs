@@ -1,7 +1,7 @@
 //! Measurements in CloudWatch's embedded metric format: log lines from which CloudWatch extracts metrics, and which can be
 //! searched like any other line.
 
-use plangate_core::audit::measure::{GATE, Measurement, NAMESPACE};
+use plangate_records::audit::measure::{GATE, Measurement, NAMESPACE};
 use serde_json::{Map, Value, json};
 
 /// Adds a measurement of the installation `gate` to the fields of `line`. `at` is in milliseconds since 1970.
@@ -35,7 +35,7 @@ pub(crate) fn write(line: &mut Map<String, Value>, measurement: &Measurement, ga
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::audit::measure::{By, Metric};
+    use plangate_records::audit::measure::{By, Metric};
 
     use super::*;
 

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use plangate_control::table::metered::MEASURED;
-use plangate_core::audit::measure::Measurement;
+use plangate_records::audit::measure::Measurement;
 use serde_json::{Map, Value};
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
@@ -151,7 +151,7 @@ mod tests {
     use std::sync::{Arc, Mutex};
 
     use plangate_control::table::metered::emit;
-    use plangate_core::audit::measure::Metric;
+    use plangate_records::audit::measure::Metric;
     use serde_json::json;
 
     use super::*;

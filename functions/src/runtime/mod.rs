@@ -13,12 +13,12 @@ use std::process::ExitCode;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use lambda_runtime::{Diagnostic, LambdaEvent, service_fn};
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::untrusted;
 use plangate_control::Error;
 use plangate_control::table::metered::emit;
-use plangate_core::audit::measure::Measurement;
-use plangate_core::ids::RunId;
-use plangate_core::time::Timestamp;
-use plangate_core::untrusted;
+use plangate_records::audit::measure::Measurement;
 use plangate_reviewer::Live;
 use plangate_reviewer::function::{self, ReviewAnswer, ReviewRequest};
 use serde::de::IgnoredAny;

@@ -1,12 +1,12 @@
 //! Deciding on changes of the configuration. This function only records the decision; `configure` carries it out.
 
+use plangate_base::digest::Digest;
+use plangate_base::ids::ChangeId;
 use plangate_control::access::Caller;
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::configuration::held_changes;
 use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::{Error, Refusal, StepContext};
-use plangate_core::digest::Digest;
-use plangate_core::ids::ChangeId;
 use plangate_wire::{ChangeChoice, ChangeDecisionRequest};
 use tokio::time::Instant;
 

@@ -1,15 +1,15 @@
 //! Answering an interaction in Slack: a pressed button, or the submitted reason of a rejection.
 
+use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
 use plangate_control::configuration::held_changes;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, StepContext};
-use plangate_core::audit::measure::{Doubt, Measurement};
-use plangate_core::config::grant::Action;
-use plangate_core::digest::Digest;
-use plangate_core::run::Choice;
+use plangate_records::audit::measure::{Doubt, Measurement};
+use plangate_records::config::grant::Action;
+use plangate_records::run::Choice;
 use plangate_slack::signature::REMEMBERED_SECONDS;
 use plangate_slack::{About, Button, Interaction, Pressed, Sender, Submitted, Target, Verified, modal};
 use plangate_wire::DecisionRequest;

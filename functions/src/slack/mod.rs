@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
+use plangate_base::time::Timestamp;
 use plangate_control::table::metered::emit;
-use plangate_core::audit::measure::{Doubt, Measurement};
-use plangate_core::time::Timestamp;
+use plangate_records::audit::measure::{Doubt, Measurement};
 use tokio::time::Instant;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};

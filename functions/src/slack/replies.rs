@@ -1,12 +1,12 @@
 //! The texts of private replies in Slack.
 
+use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
 use plangate_control::documents::approvers;
 use plangate_control::ports::store::Store;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::RunId;
+use plangate_records::config::grant::Action;
 use plangate_slack::{Sender, Target};
 use plangate_wire::Reason;
 

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use plangate_base::time::Timestamp;
 use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::workflow::WorkflowError;
-use plangate_core::time::Timestamp;
 use plangate_slack::{Secret, Secrets, SignatureError, Signed, Verified};
 
 use crate::runtime::Cached;

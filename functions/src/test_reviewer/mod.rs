@@ -4,14 +4,14 @@
 
 use std::sync::LazyLock;
 
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::access::{identify, not_permitted};
 use plangate_control::background::reviewer_test::test_reviewer;
 use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::time::Timestamp;
 use plangate_rules::Sandbox;
 use plangate_wire::{Release, Route, RouteMatch};
 

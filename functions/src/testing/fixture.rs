@@ -4,6 +4,11 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, AtomicUsize, Ordering};
 
 use async_trait::async_trait;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
 use plangate_control::StepContext;
 use plangate_control::access::{Caller, CallerIdentity, identify};
 use plangate_control::actions::propose;
@@ -14,13 +19,8 @@ use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::table::keys::run_key;
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::{Proposer, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_records::config::DocumentKind;
+use plangate_records::run::{Proposer, Run};
 use plangate_wire::{DocumentPut, ProposeRequest};
 use serde_json::{Value, json};
 

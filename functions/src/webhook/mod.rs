@@ -3,15 +3,15 @@
 
 use std::time::Duration;
 
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, put_press, wake};
 use plangate_control::table::metered::emit;
-use plangate_core::audit::measure::{Doubt, Measurement};
-use plangate_core::digest::Digest;
-use plangate_core::time::Timestamp;
 use plangate_forge::webhook::{Event, GitHubMessage, GitLabMessage, WebhookError};
+use plangate_records::audit::measure::{Doubt, Measurement};
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_events};

@@ -7,7 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use plangate_control::memory::MemoryStore;
 use plangate_control::pull_requests::events::presses;
-use plangate_core::pull_request::PullRequestId;
+use plangate_records::pull_request::PullRequestId;
 use serde_json::{Value, json};
 
 use super::{Secrets, Settings, Webhook, WebhookSecret};

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 
 use crate::cloud::Session;
 use crate::error::{Result, io};

@@ -1,7 +1,7 @@
 //! The engine's output, rendered for people: of its machine-readable lines only the fields that carry no attribute
 //! values, of everything else the text, and all of it through the masker.
 
-use plangate_core::plan::setup::EngineWarnings;
+use plangate_plan::setup::EngineWarnings;
 use serde_json::Value;
 
 use crate::engine::lines::Piece;

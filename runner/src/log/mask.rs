@@ -12,7 +12,7 @@ use std::sync::Arc;
 use aho_corasick::AhoCorasick;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE};
-use plangate_core::projection::{Secrets, SensitiveText};
+use plangate_plan::projection::{Secrets, SensitiveText};
 
 use crate::cloud::Secret;
 use crate::error::{Result, RunnerError};

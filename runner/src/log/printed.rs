@@ -3,10 +3,10 @@
 
 use std::io::{self, Write};
 
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::ahead::phase_of_task;
-use plangate_core::protocol::printed::PrintedLine;
-use plangate_core::types::Phase;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Phase;
+use plangate_records::protocol::ahead::phase_of_task;
+use plangate_records::protocol::printed::PrintedLine;
 
 /// How many bytes of a line are printed as one: the agent cuts what is longer than 16 KiB, and JSON may take six for one.
 const PIECE: usize = 2_500;
@@ -77,7 +77,7 @@ impl<W: Write> Write for Printed<W> {
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::protocol::printed;
+    use plangate_records::protocol::printed;
 
     use super::*;
 

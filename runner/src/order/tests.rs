@@ -1,5 +1,5 @@
-use plangate_core::protocol::public_key::P256_PREFIX;
-use plangate_core::untrusted::UntrustedError;
+use plangate_base::untrusted::UntrustedError;
+use plangate_records::protocol::public_key::P256_PREFIX;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair};
 
@@ -22,16 +22,16 @@ fn signer(key_id: &str) -> Signer {
 }
 
 impl Signer {
-    fn sign_as(&self, key_id: &str, bytes: &[u8]) -> plangate_core::protocol::order::Signature {
+    fn sign_as(&self, key_id: &str, bytes: &[u8]) -> plangate_records::protocol::order::Signature {
         let signature = self.pair.sign(&SystemRandom::new(), bytes).unwrap();
-        plangate_core::protocol::order::Signature {
+        plangate_records::protocol::order::Signature {
             key_id: key_id.to_owned(),
             algorithm: SignatureAlgorithm::EcdsaSha256,
             signature: base64::engine::general_purpose::STANDARD.encode(signature),
         }
     }
 
-    fn sign(&self, bytes: &[u8]) -> plangate_core::protocol::order::Signature {
+    fn sign(&self, bytes: &[u8]) -> plangate_records::protocol::order::Signature {
         self.sign_as(&self.key.key_id, bytes)
     }
 }
@@ -43,7 +43,7 @@ fn one_good_signature_by_a_known_key_over_the_exact_bytes_is_needed() {
     let order = b"{\"run\":1}";
     let mut garbled = ours.sign(order);
     garbled.signature = "not base64!".to_owned();
-    let check = |signatures: Vec<plangate_core::protocol::order::Signature>| {
+    let check = |signatures: Vec<plangate_records::protocol::order::Signature>| {
         check_signature(order, &Signatures { signatures }, &keys)
     };
     check(vec![ours.sign(order)]).unwrap();

@@ -4,17 +4,17 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use plangate_base::digest::Digest;
+use plangate_base::types::StoredObject;
 use plangate_bundle::restore_written;
-use plangate_core::config::workspace::{Engine, EngineName};
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions, sensitive_texts_of_state};
-use plangate_core::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
-use plangate_core::protocol::order::ApprovedPlan;
-use plangate_core::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
-use plangate_core::state::StateIdentity;
-use plangate_core::types::StoredObject;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions, sensitive_texts_of_state};
+use plangate_records::config::workspace::{Engine, EngineName};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
+use plangate_records::protocol::order::ApprovedPlan;
+use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
+use plangate_records::state::StateIdentity;
 
 use crate::cloud::{Fetched, Place, Protection, Put, store, store_verified};
 use crate::engine::output::print_held;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use plangate_approval::{APPROVALS_LIMIT, Approvers, Expected, SignedApproval};
 use plangate_bundle::ReadyBundle;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::keys::{approvals_key, approvers_parameter, receipt_keys_parameter};
-use plangate_core::protocol::order::ApprovedPlan;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{approvals_key, approvers_parameter, receipt_keys_parameter};
+use plangate_records::protocol::order::ApprovedPlan;
 
 use crate::cloud::Place;
 use crate::error::{Result, RunnerError};

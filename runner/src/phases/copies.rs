@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 use std::io::{Cursor, Write as _};
 
-use plangate_core::protocol::keys::COPIES_KEY;
+use plangate_records::protocol::keys::COPIES_KEY;
 use zip::result::ZipError;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};

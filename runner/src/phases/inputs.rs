@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use plangate_bundle::{CheckedConfiguration, VerifiedBundle};
-use plangate_core::failure::FailureReason;
+use plangate_records::failure::FailureReason;
 use serde_json::Value;
 
 use crate::error::{Result, RunnerError};

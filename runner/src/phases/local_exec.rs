@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use plangate_bundle::{LocalExec, without_keys};
-use plangate_core::failure::FailureReason;
+use plangate_records::failure::FailureReason;
 
 use crate::engine::PATH;
 use crate::error::{Result, RunnerError};

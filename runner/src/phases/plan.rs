@@ -3,14 +3,14 @@
 use std::ffi::OsString;
 
 use plangate_approval::Approvers;
+use plangate_base::record_format::Feature;
+use plangate_base::types::{PlanExit, PlanOptions};
 use plangate_bundle::FolderSnapshot;
-use plangate_core::failure::FailureReason;
-use plangate_core::projection::Redactions;
-use plangate_core::protocol::keys::{artifact_key, document_key};
-use plangate_core::protocol::receipt::Planned;
-use plangate_core::record_format::Feature;
-use plangate_core::state::StateIdentity;
-use plangate_core::types::{PlanExit, PlanOptions};
+use plangate_plan::projection::Redactions;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{artifact_key, document_key};
+use plangate_records::protocol::receipt::Planned;
+use plangate_records::state::StateIdentity;
 use serde::Deserialize;
 
 use crate::cloud::{Place, Protection, store};

@@ -1,6 +1,6 @@
 //! Reads parts of the plan document that the engine has printed.
 
-use plangate_core::failure::FailureReason;
+use plangate_records::failure::FailureReason;
 use serde::Deserialize;
 
 use crate::error::{Result, RunnerError};

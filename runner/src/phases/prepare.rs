@@ -5,10 +5,10 @@ use std::ffi::OsString;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use plangate_base::types::LockFile;
 use plangate_bundle::{Dialect, Limits, unpack_verified};
-use plangate_core::failure::FailureReason;
-use plangate_core::plan::setup::EngineWarnings;
-use plangate_core::types::LockFile;
+use plangate_plan::setup::EngineWarnings;
+use plangate_records::failure::FailureReason;
 use serde::Deserialize;
 
 use crate::cloud::Place;

@@ -1,11 +1,11 @@
 //! Publishes the outputs and addresses of the state after an apply. A plan runs code that nobody has reviewed, so it publishes nothing.
 
-use plangate_core::outputs::{HEAD_LIMIT, Head, Publication};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Redactions, Secrets, published};
-use plangate_core::protocol::keys::{outputs_head_key, outputs_key, resources_key};
-use plangate_core::record_format::Feature;
-use plangate_core::untrusted;
+use plangate_base::outputs::{HEAD_LIMIT, Head, Publication};
+use plangate_base::record_format::Feature;
+use plangate_base::untrusted;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Redactions, Secrets, published};
+use plangate_records::protocol::keys::{outputs_head_key, outputs_key, resources_key};
 use serde::Serialize;
 
 use crate::cloud::{Place, overwrite};

@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::{HEAD_LIMIT, Head, Offered, Outputs};
+use plangate_base::types::Kind;
+use plangate_base::untrusted;
 use plangate_bundle::{
     CheckedConfiguration, Dialect, OutputUses, VerifiedBundle, output_file_name, output_files, without_keys,
 };
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::outputs::{HEAD_LIMIT, Head, Offered, Outputs};
-use plangate_core::protocol::keys::outputs_head_key;
-use plangate_core::protocol::order::{Source, WorkOrder};
-use plangate_core::types::Kind;
-use plangate_core::untrusted;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::outputs_head_key;
+use plangate_records::protocol::order::{Source, WorkOrder};
 use serde::Deserialize;
 use serde_json::Value;
 

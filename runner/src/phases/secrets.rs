@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::workspace::SecretReference;
-use plangate_core::failure::FailureReason;
+use plangate_records::config::workspace::SecretReference;
+use plangate_records::failure::FailureReason;
 
 use crate::cloud::{Cloud, Secret};
 use crate::error::{Result, RunnerError};

@@ -1,10 +1,10 @@
 //! The sections that the runner adds to the engine's plan document. They contain what the engine does not mention.
 
-use plangate_core::failure::FailureReason;
-use plangate_core::plan::document::{ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION, PlanOrigin, is_aws_provider};
-use plangate_core::plan::setup::{PlanSetup, SETUP_SECTION};
-use plangate_core::projection::Rules;
-use plangate_core::protocol::order::WorkOrder;
+use plangate_plan::document::{ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION, PlanOrigin, is_aws_provider};
+use plangate_plan::projection::Rules;
+use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::WorkOrder;
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};

@@ -2,8 +2,8 @@
 //! mark as sensitive. Each is learned as soon as the runner has it.
 
 use plangate_bundle::CheckedConfiguration;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Redactions, SensitiveText, sensitive_texts_of_plan, sensitive_texts_of_variable};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Redactions, SensitiveText, sensitive_texts_of_plan, sensitive_texts_of_variable};
 
 use crate::error::Result;
 use crate::log::Log;

@@ -2,7 +2,7 @@
 
 use std::ffi::OsString;
 
-use plangate_core::projection::sensitive_texts_of_state;
+use plangate_plan::projection::sensitive_texts_of_state;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

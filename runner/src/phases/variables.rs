@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use plangate_base::types::{PlanVariable, VariableSource};
 use plangate_bundle::{CheckedConfiguration, Dialect, VerifiedBundle, typed};
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::order::WorkOrder;
-use plangate_core::types::{PlanVariable, VariableSource};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::WorkOrder;
 use serde::Deserialize;
 use serde_json::Value;
 

@@ -11,9 +11,9 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use plangate_base::digest::Digest;
+use plangate_base::types::Phase;
 use plangate_bundle::{LockFile, LockedProvider};
-use plangate_core::digest::Digest;
-use plangate_core::types::Phase;
 use serde_json::{Map, Value, json};
 
 use crate::cloud::{Cloud, LISTED, Listed, Place};

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::path::{Component, Path, PathBuf};
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use rustix::fs::{Mode, OFlags, open};
 use tar::{Archive, Builder, EntryType, Header};
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use ring::digest::{Context, SHA256};
 use rustix::fs::{Mode, OFlags, open};
 

@@ -3,11 +3,11 @@
 
 use std::time::{Duration, Instant};
 
+use plangate_base::types::Phase;
 use plangate_bundle::{Dialect, this_platform, unpack_verified};
-use plangate_core::protocol::ahead::{CLOSED, TAKEN, handover_key, heartbeat_key};
-use plangate_core::protocol::keys::{order_key, signatures_key};
-use plangate_core::protocol::order::{ORDER_LIMIT, WorkOrder};
-use plangate_core::types::Phase;
+use plangate_records::protocol::ahead::{CLOSED, TAKEN, handover_key, heartbeat_key};
+use plangate_records::protocol::keys::{order_key, signatures_key};
+use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
 
 use crate::cloud::{Cloud, Place, Protection, Put};
 use crate::config::Config;

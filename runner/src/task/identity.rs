@@ -1,9 +1,9 @@
 //! Whether the runner has the identity that the order names, and whether that belongs to the workspace (`R16`, `R18`).
 
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::protocol::identity::{is_session_of, role_of_session};
-use plangate_core::types::Phase;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::types::Phase;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::identity::{is_session_of, role_of_session};
 
 use crate::error::{Result, RunnerError};
 

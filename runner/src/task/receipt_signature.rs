@@ -1,9 +1,9 @@
 //! The signature of a receipt, by a key in KMS that only the role of the phase can use. Auditors verify it; a run does not depend on it.
 
-use plangate_core::digest::Digest;
-use plangate_core::protocol::keys::receipt_keys_parameter;
-use plangate_core::protocol::receipt_keys::ReceiptKeys;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::types::Phase;
+use plangate_records::protocol::keys::receipt_keys_parameter;
+use plangate_records::protocol::receipt_keys::ReceiptKeys;
 
 use crate::cloud::Cloud;
 use crate::environment::Invocation;

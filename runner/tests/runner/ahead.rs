@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use plangate_core::failure::FailureReason;
+use plangate_records::failure::FailureReason;
 use serde_json::json;
 
 use crate::stage::{EXCHANGE, RUN, SEALED, STATE_KEY, Stage, WS};

@@ -1,11 +1,11 @@
 //! The apply phase, with an engine that is a script.
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions, Rules};
-use plangate_core::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
-use plangate_core::types::{LockFile, Phase, RedactionRule};
+use plangate_base::digest::Digest;
+use plangate_base::types::{LockFile, Phase, RedactionRule};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions, Rules};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
 use plangate_runner::error::RunnerError;
 use serde_json::json;
 

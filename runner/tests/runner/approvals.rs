@@ -7,11 +7,11 @@ use plangate_approval::{
     APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, Expected, SignedApproval,
     Statement, next_version,
 };
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::protocol::receipt::{Planned, Receipt};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{Planned, Receipt};
 use serde_json::json;
 
 use crate::program::{Program, engine};

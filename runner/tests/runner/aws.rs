@@ -5,7 +5,7 @@ use std::io::Read;
 use std::sync::Arc;
 
 use base64::Engine as _;
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use plangate_runner::aws::Aws;
 use plangate_runner::cloud::{
     Cloud, LargeObjects, Listed, LocalFile, Place, Protection, Put, store, store_receipt, store_verified,

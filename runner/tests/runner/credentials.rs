@@ -3,11 +3,11 @@
 use std::process::Command;
 use std::time::Duration;
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
-use plangate_core::protocol::keys::COPIES_KEY;
+use plangate_base::digest::Digest;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::COPIES_KEY;
 use serde_json::{Value, json};
 
 use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, STATE_KEY, Stage, WS};

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use percent_encoding::percent_decode_str;
-use plangate_core::digest::Digest;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
 use plangate_runner::cloud::{LargeObjects, Place};
 use plangate_test_support::{Reply, Request, Server};
 

@@ -1,10 +1,10 @@
 //! Provider packages in the workspace's bucket: what a phase takes from there, what it downloads, and what it stores.
 
 use base64::Engine as _;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::Receipt;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::Receipt;
 use serde_json::json;
 
 use crate::stage::{EXCHANGE, NOW, RUN, SEALED, Stage, WS};

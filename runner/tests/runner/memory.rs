@@ -5,7 +5,7 @@ use std::io::{Cursor, Read};
 use std::sync::Mutex;
 use std::time::{Duration, SystemTime};
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use plangate_runner::cloud::{
     Cloud, Fetched, LISTED, LargeObjects, Listed, LocalFile, Place, Protection, Put, Secret, Session, Token,
 };

@@ -1,10 +1,10 @@
 //! Ordinary configurations reach their apply, with the real engine. Each test has the configuration that once failed.
 
+use plangate_base::types::PlanExit;
 use plangate_bundle::LOCK_FILE_NAME;
-use plangate_core::failure::FailureReason;
-use plangate_core::plan::document::{PlanDocument, PlanOutcome};
-use plangate_core::protocol::receipt::Planned;
-use plangate_core::types::PlanExit;
+use plangate_plan::document::{PlanDocument, PlanOutcome};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::Planned;
 use plangate_test_provider::Mirror;
 use serde_json::{Value, json};
 

@@ -1,10 +1,10 @@
 //! The plan phase, with an engine that is a script.
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::Isolation;
-use plangate_core::state::StateIdentity;
-use plangate_core::types::{LockFile, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::types::{LockFile, PlanExit};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::Isolation;
+use plangate_records::state::StateIdentity;
 use plangate_runner::error::RunnerError;
 use serde_json::json;
 
@@ -162,7 +162,7 @@ fn each_thing_that_is_not_in_order_gets_its_reason_and_leaves_no_plan() {
         let mut stage = Stage::planning();
         change(&mut stage);
         stage.send_order();
-        let place = stage.run_as(plangate_core::types::Phase::Plan);
+        let place = stage.run_as(plangate_base::types::Phase::Plan);
         let receipt = place.unwrap_or_else(|error| panic!("{story}: {error}"));
         let failure = receipt.failure.unwrap_or_else(|| panic!("{story}: it did not fail"));
         assert_eq!(failure.reason, reason, "{story}: {}", failure.detail);

@@ -6,11 +6,11 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::{Planned, Receipt};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{Planned, Receipt};
 use serde_json::{Value, json};
 
 use crate::http::serve;

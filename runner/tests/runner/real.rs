@@ -1,11 +1,11 @@
 //! Plan and apply with the real engine and its S3 backend, through the program itself.
 
 use base64::Engine as _;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::{ApplyResult, Isolation, Receipt};
-use plangate_core::state::StateIdentity;
-use plangate_core::types::PlanExit;
+use plangate_base::digest::Digest;
+use plangate_base::types::PlanExit;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{ApplyResult, Isolation, Receipt};
+use plangate_records::state::StateIdentity;
 use serde_json::json;
 
 use crate::program::{Program, engine};

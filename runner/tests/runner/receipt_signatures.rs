@@ -1,7 +1,7 @@
 //! Receipts that are signed with the key of their phase.
 
-use plangate_core::digest::Digest;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::types::Phase;
 use serde_json::json;
 
 use crate::stage::{EXCHANGE, RUN, Stage, WS};

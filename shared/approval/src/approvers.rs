@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::protocol::approvers::{ApproverKey, ApproversSummary, SIGNATURES, SignedApproval};
-use plangate_core::time::Timestamp;
-use plangate_core::untrusted;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::untrusted;
+use plangate_records::protocol::approvers::{ApproverKey, ApproversSummary, SIGNATURES, SignedApproval};
 
 use crate::error::{ApprovalError, ApproversError, FOR_A_CHANGE, KEYS, ListProblem, Missing};
 use crate::key::PublicKey;

@@ -1,8 +1,8 @@
 //! Why a list of approvers or a signed approval does not count.
 
-use plangate_core::ids::Person;
-use plangate_core::protocol::approvers::SIGNATURES;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::Person;
+use plangate_base::time::Timestamp;
+use plangate_records::protocol::approvers::SIGNATURES;
 
 use crate::key::KeyError;
 use crate::signature::SignatureError;

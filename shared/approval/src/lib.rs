@@ -19,7 +19,7 @@ pub use approvers::{Approver, Approvers, Signer, next_version};
 pub use error::{ApprovalError, ApproversError, ListProblem, Missing};
 pub use key::{KeyError, PublicKey};
 pub use list::{ApproversList, ApproversParameter, ListSchema};
-pub use plangate_core::protocol::approvers::{
+pub use plangate_records::protocol::approvers::{
     APPROVALS_LIMIT, ApproverKey, ApproversSummary, SIGNATURES, SignedApproval,
 };
 pub use signature::SignatureError;

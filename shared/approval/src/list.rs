@@ -1,10 +1,10 @@
 //! The texts of the list of approvers, as the parameters of a workspace contain them.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::protocol::approvers::ApproverKey;
-use plangate_core::schema;
-use plangate_core::schema_tag;
+use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::schema;
+use plangate_base::schema_tag;
+use plangate_records::protocol::approvers::ApproverKey;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,10 +1,10 @@
 //! What an approver signs: that a plan may be applied.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::schema_tag;
-use plangate_core::time::Timestamp;
-use plangate_core::untrusted::{self, UntrustedError};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::schema_tag;
+use plangate_base::time::Timestamp;
+use plangate_base::untrusted::{self, UntrustedError};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

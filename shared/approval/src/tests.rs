@@ -7,9 +7,9 @@ mod vectors;
 
 use std::collections::BTreeMap;
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
 
 use crate::test_keys::TestKey;
 use crate::{

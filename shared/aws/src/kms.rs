@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use serde::Deserialize;
 use serde_json::json;
 

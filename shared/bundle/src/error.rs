@@ -3,9 +3,8 @@
 use std::io;
 use std::path::PathBuf;
 
-use plangate_core::digest::Digest;
-
-use plangate_core::failure::FailureReason;
+use plangate_base::digest::Digest;
+use plangate_records::failure::FailureReason;
 
 use crate::Dialect;
 

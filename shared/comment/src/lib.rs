@@ -5,8 +5,8 @@ mod pull_request;
 mod run;
 mod variant;
 
-use plangate_core::overview::{Explained, Judged, explain};
-use plangate_core::projection::ProjectionView;
+use plangate_overview::{Explained, Judged, explain};
+use plangate_plan::projection::ProjectionView;
 use plangate_wire::RunView;
 
 pub use pull_request::{PullRequestComment, Section, SectionContent, of_pull_request};

@@ -1,7 +1,7 @@
 //! Untrusted text in Markdown. The author of a plan controls its text, so the text appears only in code blocks and code spans. There,
 //! mentions, links, markup and HTML have no effect, and the text cannot close the block.
 
-use plangate_core::display::inert;
+use plangate_base::display::inert;
 
 /// The length in UTF-16 code units.
 pub(crate) fn length(text: &str) -> usize {

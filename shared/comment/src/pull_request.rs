@@ -3,11 +3,11 @@
 mod details;
 mod summary;
 
-use plangate_core::display::{inert, moment_utc};
-use plangate_core::projection::ProjectionView;
-use plangate_core::pull_request::CommandAnswer;
-use plangate_core::run::Run;
-use plangate_core::run::purpose::CommitId;
+use plangate_base::display::{inert, moment_utc};
+use plangate_base::purpose::CommitId;
+use plangate_plan::projection::ProjectionView;
+use plangate_records::pull_request::CommandAnswer;
+use plangate_records::run::Run;
 use plangate_wire::RunView;
 
 use crate::LIMIT;

@@ -1,10 +1,10 @@
 //! The comment about one run, which a pipeline writes.
 
-use plangate_core::display::{inert, moment_utc};
-use plangate_core::overview::{Fact, Marks, Overview, TextStyle, Waiting, Weight, facts};
-use plangate_core::projection::ProjectionView;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::display::{inert, moment_utc};
+use plangate_overview::{Fact, Marks, Overview, TextStyle, Waiting, Weight, facts};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::markdown::{code, fenced, length, link, sentences};

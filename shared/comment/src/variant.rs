@@ -1,6 +1,6 @@
 //! A variant of a plan without its findings, as a suggestion.
 
-use plangate_core::ids::RunId;
+use plangate_base::ids::RunId;
 
 use crate::markdown::{code, fenced};
 
@@ -36,7 +36,7 @@ pub fn of_variant(workspace: &str, run: &RunId, changes: &[SuggestedChange<'_>])
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::time::Timestamp;
+    use plangate_base::time::Timestamp;
 
     use super::*;
 

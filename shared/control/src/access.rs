@@ -6,11 +6,11 @@ pub(crate) mod namespaces;
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures_util::future::{try_join, try_join_all};
-use plangate_core::config::grant::{Action, GrantSpec, Scope};
-use plangate_core::config::principal::{ForgeMatch, IamMatch, PrincipalSpec, SlackMatch};
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::principal::{ForgeMatch, IamMatch, PrincipalSpec, SlackMatch};
+use plangate_records::run::Actor;
 use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 

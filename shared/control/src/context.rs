@@ -1,7 +1,7 @@
 //! What a step of a run or an action of a person works with.
 
-use plangate_core::record_format::RecordFormat;
-use plangate_core::time::Timestamp;
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
 
 use crate::ports::objects::Objects;
 use crate::ports::store::Store;

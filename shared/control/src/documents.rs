@@ -4,17 +4,17 @@ pub(crate) mod live_workspaces;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::grant::{Action, GrantSpec};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::profile::ProfileUse;
-use plangate_core::config::source::Source;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::config::{DocumentKind, plain};
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::policy::{Limits, Policy};
-use plangate_core::ids::{DocumentId, Person, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{DocumentId, Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::{Limits, Policy};
+use plangate_records::config::grant::{Action, GrantSpec};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::profile::ProfileUse;
+use plangate_records::config::source::Source;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::config::{DocumentKind, plain};
+use plangate_records::run::Run;
 use plangate_wire::{Document, Reason};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,9 @@
 //! The errors of the steps and actions. The state machine matches their names.
 
-use plangate_core::config::{WORDS_LIMIT, plain};
-use plangate_core::record_format::FormatTooOld;
-use plangate_core::run::lifecycle::{Status, TransitionError};
-use plangate_core::untrusted::UntrustedError;
+use plangate_base::record_format::FormatTooOld;
+use plangate_base::untrusted::UntrustedError;
+use plangate_records::config::{WORDS_LIMIT, plain};
+use plangate_records::run::lifecycle::{Status, TransitionError};
 use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! The control plane: the steps of a run, the actions of people and the background work, over DynamoDB, S3 and Step Functions.
 //!
-//! Each of them reads, decides by `plangate-core`, and writes in one transaction on condition that nothing it read has changed
+//! Each of them reads, decides by the rules of `plangate-records`, and writes in one transaction on condition that nothing it read has changed
 //! (`table/retry.rs`). All of them may be called again at any time. The interfaces to AWS are traits in [`ports`].
 
 // What a run passes through.

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::Person;
-use plangate_core::run::{Actor, Proposer};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::Person;
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::run::{Actor, Proposer};
 use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
@@ -130,8 +130,8 @@ fn store_open_runs(ledger: &mut ChainRow, open: &BTreeMap<Person, u32>) {
 
 #[cfg(test)]
 mod tests {
-    use plangate_core::audit::Chain;
-    use plangate_core::ids::WorkspaceId;
+    use plangate_base::ids::WorkspaceId;
+    use plangate_records::audit::Chain;
 
     use super::*;
     use crate::memory::MemoryStore;

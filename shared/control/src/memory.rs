@@ -8,11 +8,11 @@ use std::ops::Bound;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, SealedEvent};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::{Chain, SealedEvent};
+use plangate_records::run::Run;
 
 use crate::ports::objects::{Object, ObjectError, Objects, PutOutcome};
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};

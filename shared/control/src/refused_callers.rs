@@ -4,9 +4,9 @@
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::run::Actor;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

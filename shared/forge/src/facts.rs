@@ -1,7 +1,7 @@
 //! What a forge says about a pull request.
 
-use plangate_core::run::purpose::CommitId;
-use plangate_core::time::Timestamp;
+use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
 
 /// An account on a forge.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]

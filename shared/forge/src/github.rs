@@ -12,8 +12,8 @@ mod reviews;
 use std::sync::{Mutex, PoisonError};
 
 use async_trait::async_trait;
-use plangate_core::run::purpose::{CommitId, RepositoryName};
-use plangate_core::time::Timestamp;
+use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_base::time::Timestamp;
 use plangate_http::Token;
 use plangate_http::address::encoded;
 use serde::Deserialize;

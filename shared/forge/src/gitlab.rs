@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use http::Uri;
-use plangate_core::run::purpose::{CommitId, RepositoryName};
-use plangate_core::time::Timestamp;
+use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_base::time::Timestamp;
 use plangate_http::Token;
 use plangate_http::address::encoded;
 use serde::Deserialize;

@@ -19,8 +19,8 @@ pub use plangate_http::Token;
 pub use status::{ShownStatus, State, Status};
 
 use async_trait::async_trait;
-use plangate_core::run::purpose::CommitId;
-use plangate_core::time::Timestamp;
+use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
 
 /// One repository on a forge.
 #[async_trait]

@@ -1,6 +1,6 @@
 //! Times as the forges write them: GitHub in whole seconds, GitLab in milliseconds, both with any offset.
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 use serde::{Deserialize, Deserializer};
 
 /// A time with fractions of a second, which decide whether an approval or a push came first.

@@ -1,6 +1,6 @@
 //! The change: a section for each effect, and one for each of the other parts of a plan.
 
-use plangate_core::overview::{Effect, Group, Invocation, Line, Mark, Member, Overview};
+use plangate_overview::{Effect, Group, Invocation, Line, Mark, Member, Overview};
 
 use crate::lines;
 use crate::markup::Html;
@@ -107,7 +107,7 @@ fn is_in_heading(group: &Group) -> bool {
 /// The number of lines that a group takes.
 fn size(group: &Group) -> usize {
     let rows = |line: &Line| match &line.content {
-        plangate_core::overview::Content::Rows(rows) => rows.len(),
+        plangate_overview::Content::Rows(rows) => rows.len(),
         _ => 1,
     };
     let of_member = |member: &Member| 1 + member.identity.iter().chain(&member.lines).map(rows).sum::<usize>();

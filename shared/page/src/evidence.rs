@@ -1,7 +1,7 @@
 //! Pages for auditors: facts from audit events, with or without a change.
 
-use plangate_core::display::inert;
-use plangate_core::overview::Overview;
+use plangate_base::display::inert;
+use plangate_overview::Overview;
 
 use crate::markup::Html;
 use crate::{SCRIPT, begin, change};

@@ -1,10 +1,10 @@
 //! What a person needs for the decision, and how to decide.
 
-use plangate_core::display::inert;
-use plangate_core::overview::{Fact, Weight, facts};
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::display::inert;
+use plangate_base::time::Timestamp;
+use plangate_overview::{Fact, Weight, facts};
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 
 use crate::markup::Html;
 use crate::{Page, RunPart};

@@ -13,11 +13,11 @@ mod status;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::digest::Digest;
-use plangate_core::display::inert;
-use plangate_core::overview::{Explained, Overview, Waiting};
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::display::inert;
+use plangate_base::time::Timestamp;
+use plangate_overview::{Explained, Overview, Waiting};
+use plangate_records::run::Run;
 
 use markup::Html;
 pub use status::{StatusEntry, StatusPage, StatusSection};

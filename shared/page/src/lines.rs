@@ -1,6 +1,6 @@
 //! Changed values.
 
-use plangate_core::overview::{Content, Line, Mark, Row};
+use plangate_overview::{Content, Line, Mark, Row};
 
 use crate::markup::Html;
 

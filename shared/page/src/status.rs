@@ -1,7 +1,7 @@
 //! The status of all workspaces as a page.
 
-use plangate_core::display::inert;
-use plangate_core::time::Timestamp;
+use plangate_base::display::inert;
+use plangate_base::time::Timestamp;
 
 use crate::head::time;
 use crate::markup::Html;

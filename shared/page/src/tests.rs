@@ -1,9 +1,9 @@
 //! The page as text. tests/page opens it in a browser.
 
-use plangate_core::overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Row};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, ProjectionView, Redactions};
-use plangate_core::run::lifecycle::Status;
+use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Row};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_records::run::lifecycle::Status;
 
 use super::*;
 

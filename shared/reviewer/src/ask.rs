@@ -3,9 +3,9 @@
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use plangate_core::config::reviewer::Budgets;
-use plangate_core::guardrails::Eligible;
-use plangate_core::review::{Cause, ModelRecord, Tokens};
+use plangate_guardrails::Eligible;
+use plangate_records::config::reviewer::Budgets;
+use plangate_records::review::{Cause, ModelRecord, Tokens};
 
 use crate::answer::Answer;
 use crate::failure::Failure;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use plangate_core::display::inert;
-use plangate_core::review::{Cause, LONGEST_PROVIDER_MESSAGE};
+use plangate_base::display::inert;
+use plangate_records::review::{Cause, LONGEST_PROVIDER_MESSAGE};
 use serde_json::Value;
 
 /// A request without an answer.

@@ -1,12 +1,12 @@
 //! What the gate and a workspace's review function say to each other. Neither believes the other: the function looks at
 //! the projection with the digest that was named, and the gate reads the verdict strictly itself.
 
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::verdict::VERDICT_LIMIT;
-use plangate_core::review::{Cause, ModelRecord, PromptRecord, Tokens};
-use plangate_core::untrusted;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::untrusted;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::review::verdict::VERDICT_LIMIT;
+use plangate_records::review::{Cause, ModelRecord, PromptRecord, Tokens};
 use serde::{Deserialize, Serialize};
 
 use crate::prompt::prompt_record;
@@ -24,7 +24,7 @@ pub fn function_name(workspace: &WorkspaceId) -> String {
     format!("plangate-review-{workspace}")
 }
 
-plangate_core::schema_tag!(pub RequestSchema = "plangate.review-request.v1");
+plangate_base::schema_tag!(pub RequestSchema = "plangate.review-request.v1");
 
 /// What the gate asks a workspace's review function.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +42,7 @@ pub struct ReviewRequest {
     pub reviewer: ReviewerBinding,
 }
 
-plangate_core::schema_tag!(pub AnswerSchema = "plangate.review-answer.v1");
+plangate_base::schema_tag!(pub AnswerSchema = "plangate.review-answer.v1");
 
 /// What a workspace's review function answers: either a verdict's exact text, or a cause.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

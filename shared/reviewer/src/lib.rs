@@ -17,8 +17,8 @@ mod rules;
 mod terms;
 
 use async_trait::async_trait;
-use plangate_core::guardrails::Eligible;
-use plangate_core::review::{Cause, ModelRecord, PromptRecord, Tokens};
+use plangate_guardrails::Eligible;
+use plangate_records::review::{Cause, ModelRecord, PromptRecord, Tokens};
 
 pub use answer::{Answer, Part, only_verdict};
 pub use anthropic::Anthropic;

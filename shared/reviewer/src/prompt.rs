@@ -1,8 +1,8 @@
 //! What a model is asked with: fixed text of one version and digest, and two regions of data that nothing in them can
 //! close (`R38`).
 
-use plangate_core::digest::Digest;
-use plangate_core::review::{Cause, PromptRecord};
+use plangate_base::digest::Digest;
+use plangate_records::review::{Cause, PromptRecord};
 
 use crate::Submission;
 

@@ -1,10 +1,10 @@
 //! The reviewer without a model. It evaluates the rules of the workspace.
 
 use async_trait::async_trait;
-use plangate_core::guardrails::Eligible;
-use plangate_core::guardrails::policy::CustomRules;
-use plangate_core::review::Cause;
-use plangate_core::review::rules::{AcceptanceEngine, review};
+use plangate_guardrails::Eligible;
+use plangate_guardrails::policy::CustomRules;
+use plangate_records::review::Cause;
+use plangate_records::review::rules::{AcceptanceEngine, review};
 
 use crate::{Report, Reviewer, Submission};
 

@@ -4,13 +4,13 @@
 //! compares the plan documents before and after the change.
 
 use fastrand::Rng;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::guardrails::{GuardContext, Guardrails, Outcome};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, ProjectionView, Redactions};
-use plangate_core::review::rules::{default_rules, input, verdict};
-use plangate_core::review::sample::sample;
-use plangate_core::review::verdict::{AutomaticApproval, Judgement, Verdict};
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_records::review::rules::{default_rules, input, verdict};
+use plangate_records::review::sample::sample;
+use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
 use serde_json::{Map, Value, json};
 
 use crate::evaluate::Rules;

@@ -5,9 +5,9 @@ use std::cell::Cell;
 use std::num::NonZeroU32;
 use std::time::Duration;
 
-use plangate_core::guardrails::Denial;
-use plangate_core::guardrails::policy::CustomRules;
-use plangate_core::review::rules::Acceptance;
+use plangate_guardrails::Denial;
+use plangate_guardrails::policy::CustomRules;
+use plangate_records::review::rules::Acceptance;
 use regorus::unstable::{Module, Ref, Rule};
 use regorus::utils::limits::{ExecutionTimerConfig, TimeSource, set_time_source};
 use regorus::{Engine, Value};

@@ -8,9 +8,9 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Duration;
 
-use plangate_core::guardrails::policy::CustomRules;
-use plangate_core::guardrails::{Denial, RuleEngine, RuleResult};
-use plangate_core::review::rules::{Acceptance, AcceptanceEngine};
+use plangate_guardrails::policy::CustomRules;
+use plangate_guardrails::{Denial, RuleEngine, RuleResult};
+use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
 use rustix::process::{Resource, Rlimit, setrlimit};
 use serde::{Deserialize, Serialize};
 

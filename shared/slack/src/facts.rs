@@ -1,6 +1,6 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
-use plangate_core::overview::{Fact, Weight};
+use plangate_overview::{Fact, Weight};
 use serde_json::{Value, json};
 
 use crate::text::{capital, cut, date, length};

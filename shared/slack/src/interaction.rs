@@ -2,9 +2,9 @@
 //!
 //! Slack adds fields when it likes, so what is not used here is passed over; what is used has one type, bounds, and a form.
 
-use plangate_core::config::slack_id;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{ChangeId, RunId};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{ChangeId, RunId};
+use plangate_records::config::slack_id;
 use serde::Deserialize;
 
 use crate::form;
@@ -302,12 +302,13 @@ fn submitted(payload: ViewSubmission) -> Result<Submitted, InteractionError> {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-    use crate::signature::{Secret, Secrets, Signed};
     use hmac::{Hmac, KeyInit as _, Mac as _};
-    use plangate_core::time::Timestamp;
+    use plangate_base::time::Timestamp;
     use plangate_test_support::form_field;
     use serde_json::{Value, json};
+
+    use super::*;
+    use crate::signature::{Secret, Secrets, Signed};
 
     const RUN: &str = "run-01arz3ndektsv4rrffq69g5fav";
 

@@ -1,14 +1,14 @@
 //! The message about a run: made from its record and the projection's bytes alone (`R54`). It has buttons only if it shows
 //! the whole change.
 
-use plangate_core::digest::Digest;
-use plangate_core::display::inert;
-use plangate_core::guardrails::policy::Limits;
-use plangate_core::overview::{Fact, Judged, Overview, TextStyle, Waiting, Weight, explain, facts, summary};
-use plangate_core::projection::ProjectionView;
-use plangate_core::review::verdict::Remark;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_base::display::inert;
+use plangate_guardrails::policy::Limits;
+use plangate_overview::{Fact, Judged, Overview, TextStyle, Waiting, Weight, explain, facts, summary};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::review::verdict::Remark;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use serde::Serialize;
 use serde_json::{Value, json};
 

@@ -1,9 +1,9 @@
 //! What a message shows, what it never shows, and when it shows nothing.
 
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
 
 use super::*;
 
@@ -433,7 +433,7 @@ fn a_lock_that_an_apply_left_is_reported_with_its_owner_and_the_command_that_rem
 
 #[test]
 fn drift_is_told_with_what_would_be_changed_or_where_that_is_to_be_seen() {
-    use plangate_core::run::drift::DriftStatus;
+    use plangate_records::run::drift::DriftStatus;
     let small = projection(&[("terraform_data.x", "one")]);
     let many: Vec<(String, String)> = (0..900).map(|n| (format!("terraform_data.r{n}"), "x".repeat(30))).collect();
     let many: Vec<(&str, &str)> = many.iter().map(|(address, value)| (address.as_str(), value.as_str())).collect();
@@ -508,7 +508,7 @@ fn a_signed_approval_is_given_by_a_command_and_a_rejection_by_a_button() {
 
 #[test]
 fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
-    use plangate_core::guardrails::apply_hours::HoursStatus::{Closed, Open};
+    use plangate_guardrails::apply_hours::HoursStatus::{Closed, Open};
     let projection = projection(&[("terraform_data.x", "1")]);
     let (soon, late) = (now().plus_seconds(60), now().plus_seconds(9000));
     for (status, hours, told) in [
@@ -532,7 +532,7 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
 fn every_finding_at_once_and_a_long_name_keep_the_limits() {
     let projection = projection(&[("terraform_data.x", "1")]);
     let mut run = run(Status::AwaitingApproval, &projection);
-    let reasons = plangate_core::guardrails::Reason::ALL.iter();
+    let reasons = plangate_guardrails::Reason::ALL.iter();
     let findings = reasons.map(|reason| json!({"reason": reason.code(), "address": "\"".repeat(512)})).collect();
     run.guardrails.as_mut().unwrap().findings = serde_json::from_value(findings).unwrap();
     let subject = Subject { run: &run, workspace: &"n".repeat(300), projection: Some(&projection), limits: None };

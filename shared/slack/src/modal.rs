@@ -1,6 +1,6 @@
 //! The modal that asks why a run is rejected, and the answers to it.
 
-use plangate_core::config::WORDS_LIMIT;
+use plangate_records::config::WORDS_LIMIT;
 use serde_json::{Value, json};
 
 use crate::interaction::{About, REASON, REASON_MODAL, Target};
@@ -43,8 +43,9 @@ pub fn refused(why: &str) -> Value {
 
 #[cfg(test)]
 mod tests {
+    use plangate_base::digest::Digest;
+
     use super::*;
-    use plangate_core::digest::Digest;
 
     #[test]
     fn the_modal_keeps_slacks_limits_and_carries_what_it_is_about() {

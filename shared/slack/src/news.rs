@@ -1,12 +1,12 @@
 //! What a run has noticed, as messages of their own (`R54`): that the state was changed outside of the gate, drift, a lock that
 //! remained on the state, and a plan that expires soon. They are made of identifiers, counts and the projection.
 
-use plangate_core::display::moment_utc;
-use plangate_core::overview::Overview;
-use plangate_core::run::approvers::in_words;
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::state_tracker::ObservedState;
-use plangate_core::state::StateIdentity;
+use plangate_base::display::moment_utc;
+use plangate_overview::Overview;
+use plangate_records::run::approvers::in_words;
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::state_tracker::ObservedState;
+use plangate_records::state::StateIdentity;
 use serde_json::{Value, json};
 
 use crate::message::{Message, Subject, change, counts, fits_with, footer, view};

@@ -1,7 +1,7 @@
 //! The private message to the proposer of a run that was rejected, or that failed before a decision. It has nothing of the plan.
 
-use plangate_core::display::inert;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::display::inert;
+use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
 use crate::message::{Message, Subject, footer, is_harmless};

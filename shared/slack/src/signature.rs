@@ -1,7 +1,7 @@
 //! Whether a request is Slack's (`R49`): HMAC-SHA256 over its raw bytes and its time, in scheme `v0`.
 
 use hmac::{Hmac, KeyInit as _, Mac as _};
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 use sha2::Sha256;
 
 /// How far a request's time may be from ours, in seconds, either way.

@@ -1,7 +1,7 @@
 //! Text for Slack. What a plan says goes into elements that Slack shows as they are; this makes it safe to look at, too.
 
-use plangate_core::display::inert;
-use plangate_core::time::Timestamp;
+use plangate_base::display::inert;
+use plangate_base::time::Timestamp;
 use serde_json::{Value, json};
 
 /// The most characters that one text of a block may have.

@@ -1,8 +1,8 @@
 //! The message that shows all runs of a pull request, and approves them with one press. Each run also has its own message.
 
-use plangate_core::display::inert;
-use plangate_core::overview::{Fact, Overview, Waiting, Weight};
-use plangate_core::run::lifecycle::Status;
+use plangate_base::display::inert;
+use plangate_overview::{Fact, Overview, Waiting, Weight};
+use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
 use crate::interaction::{APPROVE, About, MOST_TOGETHER, Target};

@@ -1,10 +1,10 @@
 //! The audit chain of a run, and notes to it.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RequestId, RunId};
-use plangate_core::run::Actor;
-use plangate_core::schema;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RequestId, RunId};
+use plangate_base::schema;
+use plangate_base::time::Timestamp;
+use plangate_records::run::Actor;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
@@ -13,7 +13,7 @@ use serde_json::value::RawValue;
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 pub struct EventView {
     /// The canonical bytes.
-    #[schemars(with = "plangate_core::audit::AuditEvent")]
+    #[schemars(with = "plangate_records::audit::AuditEvent")]
     pub event: Box<RawValue>,
     /// Their digest, as recorded.
     pub digest: Digest,

@@ -1,9 +1,9 @@
 //! Uploading and purging configuration bundles.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::plan::setup::CheckoutPaths;
-use plangate_core::schema;
+use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::schema;
+use plangate_plan::setup::CheckoutPaths;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,14 +1,14 @@
 //! Configuration from a folder, and changes that wait for a second person.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::Effect;
-use plangate_core::config::source::Source;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{ChangeId, Person};
-use plangate_core::run::Actor;
-use plangate_core::schema;
-use plangate_core::schema_type;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{ChangeId, Person};
+use plangate_base::schema;
+use plangate_base::schema_type;
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::Effect;
+use plangate_records::config::source::Source;
+use plangate_records::run::Actor;
 use schemars::{JsonSchema, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

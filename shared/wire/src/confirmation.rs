@@ -1,8 +1,8 @@
 //! Whether an apply was confirmed.
 
-use plangate_core::ids::RunId;
-use plangate_core::run::confirmation::ConfirmationResult;
-use plangate_core::types::Counts;
+use plangate_base::ids::RunId;
+use plangate_base::types::Counts;
+use plangate_records::run::confirmation::ConfirmationResult;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,9 @@
 //! Decisions on runs.
 
-use plangate_core::digest::Digest;
-use plangate_core::protocol::approvers::SignedApproval;
-use plangate_core::run::{Choice, DecisionRecord};
-use plangate_core::schema;
+use plangate_base::digest::Digest;
+use plangate_base::schema;
+use plangate_records::protocol::approvers::SignedApproval;
+use plangate_records::run::{Choice, DecisionRecord};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,13 +1,13 @@
 //! Reading and writing one configuration document.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::approval_budget::SpentBudget;
-use plangate_core::config::profile::ProfileUse;
-use plangate_core::config::source::Source;
-use plangate_core::guardrails::toggles::ReassemblyRules;
-use plangate_core::ids::{ChangeId, RequestId};
-use plangate_core::run::shadow_review::ShadowComparison;
-use plangate_core::schema;
+use plangate_base::ids::{ChangeId, RequestId};
+use plangate_base::schema;
+use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::approval_budget::SpentBudget;
+use plangate_records::config::profile::ProfileUse;
+use plangate_records::config::source::Source;
+use plangate_records::run::shadow_review::ShadowComparison;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

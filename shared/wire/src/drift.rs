@@ -1,9 +1,9 @@
 //! Drift of a workspace.
 
-use plangate_core::ids::RunId;
-use plangate_core::run::drift::Finding;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_records::run::drift::Finding;
+use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +23,7 @@ pub struct DriftView {
     pub status: Option<Status>,
     /// Why it failed, as a stable code.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    #[schemars(with = "Option<plangate_core::failure::FailureReason>")]
+    #[schemars(with = "Option<plangate_records::failure::FailureReason>")]
     pub failure: Option<String>,
     /// When the next look is due; the schedule comes by every quarter of an hour.
     #[serde(skip_serializing_if = "Option::is_none", default)]

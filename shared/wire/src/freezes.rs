@@ -1,7 +1,7 @@
 //! Freezing a workspace or the whole gate.
 
-use plangate_core::ids::RequestId;
-use plangate_core::schema;
+use plangate_base::ids::RequestId;
+use plangate_base::schema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

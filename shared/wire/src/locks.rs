@@ -1,8 +1,8 @@
 //! The lock of a workspace, and how to open one that is closed.
 
-use plangate_core::ids::{RequestId, RunId};
-use plangate_core::schema;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{RequestId, RunId};
+use plangate_base::schema;
+use plangate_base::time::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -5,12 +5,13 @@ mod openapi;
 
 use std::collections::BTreeMap;
 
-use plangate_core::plan::provider_target::ProviderTarget;
-use plangate_core::protocol::approvers::{SIGNATURES, SignedApproval};
-use plangate_core::schema::catalog::Side::{Input, Output};
-use plangate_core::schema::catalog::{API, Catalog};
-use plangate_core::schema::{self, json_schema};
-use plangate_core::{audit, config, protocol, review, run, schema_type};
+use plangate_base::schema::catalog::Side::{Input, Output};
+use plangate_base::schema::catalog::{API, Catalog};
+use plangate_base::schema::{self, json_schema};
+use plangate_base::schema_type;
+use plangate_plan::provider_target::ProviderTarget;
+use plangate_records::protocol::approvers::{SIGNATURES, SignedApproval};
+use plangate_records::{audit, config, protocol, review, run};
 use serde_json::Value;
 
 /// `openapi.json` and the files of `docs/schemas`, by name. `catalog` has the documents of crates above this one.

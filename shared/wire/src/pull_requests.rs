@@ -1,9 +1,9 @@
 //! What a pipeline reports about a commit of a pull request.
 
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::purpose::{CommitId, Label, RepositoryName};
-use plangate_core::schema;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, Label, RepositoryName};
+use plangate_base::schema;
+use plangate_records::pull_request::PullRequestId;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

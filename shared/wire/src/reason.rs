@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-plangate_core::coded_enum! {
+plangate_base::coded_enum! {
     /// Why the API refused a request. The codes are stable, so clients may match on them.
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.refusal_reason")]

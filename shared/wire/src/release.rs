@@ -1,6 +1,6 @@
 //! The releases of plangate, as clients and control planes state them.
 
-use plangate_core::record_format::RecordFormat;
+use plangate_base::record_format::RecordFormat;
 
 /// The header with the release whose answers a client understands. In an answer, it has the release of the control plane.
 pub const RELEASE_HEADER: &str = "plangate-release";

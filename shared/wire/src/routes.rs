@@ -2,10 +2,10 @@
 
 pub(crate) mod operation;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::{Person, RequestId, RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::schema::{Schema, SchemaGenerator, json_schema, reference};
+use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
+use plangate_base::schema::{Schema, SchemaGenerator, json_schema, reference};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
 
 use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with_kind, without_iam};
 use crate::reason::Reason::*;
@@ -23,7 +23,7 @@ pub const MOST_RUNS_OF_A_PAGE: usize = 100;
 
 const CURSOR: &str = "The `cursor` of the previous page.";
 
-plangate_core::coded_enum! {
+plangate_base::coded_enum! {
     /// A route. Its name is the id of its operation, and the first sentence of its comment is the summary.
     pub enum Route => fn(DocumentKind) -> Operation {
         /// Returns a presigned `PUT` for a bundle with the given digest and size, at most 100 MiB.

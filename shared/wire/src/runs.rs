@@ -1,16 +1,16 @@
 //! Runs: proposing, reading and cancelling them.
 
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::policy::Limits;
-use plangate_core::ids::{Person, RequestId, RunId, WorkspaceId};
-use plangate_core::overview::Waiting;
-use plangate_core::projection::FORMAT;
-use plangate_core::run::approvers::MissingApproval;
-use plangate_core::run::purpose::{Message, Purpose};
-use plangate_core::run::{Origin, PurgeRecord, Run};
-use plangate_core::schema;
-use plangate_core::schema_type;
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
+use plangate_base::purpose::{Message, Purpose};
+use plangate_base::schema;
+use plangate_base::schema_type;
+use plangate_base::types::{Kind, PlanOptions};
+use plangate_guardrails::policy::Limits;
+use plangate_overview::Waiting;
+use plangate_plan::projection::FORMAT;
+use plangate_records::run::approvers::MissingApproval;
+use plangate_records::run::{Origin, PurgeRecord, Run};
 use schemars::{JsonSchema, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;

@@ -1,12 +1,12 @@
 //! The state of a workspace: what the gate knows of it, what it has published, and adopting the first one.
 
-use plangate_core::config::workspace::StateLocation;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RequestId, RunId};
-use plangate_core::outputs::Outputs;
-use plangate_core::purpose::CommitId;
-use plangate_core::run::state_tracker::ObservedState;
-use plangate_core::schema;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RequestId, RunId};
+use plangate_base::outputs::Outputs;
+use plangate_base::purpose::CommitId;
+use plangate_base::schema;
+use plangate_records::config::workspace::StateLocation;
+use plangate_records::run::state_tracker::ObservedState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! Trying a policy on past runs.
 
-use plangate_core::coded_enum;
-use plangate_core::ids::RunId;
-use plangate_core::types::GuardrailRecord;
+use plangate_base::coded_enum;
+use plangate_base::ids::RunId;
+use plangate_guardrails::record::GuardrailRecord;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 #[schemars(rename = "api.TrialRequest")]
 pub struct TrialRequest {
     /// The `spec` of the policy.
-    #[schemars(with = "plangate_core::guardrails::policy::Policy")]
+    #[schemars(with = "plangate_guardrails::policy::Policy")]
     pub policy: serde_json::Value,
 }
 

@@ -1,10 +1,10 @@
 //! What a run can wait for: the run that holds the lock, a quarantine, a freeze, the hours of applies.
 
-use plangate_core::guardrails::apply_hours::{Calendar, HoursStatus};
-use plangate_core::ids::{Person, RunId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::schema;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, RunId};
+use plangate_base::schema;
+use plangate_base::time::Timestamp;
+use plangate_guardrails::apply_hours::{Calendar, HoursStatus};
+use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

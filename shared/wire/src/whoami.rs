@@ -1,8 +1,8 @@
 //! Who a caller is to plangate.
 
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::config::principal::IamMatch;
-use plangate_core::ids::{DocumentId, Person};
+use plangate_base::ids::{DocumentId, Person};
+use plangate_records::config::grant::GrantSpec;
+use plangate_records::config::principal::IamMatch;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! What a list of workspaces shows besides their documents.
 
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

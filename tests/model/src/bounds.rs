@@ -1,6 +1,6 @@
 //! How much is explored: each bound is small enough to be explored whole, and together they cover every protocol.
 
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
 
 use crate::state::{Bounds, Left};
 

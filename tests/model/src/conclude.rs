@@ -1,8 +1,8 @@
 //! The end of a run that has nothing more to do or is dead, and the sweeper that comes for it.
 
-use plangate_core::failure::FailureReason;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::lifecycle::Status;
 
 use crate::checker::Class;
 use crate::mistake::Mistake;

@@ -12,10 +12,10 @@ mod scenarios;
 use std::cell::RefCell;
 use std::collections::HashMap;
 
-use plangate_core::config::effect::Effect;
+use documents::{ANA, BOB, Content, Documents, Library};
+use plangate_records::config::effect::Effect;
 
 use crate::checker::{Action, Class, Model, Possibility};
-use documents::{ANA, BOB, Content, Documents, Library};
 pub use scenarios::{ADMINISTRATORS, INFRASTRUCTURE, PEOPLE, RULES, Scenario, TOGETHER};
 
 /// What must hold.

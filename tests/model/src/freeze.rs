@@ -1,6 +1,6 @@
 //! Freezing, lifting, and letting the line go on. As `actions/freeze.rs` in the code.
 
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 
 use crate::mistake::Mistake;
 use crate::state::{At, LockState, Pc, Process, Scope, Slot, State, Step};

@@ -1,8 +1,8 @@
 //! What people ask for: a decision, a withdrawal, an acknowledgement.
 
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 
 use crate::checker::Class;
 use crate::mistake::Mistake;

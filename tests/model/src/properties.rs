@@ -1,9 +1,9 @@
 //! The model as a whole, and what must hold of it.
 
-use plangate_core::failure::FailureReason;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 
 use crate::checker::{Action, Class, Model, Possibility};
 use crate::protocols::Protocols;

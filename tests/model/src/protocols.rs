@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 
 use crate::mistake::Mistake;
 use crate::state::Bounds;

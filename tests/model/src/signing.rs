@@ -14,9 +14,9 @@ use plangate_approval::{
     APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, ApproverKey, Approvers, ApproversParameter, ApproversSummary,
     Expected, SignedApproval, Statement, next_version,
 };
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
 
 use crate::checker::{Action, Class, Model, Possibility};
 

@@ -2,10 +2,10 @@
 
 use std::hash::{Hash, Hasher};
 
-use plangate_core::failure::FailureReason;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 
 /// How many runs a model may have.
 pub const RUNS: usize = 3;

@@ -1,8 +1,8 @@
 //! What surrounds the code: the state machine, its tasks, messages, the clock, and whatever breaks.
 
-use plangate_core::failure::FailureReason;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 
 use crate::checker::{Action, Class};
 use crate::mistake::Mistake;

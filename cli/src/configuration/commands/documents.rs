@@ -1,7 +1,7 @@
 //! `plangate policy`, `grant`, `principal`, `group` and `profile`, and the same commands for workspaces: get, put, edit, list and delete
 //! configuration documents.
 
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{Document, DocumentAnswer, DocumentsAnswer, Reason};
 
 use super::edit;

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
 
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{ApiErrorBody, Document, Reason};
 
 use crate::api::Api;

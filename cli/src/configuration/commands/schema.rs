@@ -1,6 +1,6 @@
 //! `plangate schema`
 
-use plangate_core::config::{DocumentKind, published_schema};
+use plangate_records::config::{DocumentKind, published_schema};
 
 use crate::error::CliError;
 use crate::exit::Exit;

@@ -1,6 +1,6 @@
 //! `plangate whoami`
 
-use plangate_core::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::grant::{Action, GrantSpec, Scope};
 use plangate_wire::WhoamiAnswer;
 use serde_json::json;
 

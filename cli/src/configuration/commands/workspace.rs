@@ -1,7 +1,7 @@
 //! `plangate workspace`
 
 use http::Method;
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::AcknowledgeRequest;
 
 use super::{documents, edit};

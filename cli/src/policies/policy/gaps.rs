@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::guardrails::toggles::ReassemblyRules;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::projection::type_of_address;
-use plangate_core::types::FindingRecord;
+use plangate_base::ids::WorkspaceId;
+use plangate_guardrails::record::FindingRecord;
+use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_plan::projection::type_of_address;
+use plangate_records::config::DocumentKind;
 use plangate_wire::RunView;
 use serde::Serialize;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use http::Method;
-use plangate_core::overview::{self, Judged};
-use plangate_core::types::FindingRecord;
+use plangate_guardrails::record::FindingRecord;
+use plangate_overview::Judged;
 use plangate_wire::{NotJudged, RunView, TrialAnswer, TrialRequest, TrialResult};
 use serde::Serialize;
 
@@ -141,7 +141,7 @@ fn show(console: &Console, differences: &[Difference], judged: u64, different: u
         console.out(&format!("{}  {}  {outcome}\n", difference.run, inert(&difference.workspace)))?;
         for (sign, findings) in [('+', &difference.appeared), ('-', &difference.vanished)] {
             let judged = Judged::default();
-            for finding in overview::explain(findings, &judged) {
+            for finding in plangate_overview::explain(findings, &judged) {
                 console.out(&format!("  {sign} {}\n", finding.with_code()))?;
             }
         }

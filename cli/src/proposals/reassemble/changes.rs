@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use plangate_bundle::{Limits, Source, Value, VariableFile};
-use plangate_core::config::repository::Assignment;
-use plangate_core::guardrails::toggles::Toggle;
+use plangate_guardrails::toggles::Toggle;
+use plangate_records::config::repository::Assignment;
 use similar::TextDiff;
 
 use crate::api::configuration::ProposedWorkspace;

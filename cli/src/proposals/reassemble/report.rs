@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::ids::RunId;
 use plangate_comment::{SuggestedChange, of_variant};
-use plangate_core::config::workspace::Variants;
-use plangate_core::guardrails::toggles::{ReassemblyRules, Toggle};
-use plangate_core::ids::RunId;
-use plangate_core::overview::{self, Judged};
-use plangate_core::reassembly::Stop;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::FindingRecord;
+use plangate_guardrails::reassembly::Stop;
+use plangate_guardrails::record::FindingRecord;
+use plangate_guardrails::toggles::{ReassemblyRules, Toggle};
+use plangate_overview::Judged;
+use plangate_records::config::workspace::Variants;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use serde::Serialize;
 
 use crate::error::CliError;
@@ -53,7 +53,7 @@ fn assignments(variables: &BTreeMap<String, serde_json::Value>) -> String {
 /// The findings in sentences.
 pub(super) fn explained(findings: &[FindingRecord]) -> Vec<String> {
     let judged = Judged::default();
-    overview::explain(findings, &judged).into_iter().map(|finding| finding.text).collect()
+    plangate_overview::explain(findings, &judged).into_iter().map(|finding| finding.text).collect()
 }
 
 /// The result of a search.

@@ -1,7 +1,7 @@
 //! `plangate cancel`
 
 use http::Method;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{CancelRequest, RunAnswer};
 
 use crate::api::{Api, RetryPolicy};

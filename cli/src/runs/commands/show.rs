@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use plangate_core::overview::Overview;
-use plangate_core::run::lifecycle::Status;
+use plangate_overview::Overview;
 use plangate_page::{Page, RunPart};
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{AnnotationView, ProjectionAnswer, RunView};
 use serde::Serialize;
 

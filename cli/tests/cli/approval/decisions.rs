@@ -1,7 +1,7 @@
 //! Deciding: on what was seen, once.
 
-use plangate_core::digest::Digest;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DecisionAnswer, ProjectionAnswer, Reason};
 use serde_json::json;
 

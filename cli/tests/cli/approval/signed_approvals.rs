@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use plangate_approval::{Approvers, Expected, SignedApproval};
-use plangate_core::digest::Digest;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DecisionAnswer, Reason, RunAnswer};
 use serde_json::{Value, json};
 

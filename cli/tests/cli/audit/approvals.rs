@@ -8,14 +8,14 @@ use plangate_approval::{
     APPROVAL_NAMESPACE, APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, Expected, SignedApproval,
     Statement, next_version,
 };
-use plangate_core::audit::{Chain, ChainHead, EventKind, GuardrailStatus, SealedEvent};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::order::Roles;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Origin, PlanRecord, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::{Chain, ChainHead, EventKind, GuardrailStatus, SealedEvent};
+use plangate_records::protocol::order::Roles;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Origin, PlanRecord, Run};
 use serde_json::{Value, json};
 
 use crate::approval::approvers::parameters;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use serde_json::json;
 
 use super::export::{Export, WORKSPACE, resource, run_id};

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use plangate_core::audit::{Chain, ChainHead, SealedEvent};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::projection::ProjectionView;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::{Chain, ChainHead, SealedEvent};
 use serde_json::{Value, json};
 
 use crate::gate::{Said, run, write};
@@ -125,7 +125,7 @@ impl Export {
         for what in story {
             self.event(&format!("run/{run}"), person("ana"), what);
         }
-        self.at = self.at.parse::<plangate_core::time::Timestamp>().unwrap().plus_seconds(60).to_string();
+        self.at = self.at.parse::<plangate_base::time::Timestamp>().unwrap().plus_seconds(60).to_string();
         let ended = json!({"type": "run-ended", "status": status, "guardrails": "ineligible"});
         let head = self.event(&format!("run/{run}"), person("ana"), ended);
         self.event(&ledger, person("ana"), json!({"type": "run-closed", "run": run, "status": status, "chain": head}));

@@ -4,15 +4,15 @@ use std::path::Path;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::order::Roles;
-use plangate_core::protocol::public_key::P256_PREFIX;
-use plangate_core::protocol::receipt::{
+use plangate_base::digest::Digest;
+use plangate_base::types::Phase;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::Roles;
+use plangate_records::protocol::public_key::P256_PREFIX;
+use plangate_records::protocol::receipt::{
     Applied, Isolation, PhaseFailure, Planned, Receipt, ReceiptAudience, ReceiptSchema, StateLockEvidence,
 };
-use plangate_core::run::Run;
-use plangate_core::types::Phase;
+use plangate_records::run::Run;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair as _};
 use serde_json::{Value, json};

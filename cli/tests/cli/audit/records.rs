@@ -1,11 +1,11 @@
 //! What the record shows, and that the audit chain is verified on the reader's own machine.
 
-use plangate_core::audit::{EventKind, SealedEvent};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::Actor;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Counts;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::Counts;
+use plangate_records::audit::{EventKind, SealedEvent};
+use plangate_records::run::Actor;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{AnnotationAnswer, AnnotationView, Reason, RunsAnswer, WholeProjection};
 use serde_json::json;
 
@@ -111,7 +111,7 @@ Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.
 }
 
 /// A run that a reviewer looked at and nobody approved.
-pub(crate) fn reviewed() -> plangate_core::run::Run {
+pub(crate) fn reviewed() -> plangate_records::run::Run {
     let mut record = serde_json::to_value(run(Status::Applied)).unwrap();
     let of = |text: &str| Digest::of(text.as_bytes());
     record["guardrails"]["eligible"] = true.into();
@@ -133,7 +133,7 @@ pub(crate) fn reviewed() -> plangate_core::run::Run {
 fn show_gives_the_reviewers_reason_for_asking_a_person() {
     let gate = Gate::answering(|request, _| {
         let mut run = reviewed();
-        run.review.as_mut().unwrap().decision = plangate_core::review::verdict::Judgement::Escalate;
+        run.review.as_mut().unwrap().decision = plangate_records::review::verdict::Judgement::Escalate;
         if request.target.ends_with("/projection") {
             ok(&projection())
         } else {
@@ -180,7 +180,7 @@ fn why_a_reviewer_asks_for_a_person_is_said_in_words() {
     let gate = Gate::answering(|request, _| {
         let mut run = reviewed();
         let review = run.review.as_mut().unwrap();
-        review.cause = Some(plangate_core::review::Cause::ConfigurationChanged);
+        review.cause = Some(plangate_records::review::Cause::ConfigurationChanged);
         review.provider_message = Some("No such model.\u{1b}".to_owned());
         let shown = plangate_wire::RunAnswer { run: run.into() };
         if request.target.ends_with("/projection") { ok(&projection()) } else { ok(&shown) }

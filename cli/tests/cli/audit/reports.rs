@@ -1,6 +1,6 @@
 //! `audit report` on the folder of an export: the decisions about changes.
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use serde_json::{Value, json};
 
 use super::export::{Export, WORKSPACE, person, resource, run_id, with};

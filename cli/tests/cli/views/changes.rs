@@ -1,10 +1,10 @@
 //! `config changes`, `accept` and `reject`: changes of the configuration that need a second person.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::{Effect, EffectKind};
-use plangate_core::config::source::Source;
-use plangate_core::digest::Digest;
-use plangate_core::run::Actor;
+use plangate_base::digest::Digest;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::{Effect, EffectKind};
+use plangate_records::config::source::Source;
+use plangate_records::run::Actor;
 use plangate_wire::{
     ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangedDocumentView, ChangesAnswer,
     DocumentAction, FolderDocument, Reason,

@@ -1,8 +1,8 @@
 //! A run as a comment on a pull request: what a plan says does nothing there, and a part is never taken for the whole.
 
-use plangate_core::digest::Digest;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::digest::Digest;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ProjectionAnswer, RunAnswer};
 use serde_json::json;
 

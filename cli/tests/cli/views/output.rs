@@ -3,8 +3,8 @@
 //! A change of wording fails here. `INSTA_UPDATE=always cargo test -p plangate --test cli output` writes the new texts to
 //! `cli/tests/snapshots`, where they are reviewed as a diff.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{
     AnnotationAnswer, AnnotationView, Document, DocumentsAnswer, LogAnswer, Reason, RunAnswer, RunsAnswer,
 };
@@ -66,11 +66,11 @@ fn the_help_of_every_command_is_reviewed() {
 }
 
 /// A gate with a run of this record.
-fn gate_with(record: plangate_core::run::Run) -> Gate {
+fn gate_with(record: plangate_records::run::Run) -> Gate {
     let status = record.status;
     Gate::answering(move |request, _| match (request.method.as_str(), request.target.split('?').next().unwrap()) {
         ("GET", "/v1/runs") => {
-            let listed = plangate_core::run::Run { proposed_at: recent(status).proposed_at, ..record.clone() };
+            let listed = plangate_records::run::Run { proposed_at: recent(status).proposed_at, ..record.clone() };
             ok(&RunsAnswer { runs: vec![listed.into()], cursor: None })
         }
         ("GET", target) if target.ends_with("/projection") => ok(&projection()),
@@ -80,7 +80,7 @@ fn gate_with(record: plangate_core::run::Run) -> Gate {
         }
         ("GET", _) => ok(&RunAnswer { run: record.clone().into() }),
         ("POST", target) if target.ends_with("/annotations") => {
-            let by = plangate_core::run::Actor::gate("api");
+            let by = plangate_records::run::Actor::gate("api");
             let annotation = AnnotationView { seq: 4, by, at: now(), note: "a note".to_owned(), corrects: None };
             ok(&AnnotationAnswer { run: run_id(), annotation })
         }

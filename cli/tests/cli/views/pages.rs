@@ -1,6 +1,6 @@
 //! `--html`: the page of a plan document and of a run.
 
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Reason, RunAnswer};
 
 use crate::gate::{Gate, folder, ok, refuse, run, write};

@@ -4,11 +4,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::guardrails::{GuardContext, Guardrails};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, ProjectionView, Redactions};
-use plangate_core::run::lifecycle::Status;
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{GuardContext, Guardrails};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_records::run::lifecycle::Status;
 use plangate_slack::{Message, Subject};
 use plangate_wire::{ProjectionAnswer, QueueView, RunAnswer, RunView};
 use proptest::collection::vec;

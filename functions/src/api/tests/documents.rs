@@ -2,7 +2,7 @@
 
 use plangate_control::memory::large_gate::fill;
 use plangate_control::table::keys::lock_key;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DocumentsAnswer, FreezeScope, WhoamiAnswer, WorkspaceStatus};
 
 use super::*;

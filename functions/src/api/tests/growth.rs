@@ -6,6 +6,7 @@
 
 use std::fmt::Write as _;
 
+use plangate_base::record_format::RecordFormat;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::background::archive::backfill;
 use plangate_control::background::drift::propose_drift_checks;
@@ -16,7 +17,6 @@ use plangate_control::memory::MemoryTasks;
 use plangate_control::memory::counted::{Counted, Meter, Usage};
 use plangate_control::memory::large_gate::{LargeGate, fill, workspace_name};
 use plangate_control::steps::admit::admit;
-use plangate_core::record_format::RecordFormat;
 use plangate_wire::{CancelRequest, DocumentsAnswer, RunsAnswer};
 
 use super::*;

@@ -3,7 +3,7 @@
 use plangate_control::ports::store::Key;
 use plangate_control::steps::admit::admit;
 use plangate_control::table::keys::{lock_key, runs_list};
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{QueueView, RunAnswer, RunsAnswer};
 
 use super::*;

@@ -1,11 +1,11 @@
 //! Policies: their test cases are run before they are written, and they can be tried on past runs.
 
+use plangate_base::digest::Digest;
 use plangate_control::ports::objects::document_key;
 use plangate_control::ports::store::{Item, Key, Store, Write};
 use plangate_control::table::keys::run_key;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::run::Run;
+use plangate_guardrails::policy::Policy;
+use plangate_records::run::Run;
 use serde_json::{Value, json};
 
 use super::World;

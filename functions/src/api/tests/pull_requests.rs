@@ -1,7 +1,7 @@
 //! Reports about pull requests.
 
 use plangate_control::pull_requests::reports::find_report;
-use plangate_core::pull_request::PullRequestId;
+use plangate_records::pull_request::PullRequestId;
 use plangate_wire::ReportedResult;
 
 use super::*;

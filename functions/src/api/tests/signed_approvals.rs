@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex};
 
 use plangate_approval::test_keys::TestKey;
 use plangate_approval::{APPROVAL_NAMESPACE, Expected, Statement};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_slack::{Message, Subject};
 
 use super::*;
@@ -67,7 +67,7 @@ async fn nothing_that_anybody_reads_has_a_signature() {
     let run: Run = serde_json::from_str(&stored.body).unwrap();
     let message = Message::of(
         &Subject { run: &run, workspace: "payments", projection: Some(b"{}"), limits: None },
-        plangate_core::overview::Waiting::default(),
+        plangate_overview::Waiting::default(),
         None,
     );
     read.extend([serde_json::to_string(&message).unwrap(), plangate_comment::of_run(&run.into(), None)]);

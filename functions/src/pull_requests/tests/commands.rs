@@ -1,9 +1,9 @@
 //! Who may command what, and when.
 
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::record_format::RecordFormat;
+use plangate_base::types::Kind;
 use plangate_forge::{Account, Checks};
+use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
 use super::fake_forge::commit;
@@ -120,7 +120,7 @@ async fn people_decide_in_comments_only_where_the_workspace_and_the_installation
     world.reconcile().await.unwrap();
     assert!(world.answer().await.1.contains("Nobody decides about this workspace in pull requests"));
     world.has_decisions = true;
-    let other = plangate_core::digest::Digest::of(b"another");
+    let other = plangate_base::digest::Digest::of(b"another");
     world.forge.says(BOB, &format!("/plangate approve production {other}"), world.now());
     world.reconcile().await.unwrap();
     let (done, text) = world.answer().await;

@@ -1,8 +1,8 @@
 //! A process dies at each of its calls. The next one ends in the same state as if nothing had happened. So do events in any order, twice or
 //! never.
 
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::run::lifecycle::Status;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::json;

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use async_trait::async_trait;
 use plangate_control::memory::MemoryStore;
 use plangate_control::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};
-use plangate_core::audit::Chain;
+use plangate_records::audit::Chain;
 
 /// Counts the calls of a process, and ends it.
 #[derive(Debug, Clone, Default)]

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use plangate_base::ids::RunId;
+use plangate_base::record_format::RecordFormat;
+use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::pull_requests::records::PullRequestRecord;
-use plangate_core::ids::RunId;
-use plangate_core::pull_request::accepted::{Action, Source};
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
 use plangate_forge::{Account, CallError, Checks, Readiness};
+use plangate_records::pull_request::accepted::{Action, Source};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};

@@ -1,8 +1,8 @@
 //! What a pull request shows where there is no plan.
 
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
 use plangate_forge::State;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ReportedResult, ReportedWorkspace};
 use serde_json::json;
 

@@ -3,19 +3,19 @@
 use std::cell::Cell;
 use std::time::Instant;
 
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, Purpose};
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::{Caller, CallerIdentity, identify};
 use plangate_control::pull_requests::records::{PullRequestRecord, due, lease, release};
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::table::rows::RunRow;
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::purpose::{CommitId, Purpose};
-use plangate_core::types::Kind;
+use plangate_records::config::DocumentKind;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ProposeRequest, PullRequestReport, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 
 use super::{approver, first, parameter, person, workspace};
 use crate::test_keys::TestKey;

@@ -3,11 +3,12 @@
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
+use plangate_base::digest::Digest;
+use plangate_records::protocol::approvers::ApproverKey;
+
 use super::{NOW, Subject, at, first, sign};
 use crate::test_keys::TestKey;
 use crate::{APPROVAL_NAMESPACE, Approvers, ApproversSummary, PublicKey, SignedApproval};
-use plangate_core::digest::Digest;
-use plangate_core::protocol::approvers::ApproverKey;
 
 /// Runs `ssh-keygen` in a folder, with the file `text` as its input.
 fn ssh_keygen(folder: &Path, arguments: &[&str]) -> Output {

@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use plangate_base::digest::Digest;
+use plangate_records::protocol::approvers::ApproverKey;
+
 use super::{NOW, Subject, at, workspace};
 use crate::key::KeyError;
 use crate::signature::{Signature, SignatureError};
 use crate::{APPROVAL_NAMESPACE, ApprovalError, Approvers, ApproversSummary, PublicKey, SignedApproval};
-use plangate_core::digest::Digest;
-use plangate_core::protocol::approvers::ApproverKey;
 
 fn read(file: &str) -> String {
     std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("vectors").join(file)).unwrap()

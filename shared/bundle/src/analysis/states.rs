@@ -1,6 +1,6 @@
 //! Evaluates the backend of a configuration and its `terraform_remote_state` blocks.
 
-use plangate_core::config::reads::RemoteState;
+use plangate_records::config::reads::RemoteState;
 use serde_json::Value as Json;
 
 use crate::analysis::possible::{KEYS, Possible, Shape, is_exact};

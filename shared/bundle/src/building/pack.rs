@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{Read as _, Write};
 use std::path::{Path, PathBuf};
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use tar::{EntryType, Header};
 
 use crate::building::capture::CapturedModules;

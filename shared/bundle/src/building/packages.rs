@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use plangate_core::digest::{Digest, Hasher};
+use plangate_base::digest::{Digest, Hasher};
 
 use crate::BundleError;
 use crate::analysis::reads::Analysis;

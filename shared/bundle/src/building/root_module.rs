@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 
-use plangate_core::config::workspace::EngineName;
+use plangate_records::config::workspace::EngineName;
 
 use crate::analysis::definitions::{Definitions, Files, configuration_files};
 use crate::analysis::reads::Analysis;

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 use std::{fs, io};
 
-use plangate_core::config::repository::RepositorySettings;
-use plangate_core::plan::setup::is_folder_name;
+use plangate_plan::setup::is_folder_name;
+use plangate_records::config::repository::RepositorySettings;
 use tempfile::TempDir;
 
 use crate::analysis::definitions::file_names;

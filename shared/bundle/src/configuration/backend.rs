@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::reads::RemoteState;
+use plangate_records::config::reads::RemoteState;
 use serde_json::Value;
 
 /// The engine workspace that every backend has.

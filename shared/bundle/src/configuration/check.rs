@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use plangate_core::config::aws_roles::AwsRole;
-use plangate_core::plan::document::{Program, is_aws_provider};
-use plangate_core::plan::setup::{PlanSetup, ProviderVersion};
-use plangate_core::types::VariableSource;
+use plangate_base::types::VariableSource;
+use plangate_plan::document::{Program, is_aws_provider};
+use plangate_plan::setup::{PlanSetup, ProviderVersion};
+use plangate_records::config::aws_roles::AwsRole;
 use serde_json::{Value, json};
 
 use crate::configuration::config::{Facts, Literal, Variable, constraints, is_tofu_file, read_facts, reads_own_path};

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use plangate_core::config::workspace::EngineName;
-use plangate_core::digest::Digest;
-use plangate_core::plan::document::Program;
+use plangate_base::digest::Digest;
+use plangate_plan::document::Program;
+use plangate_records::config::workspace::EngineName;
 
 use crate::configuration::json::Json;
 use crate::configuration::literals::Literals;

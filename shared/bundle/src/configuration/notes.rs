@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::plan::setup::is_folder_name;
+use plangate_plan::setup::is_folder_name;
 use serde::{Deserialize, Serialize};
 
 use crate::content::names::check_path;

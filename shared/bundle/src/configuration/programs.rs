@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::plan::document::Program;
+use plangate_plan::document::Program;
 
 use crate::configuration::json::Json;
 use crate::hcl::syntax::{Body, Expression};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::aws_roles::AwsRole;
-use plangate_core::plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
-use plangate_core::types::Phase;
+use plangate_base::types::Phase;
+use plangate_plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
+use plangate_records::config::aws_roles::AwsRole;
 use serde_json::{Map, Value, json};
 
 use crate::configuration::evaluate::Scope;

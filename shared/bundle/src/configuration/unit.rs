@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::digest::Digest;
-use plangate_core::outputs::{Output, Outputs};
+use plangate_base::digest::Digest;
+use plangate_base::outputs::{Output, Outputs};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use plangate_core::suggestion::nearest;
-use plangate_core::types::VariableSource;
+use plangate_base::suggestion::nearest;
+use plangate_base::types::VariableSource;
 use serde_json::Value as Json;
 
 use crate::configuration::config::{Variable, parse_hcl, without_mark};

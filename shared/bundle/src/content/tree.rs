@@ -5,7 +5,7 @@ use std::fs;
 use std::io::Read as _;
 use std::path::PathBuf;
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 use tempfile::TempDir;
 
 use crate::content::names::{Disposition, MODULES, PLANNED, fate};

@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::aws_roles::AwsRole;
-use plangate_core::digest::Digest;
-use plangate_core::protocol::order::WorkOrder;
+use plangate_base::digest::Digest;
+use plangate_records::config::aws_roles::AwsRole;
+use plangate_records::protocol::order::WorkOrder;
 
 use crate::configuration::json::Json;
 use crate::hcl::syntax::{Block, Body, Expression};

@@ -4,11 +4,11 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::outputs::{Offered, Outputs};
-use plangate_core::protocol::order::{Source, WorkOrder};
-use plangate_core::types::{Kind, VariableSource};
+use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::{Offered, Outputs};
+use plangate_base::types::{Kind, VariableSource};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::order::{Source, WorkOrder};
 use serde_json::Value;
 
 use crate::configuration::unit::{Piece, RenderedWith, UnitNotes, input_value, withheld};

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use plangate_core::digest::Digest;
-use plangate_core::protocol::order::Source;
+use plangate_base::digest::Digest;
+use plangate_records::protocol::order::Source;
 use serde_json::json;
 
 use crate::configuration::json::Json;

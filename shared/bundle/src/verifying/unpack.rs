@@ -7,7 +7,7 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _, PermissionsExt 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-use plangate_core::digest::{Digest, Hasher};
+use plangate_base::digest::{Digest, Hasher};
 use rustix::fs::OFlags;
 
 use crate::analysis::definitions::{Definitions, Files};

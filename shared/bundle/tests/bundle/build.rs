@@ -6,8 +6,8 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::os::unix::net::UnixListener;
 use std::time::{Duration, SystemTime};
 
+use plangate_base::digest::Digest;
 use plangate_bundle::{Bundle, Limits};
-use plangate_core::digest::Digest;
 
 use super::{build, folder, paths, refusal, unpack, write};
 

@@ -3,8 +3,8 @@
 use std::fs;
 use std::io::{self, Read as _};
 
+use plangate_base::digest::Digest;
 use plangate_bundle::{Limits, inspect, unpack_verified};
-use plangate_core::digest::Digest;
 use tar::{EntryType, Header};
 
 use super::{build, folder};

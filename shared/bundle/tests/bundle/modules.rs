@@ -122,7 +122,7 @@ fn a_remote_source_that_was_not_captured_is_refused_at_plan() {
 
     let forged = zstd::encode_all(tar_of(&[("main.tf", &call("m", &source))]).as_slice(), 1).unwrap();
     let at = folder(&[]);
-    let digest = plangate_core::digest::Digest::of(&forged);
+    let digest = plangate_base::digest::Digest::of(&forged);
     let unpacked = unpack_verified(forged.as_slice(), &digest, &at.path().join("s"), &Limits::default()).unwrap();
     assert_eq!(unpacked.check_configuration(Dialect::Terraform).unwrap_err().reason(), "module-not-captured");
 }
@@ -144,7 +144,7 @@ fn a_forged_manifest_cannot_point_outside() {
         let files: Vec<(&str, &str)> = files.iter().map(|(path, content)| (*path, content.as_str())).collect();
         let forged = zstd::encode_all(tar_of(&files).as_slice(), 1).unwrap();
         let at = folder(&[]);
-        let digest = plangate_core::digest::Digest::of(&forged);
+        let digest = plangate_base::digest::Digest::of(&forged);
         let unpacked = unpack_verified(forged.as_slice(), &digest, &at.path().join("s"), &Limits::default()).unwrap();
         assert_eq!(unpacked.check_configuration(Dialect::Terraform).unwrap_err().reason(), reason, "{dir}");
     }

@@ -1,7 +1,7 @@
 //! What a runner makes of the bundle of a Terragrunt unit and the outputs in its order.
 
+use plangate_base::digest::Digest;
 use plangate_bundle::{BundleError, Dialect, Limits, unpack_verified};
-use plangate_core::digest::Digest;
 use serde_json::{Value, json};
 
 use super::folder;

@@ -2,10 +2,10 @@
 
 use std::cmp::Reverse;
 
-use plangate_core::display::{inert, inert_line};
-use plangate_core::overview::{Marks, Overview, TextStyle};
-use plangate_core::projection::ProjectionView;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::display::{inert, inert_line};
+use plangate_overview::{Marks, Overview, TextStyle};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use super::summary::urgency;

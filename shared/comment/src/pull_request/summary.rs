@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::display::{inert, moment_utc};
-use plangate_core::run::Run;
-use plangate_core::run::engine_log::failed_phase;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::{Counts, Kind};
+use plangate_base::display::{inert, moment_utc};
+use plangate_base::types::{Counts, Kind};
+use plangate_records::run::Run;
+use plangate_records::run::engine_log::failed_phase;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use super::{Section, SectionContent, TEXT, shortened};

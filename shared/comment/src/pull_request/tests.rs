@@ -1,8 +1,8 @@
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Options, Parser, Tag};

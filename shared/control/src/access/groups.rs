@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::ids::{DocumentId, Person};
+use plangate_base::ids::{DocumentId, Person};
+use plangate_records::config::grant::GrantSpec;
 
 use crate::documents;
 use crate::error::Error;

@@ -3,9 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::ids::WorkspaceId;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::GrantSpec;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::{self, StoredDocument};

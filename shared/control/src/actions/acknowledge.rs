@@ -1,12 +1,12 @@
 //! Releasing a quarantined lock: a person has checked the infrastructure, and a plan-only run has read the state since. The
 //! state that this run read becomes the last recorded one.
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::grant::Action;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::types::Kind;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::types::Kind;
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_wire::{AcknowledgeRequest, Reason};
 
 use crate::access::Caller;

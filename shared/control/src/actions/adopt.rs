@@ -1,15 +1,15 @@
 //! Bringing an existing state into a workspace. The control plane has no access to states: it records the adoption, and the person
 //! writes the state under a role of the workspace that can only create it. The next plan compares the two.
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::grant::Action;
-use plangate_core::config::plain;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::record_format::Feature;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::state_tracker::AdoptedState;
-use plangate_core::state::StateIdentity;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::record_format::Feature;
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::config::plain;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::state_tracker::AdoptedState;
+use plangate_records::state::StateIdentity;
 use plangate_wire::{AdoptAnswer, AdoptRequest, Reason};
 
 use crate::access::Caller;

@@ -1,10 +1,10 @@
 //! Decisions in Slack, whose requests may arrive more than once (`R49`): each signed message is accepted once, each action
 //! decides once, and the person gets a private reply.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::{DecisionRecord, Surface};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_records::run::{DecisionRecord, Surface};
 use plangate_wire::DecisionRequest;
 use serde::{Deserialize, Serialize};
 

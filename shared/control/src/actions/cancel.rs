@@ -1,11 +1,11 @@
 //! Canceling a run before it is applied.
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::grant::Action;
-use plangate_core::config::{WORDS_LIMIT, plain};
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, CancelRecord, Run};
+use plangate_base::ids::RunId;
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::config::{WORDS_LIMIT, plain};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, CancelRecord, Run};
 use plangate_wire::{CancelRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};

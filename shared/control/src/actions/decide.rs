@@ -1,18 +1,18 @@
 //! Approving and rejecting a run: one function for the API and for Slack, and one for every approval, automatic ones included
 //! (`R45`-`R48`, `R51`).
 
-use plangate_core::audit::{ChainHead, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{DocumentId, RunId};
-use plangate_core::protocol::approvers::SignedApproval;
-use plangate_core::review::verdict::AutomaticApproval;
-use plangate_core::run::approvers::MissingApproval;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Choice, DecisionRecord, Run, Surface};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{DocumentId, RunId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::{ChainHead, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::protocol::approvers::SignedApproval;
+use plangate_records::review::verdict::AutomaticApproval;
+use plangate_records::run::approvers::MissingApproval;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
 use plangate_wire::{DecisionRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};

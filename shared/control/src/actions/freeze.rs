@@ -7,14 +7,14 @@
 //! for it.
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::grant::Action;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Actor;
-use plangate_core::run::freeze::Frozen;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::grant::Action;
+use plangate_records::run::Actor;
+use plangate_records::run::freeze::Frozen;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_wire::{FreezeRequest, Reason};
 
 use crate::access::Caller;

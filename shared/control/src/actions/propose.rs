@@ -1,17 +1,17 @@
 //! Proposing a run: stores the run with its first event and an entry in the workspace's ledger, then starts its execution.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::record_format::Feature;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::provenance::{Provenance, RepeatedRun};
-use plangate_core::run::purpose::Purpose;
-use plangate_core::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, PlanOptions, StoredObject};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::Purpose;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, PlanOptions, StoredObject};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::provenance::{Provenance, RepeatedRun};
+use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
 use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;

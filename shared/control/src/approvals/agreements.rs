@@ -1,14 +1,14 @@
 //! Approvals of runs for which the policy asks for several people or for a group. The approval that completes the number is the
 //! decision (`R46`); those before it are agreements.
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::config::group::GroupSpec;
-use plangate_core::ids::{DocumentId, Person};
-use plangate_core::run::approvers::{MissingApproval, in_words, missing};
-use plangate_core::run::{Agreement, DecisionRecord, Run};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{DocumentId, Person};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::EventKind;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::config::group::GroupSpec;
+use plangate_records::run::approvers::{MissingApproval, in_words, missing};
+use plangate_records::run::{Agreement, DecisionRecord, Run};
 use plangate_wire::Reason;
 
 use crate::access::{Caller, may_still_approve};

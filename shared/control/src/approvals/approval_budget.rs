@@ -1,11 +1,11 @@
 //! The budget of automatic approvals of each workspace. The transaction that approves a run also counts it, so neither two runs at the
 //! same time nor a repeated call can exceed the budget.
 
-use plangate_core::config::approval_budget::SpentBudget;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_records::config::approval_budget::SpentBudget;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Run;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

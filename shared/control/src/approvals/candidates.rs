@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, GrantSpec};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::{DocumentId, Person, WorkspaceId};
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::run::approvers::{in_words, missing};
-use plangate_core::run::{Run, failure};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{DocumentId, Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, GrantSpec};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::approvers::{in_words, missing};
+use plangate_records::run::{Run, failure};
 use serde::de::DeserializeOwned;
 
 use crate::access::first_administrator;

@@ -4,10 +4,10 @@
 //! The signatures are in items beside the decision, and in one object for the runner. No record, event, view, log or message has them.
 
 use plangate_approval::{Approvers, Expected, SIGNATURES, Statement};
-use plangate_core::ids::RunId;
-use plangate_core::protocol::approvers::SignedApproval;
-use plangate_core::run::{Choice, DecisionRecord, Run};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_records::protocol::approvers::SignedApproval;
+use plangate_records::run::{Choice, DecisionRecord, Run};
 use plangate_wire::Reason;
 
 use crate::access::Caller;

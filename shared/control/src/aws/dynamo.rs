@@ -7,8 +7,8 @@ use aws_sdk_dynamodb::Client;
 use aws_sdk_dynamodb::operation::query::builders::QueryFluentBuilder;
 use aws_sdk_dynamodb::operation::transact_write_items::TransactWriteItemsError;
 use aws_sdk_dynamodb::types::{AttributeValue, ConditionCheck, Delete, KeysAndAttributes, Put, TransactWriteItem};
-use plangate_core::audit::archive::place_key;
-use plangate_core::audit::{Chain, SealedEvent};
+use plangate_records::audit::archive::place_key;
+use plangate_records::audit::{Chain, SealedEvent};
 
 use crate::aws::error::kind;
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};

@@ -3,9 +3,9 @@
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Names, Service};
-use plangate_core::ids::RunId;
-use plangate_core::protocol::ahead::{AHEAD, phase_of_task};
-use plangate_core::types::Phase;
+use plangate_base::ids::RunId;
+use plangate_base::types::Phase;
+use plangate_records::protocol::ahead::{AHEAD, phase_of_task};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

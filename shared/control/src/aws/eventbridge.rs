@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Names, Service};
-use plangate_core::audit::announce::{Announcement, SOURCE};
+use plangate_records::audit::announce::{Announcement, SOURCE};
 use serde::Deserialize;
 use serde_json::{Value, json};
 

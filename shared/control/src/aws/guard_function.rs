@@ -5,8 +5,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{Post, Service};
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::RunId;
+use plangate_base::ids::RunId;
+use plangate_guardrails::policy::Policy;
 use plangate_wire::{NotJudged, TrialAnswer};
 use serde_json::json;
 

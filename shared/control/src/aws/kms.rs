@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use plangate_aws::{KMS, Service, sign};
-use plangate_core::digest::Digest;
-use plangate_core::protocol::order::{Signature, SignatureAlgorithm};
+use plangate_base::digest::Digest;
+use plangate_records::protocol::order::{Signature, SignatureAlgorithm};
 
 use crate::aws::error::kind;
 use crate::ports::signer::Signer;

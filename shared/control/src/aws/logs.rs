@@ -4,9 +4,9 @@ use async_trait::async_trait;
 use aws_config::SdkConfig;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata as _;
 use plangate_aws::{Names, Service};
-use plangate_core::ids::RunId;
-use plangate_core::protocol::printed;
-use plangate_core::types::Phase;
+use plangate_base::ids::RunId;
+use plangate_base::types::Phase;
+use plangate_records::protocol::printed;
 use serde::{Deserialize, Serialize};
 
 use crate::aws::ecs::EcsTasks;

@@ -5,11 +5,11 @@ use std::time::Duration;
 use async_trait::async_trait;
 use aws_smithy_runtime_api::client::result::SdkError;
 use plangate_aws::{Names, Post, Service};
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::Eligible;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::Cause;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_guardrails::Eligible;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::review::Cause;
 use plangate_reviewer::function::{RequestSchema, ReviewAnswer, ReviewRequest, function_name};
 use plangate_reviewer::{Report, Reviewer, Submission};
 

@@ -4,9 +4,9 @@
 use aws_config::SdkConfig;
 use aws_config::retry::RetryConfig;
 use plangate_aws::Service;
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::rules::{AcceptanceEngine, own_or_default};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::review::rules::{AcceptanceEngine, own_or_default};
 use plangate_reviewer::{AlwaysEscalate, Live, Modelled, Reviewer, Rules};
 
 use crate::aws::bedrock::Bedrock;

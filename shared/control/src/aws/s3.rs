@@ -10,9 +10,9 @@ use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::ChecksumMode;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::digest::Digest;
-use plangate_core::protocol::keys::TASK_TOKEN;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_records::protocol::keys::TASK_TOKEN;
 
 use crate::aws::error::kind;
 use crate::ports::objects::{

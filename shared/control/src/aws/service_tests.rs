@@ -7,11 +7,11 @@ use aws_config::{BehaviorVersion, Region, SdkConfig};
 use aws_sdk_dynamodb::config::{Credentials, SharedCredentialsProvider};
 use aws_smithy_runtime_api::client::endpoint::{EndpointResolverParams, ResolveEndpoint as _};
 use plangate_aws::{Service, ServiceEndpoint};
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::review::Cause;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::Phase;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::review::Cause;
 use plangate_test_support::{Reply, Server};
 use serde_json::{Value, json};
 

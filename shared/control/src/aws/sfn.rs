@@ -6,9 +6,9 @@ use async_trait::async_trait;
 use aws_sdk_sfn::Client;
 use aws_sdk_sfn::operation::start_execution::StartExecutionError;
 use aws_sdk_sfn::types::ExecutionStatus;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::run::Run;
 
 use crate::aws::error::kind as error_kind;
 use crate::ports::workflow::{Execution, Workflow, WorkflowError};

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use aws_sdk_ssm::Client;
 use aws_sdk_ssm::error::SdkError;
-use plangate_core::review::Cause;
+use plangate_records::review::Cause;
 use plangate_reviewer::Key;
 
 use crate::aws::error::kind;

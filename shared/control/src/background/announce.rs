@@ -10,13 +10,13 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use plangate_core::audit::announce::{Announcement, Announcer};
-use plangate_core::audit::archive::parse_place;
-use plangate_core::audit::{AuditEvent, Chain, EVENT_LIMIT, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::untrusted;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::untrusted;
+use plangate_records::audit::announce::{Announcement, Announcer};
+use plangate_records::audit::archive::parse_place;
+use plangate_records::audit::{AuditEvent, Chain, EVENT_LIMIT, EventKind};
+use plangate_records::run::Run;
 
 use crate::error::Error;
 use crate::ports::event_bus::EventBus;

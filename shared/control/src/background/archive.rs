@@ -2,12 +2,12 @@
 //! recorded as tampering (`R52`). A stream keeps its records for one day, so missing events are filled in from the table.
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use plangate_core::audit::archive::{Tampering, TamperingKind, TamperingSchema, event_key, parse_place, place_key};
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::audit::{AuditEvent, Chain, EVENT_LIMIT};
-use plangate_core::digest::Digest;
-use plangate_core::time::Timestamp;
-use plangate_core::untrusted;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_base::untrusted;
+use plangate_records::audit::archive::{Tampering, TamperingKind, TamperingSchema, event_key, parse_place, place_key};
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::audit::{AuditEvent, Chain, EVENT_LIMIT};
 use serde::Serialize;
 
 use crate::error::Error;

@@ -1,15 +1,15 @@
 //! Confirming applies: proposes a plan-only run of the same configuration after each apply that has to be checked
-//! (`plangate_core::run::confirmation`).
+//! (`plangate_records::run::confirmation`).
 //!
 //! The end of an execution starts this for its run, and the schedule for all applies whose check is still open. The run is proposed in the
 //! transaction that names it, so there is one, however often this is called.
 
-use plangate_core::ids::RunId;
-use plangate_core::run::confirmation::ConfirmationResult;
-use plangate_core::run::drift::LastLook;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Origin, Proposer, Run};
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::run::confirmation::ConfirmationResult;
+use plangate_records::run::drift::LastLook;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Origin, Proposer, Run};
 use serde::Serialize;
 
 use crate::actions::propose::{self, Proposal};

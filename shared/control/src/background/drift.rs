@@ -4,12 +4,12 @@
 //! The time of the last check is written in the same transaction as the new run. Neither a crash nor two schedulers at once can
 //! create a second run.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::drift::{Drift, LastLook};
-use plangate_core::run::{Actor, Origin, Proposer, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, PlanOptions};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::drift::{Drift, LastLook};
+use plangate_records::run::{Actor, Origin, Proposer, Run};
 use serde::Serialize;
 
 use crate::actions::propose::{self, Proposal};

@@ -1,12 +1,12 @@
 //! The messages in Slack about runs and changes of the configuration: where each is, and what it shows. One process at a time changes a message, so an older
 //! status never replaces a newer one.
 
-use plangate_core::audit::EventKind;
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::digest::Digest;
-use plangate_core::ids::{ChangeId, RunId};
-use plangate_core::run::{Actor, Run, Surface};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{ChangeId, RunId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::EventKind;
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::run::{Actor, Run, Surface};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 /// The open runs that a sweep has read, each as it was before the sweep changed it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

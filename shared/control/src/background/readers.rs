@@ -2,11 +2,11 @@
 //!
 //! The end of an execution starts this for its run, and the schedule for all applies whose mark is still open.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Kind;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 use crate::background::drift::{Turn, propose_drift_check};
 use crate::context::StepContext;

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use plangate_core::config::grant::Action;
-use plangate_core::config::reviewer::{Budgets, ReviewerBinding};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::Cause;
-use plangate_core::review::advice::next_step;
-use plangate_core::review::rules::rules_of;
-use plangate_core::review::sample::sample;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::config::grant::Action;
+use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
+use plangate_records::review::Cause;
+use plangate_records::review::advice::next_step;
+use plangate_records::review::rules::rules_of;
+use plangate_records::review::sample::sample;
 use plangate_reviewer::{Report, Submission};
 use plangate_wire::ReviewerTest;
 

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Run};
 use serde::Serialize;
 use tracing::Instrument as _;
 use tracing::field::Empty;

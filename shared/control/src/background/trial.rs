@@ -1,11 +1,11 @@
 //! Trying a policy on a past run. The function `guard` does it, because few functions may open plan documents. It records nothing.
 
-use plangate_core::guardrails::policy::{CustomRules, Policy};
-use plangate_core::guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial, providers};
-use plangate_core::ids::RunId;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{FORMAT, Projection, Rules};
-use plangate_core::types::GuardrailRecord;
+use plangate_base::ids::RunId;
+use plangate_guardrails::policy::{CustomRules, Policy};
+use plangate_guardrails::record::GuardrailRecord;
+use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial, providers};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{FORMAT, Projection, Rules};
 use plangate_wire::{NotJudged, TrialAnswer, TrialResult};
 
 use crate::context::StepContext;

@@ -1,11 +1,11 @@
 //! Witnesses: at intervals, the last events of all chains are written to the locked bucket, where nobody can change them
 //! (`R52`).
 
-use plangate_core::audit::ChainHead;
-use plangate_core::audit::archive::witness_key;
-use plangate_core::audit::witness::{WITNESS_LIMIT, Witness, WitnessedHead};
-use plangate_core::digest::Digest;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::ChainHead;
+use plangate_records::audit::archive::witness_key;
+use plangate_records::audit::witness::{WITNESS_LIMIT, Witness, WitnessedHead};
 use serde::Serialize;
 
 use crate::error::Error;

@@ -1,7 +1,7 @@
 //! Copies of the witnesses in another account, where administrators of the control plane's account have no rights (`R52`).
 
-use plangate_core::audit::archive::witness_key;
-use plangate_core::audit::witness::WITNESS_LIMIT;
+use plangate_records::audit::archive::witness_key;
+use plangate_records::audit::witness::WITNESS_LIMIT;
 
 use crate::background::witness::last;
 use crate::error::Error;

@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, GrantSpec, Scope, Star};
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, GrantSpec, Scope, Star};
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::run::Actor;
 use serde::{Deserialize, Serialize};
 
 use crate::configuration::document_write::ConfigurationRules;

@@ -9,10 +9,10 @@ mod draft;
 mod folder;
 mod planned_effects;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::folder_plan::{DocumentName, in_order};
-use plangate_core::digest::Digest;
-use plangate_core::ids::ChangeId;
+use plangate_base::digest::Digest;
+use plangate_base::ids::ChangeId;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::folder_plan::{DocumentName, in_order};
 use plangate_wire::{
     ConfigurationAnswer, ConfigurationRequest, Document, DocumentProblem, DocumentProgress, DocumentResult,
     FolderDocument, Reason,

@@ -1,6 +1,6 @@
 //! A person or a pipeline changes one document. The change is written, or it waits for a second person.
 
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentDelete, DocumentPut};
 
 use crate::access::Caller;

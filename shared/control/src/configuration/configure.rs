@@ -10,9 +10,9 @@ mod spec;
 mod transfer;
 mod warnings;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::Effect;
-use plangate_core::run::Actor;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::Effect;
+use plangate_records::run::Actor;
 use plangate_wire::{Document, Reason};
 
 use crate::access::namespaces;

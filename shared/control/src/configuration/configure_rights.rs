@@ -1,9 +1,9 @@
 //! Who may write which configuration document: administrators everything that they administer, and pipelines what the limits of their grants
 //! allow.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, ConfigureLimits, GrantSpec};
-use plangate_core::ids::WorkspaceId;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, ConfigureLimits, GrantSpec};
 use plangate_wire::Reason;
 
 use crate::access::namespaces;

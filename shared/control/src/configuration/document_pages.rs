@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::WorkspaceId;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{Document, Reason};
 use tokio::time::sleep;
 

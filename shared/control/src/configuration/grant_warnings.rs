@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, GrantSpec};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::{IamMatch, PrincipalSpec, SINGLE_SIGN_ON};
-use plangate_core::ids::Person;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::Person;
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, GrantSpec};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::{IamMatch, PrincipalSpec, SINGLE_SIGN_ON};
 use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

@@ -10,11 +10,11 @@ mod record;
 mod second_person;
 mod view;
 
-use plangate_core::audit::{Chain, ChangedDocument, EventKind};
-use plangate_core::config::effect::Effect;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{ChangeId, Person};
-use plangate_core::record_format::Feature;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{ChangeId, Person};
+use plangate_base::record_format::Feature;
+use plangate_records::audit::{Chain, ChangedDocument, EventKind};
+use plangate_records::config::effect::Effect;
 use plangate_wire::{ChangeStatus, ChangeView, Reason};
 
 use crate::access::{Caller, not_permitted};

@@ -2,18 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::Effect;
-use plangate_core::config::grant::{Action, GrantSpec, Scope};
-use plangate_core::config::loosening::{
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::Effect;
+use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::loosening::{
     Governed, Live, lost_roles, new_identities, new_members, new_rights, takes_over, weaker_policy_for,
     weaker_workspace,
 };
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::time::Timestamp;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
 use serde::de::DeserializeOwned;
 
 use crate::access::{first_administrator, grants_of, groups, person_of_role};

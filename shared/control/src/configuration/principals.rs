@@ -1,10 +1,10 @@
 //! Finding the person whom another system knows under some name, and the Slack users of a person.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::config::principal::{PrincipalSpec, SlackMatch};
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::config::principal::{PrincipalSpec, SlackMatch};
 
 use crate::access::person_may;
 use crate::documents::{Pages, parse_spec};

@@ -1,8 +1,8 @@
 //! Workspaces that are made from a profile.
 
-use plangate_core::config::profile::{ProfileSpec, ProfileUse};
-use plangate_core::config::{DocumentKind, SpecError};
-use plangate_core::ids::WorkspaceId;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::profile::{ProfileSpec, ProfileUse};
+use plangate_records::config::{DocumentKind, SpecError};
 use plangate_wire::Reason;
 use serde_json::Value;
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{Error, Refusal};

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_approval::PublicKey;
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, GrantSpec, Scope};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::PrincipalSpec;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 

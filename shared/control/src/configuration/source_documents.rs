@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::folder_plan::DocumentName;
-use plangate_core::config::source::{Channel, Source};
+use plangate_records::config::folder_plan::DocumentName;
+use plangate_records::config::source::{Channel, Source};
 
 use crate::documents::StoredDocument;
 use crate::error::Error;

@@ -3,14 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::{Action, GrantSpec};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::run::approvers::{MissingApproval, in_words};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::{Action, GrantSpec};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::approvers::{MissingApproval, in_words};
 use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::workspace::StateLocation;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::state_tracker::StateTracker;
-use plangate_core::state::StateIdentity;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::workspace::StateLocation;
+use plangate_records::run::Run;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::state_tracker::StateTracker;
+use plangate_records::state::StateIdentity;
 
 use crate::documents::{StoredDocument, workspace_spec, workspaces};
 use crate::error::Error;

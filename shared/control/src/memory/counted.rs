@@ -6,11 +6,11 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::audit::Chain;
+use plangate_records::run::Run;
 
 use crate::ports::objects::{Object, ObjectError, Objects, PutOutcome};
 use crate::ports::store::{Item, Key, MOST_KEYS, OpenPage, Store, StoreError, StoredEvent, Write};

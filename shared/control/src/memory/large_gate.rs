@@ -1,17 +1,17 @@
 //! A gate of any size in memory, for measurements: workspaces, recorded runs and queued runs. Its items are written by the code that
 //! writes those of a real gate, and its runs have the content of the published examples.
 
-use plangate_core::audit::{Chain, EventKind, GuardrailStatus};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::source::Source;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::drift::{Drift, LastLook};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::{Actor, Proposer, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, StoredObject};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, StoredObject};
+use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::source::Source;
+use plangate_records::run::drift::{Drift, LastLook};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Actor, Proposer, Run};
 use serde_json::json;
 
 use super::{MemoryObjects, MemoryStore, MemoryWorkflow, locked};

@@ -1,7 +1,7 @@
 //! The event bus on which other systems receive the status changes of runs.
 
 use async_trait::async_trait;
-use plangate_core::audit::announce::Announcement;
+use plangate_records::audit::announce::Announcement;
 
 use crate::ports::workflow::WorkflowError;
 

@@ -1,8 +1,8 @@
 //! The live logs of the runner's tasks.
 
 use async_trait::async_trait;
-use plangate_core::ids::RunId;
-use plangate_core::types::Phase;
+use plangate_base::ids::RunId;
+use plangate_base::types::Phase;
 
 use crate::ports::workflow::WorkflowError;
 

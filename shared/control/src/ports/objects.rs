@@ -3,12 +3,12 @@
 use std::ops::RangeInclusive;
 
 use async_trait::async_trait;
-use plangate_core::digest::Digest;
-pub use plangate_core::protocol::keys::{
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+pub use plangate_records::protocol::keys::{
     approvals_key, artifact_key, bundle_key, claim_key, document_key, former_projection_key, log_key, log_part_key,
     order_key, projection_key, receipt_key, result_key, signatures_key,
 };
-use plangate_core::time::Timestamp;
 
 /// An object that was read.
 #[derive(Debug, Clone, PartialEq, Eq)]

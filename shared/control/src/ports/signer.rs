@@ -1,8 +1,8 @@
 //! The key that signs apply orders.
 
 use async_trait::async_trait;
-use plangate_core::digest::Digest;
-use plangate_core::protocol::order::Signature;
+use plangate_base::digest::Digest;
+use plangate_records::protocol::order::Signature;
 
 use crate::ports::workflow::WorkflowError;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, SealedEvent};
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
+use plangate_records::audit::{Chain, SealedEvent};
 
 /// The key of an item.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,8 +1,8 @@
 //! Trying a policy on past runs.
 
 use async_trait::async_trait;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::RunId;
+use plangate_base::ids::RunId;
+use plangate_guardrails::policy::Policy;
 use plangate_wire::TrialAnswer;
 
 use crate::ports::workflow::WorkflowError;

@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use async_trait::async_trait;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::run::Run;
 
 /// The state of a run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

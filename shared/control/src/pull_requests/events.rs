@@ -1,9 +1,9 @@
 //! What wakes the function of pull requests. Only `webhook` writes these items, and they have no authority: the state of a pull request
 //! is computed from its record and the forge's API.
 
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::purpose::CommitId;
-use plangate_core::time::Timestamp;
+use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
+use plangate_records::pull_request::PullRequestId;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

@@ -1,15 +1,15 @@
 //! The runs of pull requests: proposed by their commands, and ended when a new push replaces them.
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::grant::Action;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{Person, RequestId, RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::record_format::Feature;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::provenance::Provenance;
-use plangate_core::run::{Actor, Origin, Proposer, Run};
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
+use plangate_base::record_format::Feature;
+use plangate_base::types::Kind;
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::provenance::Provenance;
+use plangate_records::run::{Actor, Origin, Proposer, Run};
 use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;

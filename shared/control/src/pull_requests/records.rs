@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::pull_request::accepted::AcceptedCommand;
-use plangate_core::pull_request::{CommandAnswer, PullRequestId, SeenCommit};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::pull_request::accepted::AcceptedCommand;
+use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

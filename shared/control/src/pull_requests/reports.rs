@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::grant::Action;
-use plangate_core::config::plain;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::record_format::Feature;
-use plangate_core::run::purpose::{CommitId, Message, RepositoryName};
-use plangate_core::types::Kind;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, Message, RepositoryName};
+use plangate_base::record_format::Feature;
+use plangate_base::types::Kind;
+use plangate_records::config::grant::Action;
+use plangate_records::config::plain;
+use plangate_records::pull_request::PullRequestId;
 use plangate_wire::{MOST_LISTED, MOST_WORKSPACES, PullRequestReport, Push, Reason, ReportedResult, ReportedWorkspace};
 
 use crate::access::Caller;

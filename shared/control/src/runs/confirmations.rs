@@ -3,11 +3,11 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::run::confirmation::{Confirmation, ConfirmationResult};
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::RunId;
+use plangate_records::run::Run;
+use plangate_records::run::confirmation::{Confirmation, ConfirmationResult};
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ConfirmationView, RunView};
 
 use crate::error::Error;

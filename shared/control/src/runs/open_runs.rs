@@ -1,6 +1,6 @@
 //! The open runs of one workspace.
 
-use plangate_core::ids::WorkspaceId;
+use plangate_base::ids::WorkspaceId;
 
 use crate::error::Error;
 use crate::ports::store::Store;

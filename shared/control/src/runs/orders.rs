@@ -1,13 +1,13 @@
 //! The work orders for the runner, which `prepare` and `authorize` write.
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::digest::Digest;
-use plangate_core::outputs::{Offer, Offered, Outputs};
-use plangate_core::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, Source, WorkOrder};
-use plangate_core::protocol::receipt::NEW_IMAGE;
-use plangate_core::run::{PinnedWorkspace, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::outputs::{Offer, Offered, Outputs};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::protocol::order::{OrderAudience, OrderSchema, Roles, Sealed, Source, WorkOrder};
+use plangate_records::protocol::receipt::NEW_IMAGE;
+use plangate_records::run::{PinnedWorkspace, Run};
 use plangate_wire::{Release, Shapes};
 use serde::Serialize;
 

@@ -5,10 +5,10 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 use crate::ports::page_key::PageKey;
 use crate::ports::workflow::WorkflowError;

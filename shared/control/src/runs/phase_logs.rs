@@ -1,8 +1,8 @@
 //! Archiving the log of a phase after its run has ended (`R53`).
 
-use plangate_core::protocol::log_parts::{MAX_PARTS, next_part_line};
-use plangate_core::run::Run;
-use plangate_core::types::Phase;
+use plangate_base::types::Phase;
+use plangate_records::protocol::log_parts::{MAX_PARTS, next_part_line};
+use plangate_records::run::Run;
 
 use crate::error::Error;
 use crate::ports::logs::LiveLogs;

@@ -1,11 +1,11 @@
 //! Verifying the runner's receipts, which are untrusted: a receipt counts only if it answers the order of its run and phase.
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::identity::is_session_of;
-use plangate_core::protocol::receipt::Receipt;
-use plangate_core::run::Run;
-use plangate_core::types::{Phase, StoredObject};
+use plangate_base::digest::Digest;
+use plangate_base::types::{Phase, StoredObject};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::identity::is_session_of;
+use plangate_records::protocol::receipt::Receipt;
+use plangate_records::run::Run;
 
 use crate::ports::objects::log_key;
 

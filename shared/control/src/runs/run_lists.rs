@@ -10,11 +10,11 @@
 use std::collections::{BTreeSet, VecDeque};
 
 use futures_util::stream::{self, StreamExt as _, TryStreamExt as _};
-use plangate_core::ids::{Person, RunId, WorkspaceId};
-use plangate_core::record_format::{Feature, RecordFormat};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::time::Timestamp;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use serde::{Deserialize, Serialize};
 
 use crate::documents::workspaces;

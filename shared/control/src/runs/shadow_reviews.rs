@@ -1,10 +1,10 @@
 //! Reviews in shadow mode. They are stored beside the run's record, which approvers read: nobody sees a verdict before the decision.
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::review::ReviewRecord;
-use plangate_core::run::Run;
-use plangate_core::run::shadow_review::{ShadowComparison, ShadowReview};
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::review::ReviewRecord;
+use plangate_records::run::Run;
+use plangate_records::run::shadow_review::{ShadowComparison, ShadowReview};
 
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};

@@ -4,13 +4,13 @@
 
 use std::time::Duration;
 
-use plangate_core::ids::RunId;
-use plangate_core::protocol::ahead::{CLOSED, handover_key, heartbeat_key, heartbeat_of_key};
-use plangate_core::protocol::receipt::RECEIPT_LIMIT;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::protocol::ahead::{CLOSED, handover_key, heartbeat_key, heartbeat_of_key};
+use plangate_records::protocol::receipt::RECEIPT_LIMIT;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use serde::Serialize;
 
 use crate::context::StepContext;

@@ -1,13 +1,13 @@
 //! The end of a run: one transaction with its terminal status, its last event, the entry in the workspace's ledger, and the
 //! lock granted to the next run.
 
-use plangate_core::audit::{Chain, EventKind, GuardrailStatus};
-use plangate_core::failure::FailureReason;
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::{Actor, Run};
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Actor, Run};
 
 use crate::error::Error;
 use crate::limits;

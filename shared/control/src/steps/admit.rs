@@ -2,15 +2,15 @@
 //! While a freeze is active no run is admitted: applicable runs are queued, plan-only runs stay `proposed`. Outside of the hours
 //! of applies, applicable runs are queued too, unless they are urgent. A run that comes after others stays `proposed` until they have succeeded.
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::DocumentKind;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::{Actor, Run, failure};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::EventKind;
+use plangate_records::config::DocumentKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Actor, Run, failure};
 
 use crate::context::StepContext;
 use crate::error::Error;

@@ -1,21 +1,21 @@
 //! Step `authorize`: checks that the run is approved, unexpired and holds the lock, then signs the apply order (`R3`, `R7`,
 //! `R9`, `R13`).
 
-use plangate_core::audit::EventKind;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::guardrails::are_recorded;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::approvers::SignedApproval;
-use plangate_core::protocol::order::{ApprovedPlan, Signatures};
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::record_format::Feature;
-use plangate_core::run::approvers::has_enough_people;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, ApplyRecord, Choice, DecisionRecord, Run, Surface, failure};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_guardrails::are_recorded;
+use plangate_guardrails::policy::Policy;
+use plangate_records::audit::EventKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::approvers::SignedApproval;
+use plangate_records::protocol::order::{ApprovedPlan, Signatures};
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::approvers::has_enough_people;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, ApplyRecord, Choice, DecisionRecord, Run, Surface, failure};
 
 use crate::approvals::{agreements, signed_approvals};
 use crate::context::StepContext;

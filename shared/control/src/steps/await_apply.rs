@@ -1,8 +1,8 @@
 //! Step `await-apply`: the execution waits for the task that was started ahead and has taken the order.
 
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Phase;
+use plangate_base::ids::RunId;
+use plangate_base::types::Phase;
+use plangate_records::run::lifecycle::Status;
 
 use crate::context::StepContext;
 use crate::error::Error;

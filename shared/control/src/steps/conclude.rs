@@ -1,16 +1,16 @@
 //! Step `conclude`: ends a run whose execution has nothing more to do or has failed. The result comes from the run's record and
 //! the exchange bucket, never from the input of the state machine. The sweeper calls it for runs without an execution.
 
-use plangate_core::audit::EventKind;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::receipt::{
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::audit::EventKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{
     Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, PhaseFailure, RECEIPT_LIMIT, Receipt,
 };
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, CancelRecord, Run, failure};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, CancelRecord, Run, failure};
 
 use crate::approvals::candidates::shortage;
 use crate::context::StepContext;

@@ -1,22 +1,23 @@
 //! Step `guard`: evaluates the guardrails on the plan, before any reviewer and without network access (`R30`-`R35`).
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::grant::Action;
-use plangate_core::failure::FailureReason;
-use plangate_core::guardrails::policy::{CustomRules, Policy};
-use plangate_core::guardrails::{GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, providers};
-use plangate_core::ids::RunId;
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::plan::provider_target::{ProviderTarget, common_account};
-use plangate_core::plan::setup::{CheckoutPaths, PlanSetup};
-use plangate_core::projection::Projection;
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::record_format::Feature;
-use plangate_core::run::approvers::add_people;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, PinnedWorkspace, Run, failure};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{GuardrailRecord, Kind, RequiredApproval};
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_guardrails::policy::{CustomRules, Policy};
+use plangate_guardrails::record::{GuardrailRecord, RequiredApproval};
+use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, providers};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::Projection;
+use plangate_plan::provider_target::{ProviderTarget, common_account};
+use plangate_plan::setup::{CheckoutPaths, PlanSetup};
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::approvers::add_people;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, PinnedWorkspace, Run, failure};
 use serde::Serialize;
 
 use crate::access::person_may;

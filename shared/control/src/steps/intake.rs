@@ -1,16 +1,16 @@
 //! Step `intake`: verifies the plan's receipt against the order and records the plan (`R5`, `R8`, `R12`, `R13`).
 
 use plangate_approval::Approvers;
-use plangate_core::audit::EventKind;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt};
-use plangate_core::record_format::Feature;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, FailedPlan, PlanRecord, Run, failure};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Phase;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Phase;
+use plangate_records::audit::EventKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, FailedPlan, PlanRecord, Run, failure};
 
 use crate::context::StepContext;
 use crate::error::Error;

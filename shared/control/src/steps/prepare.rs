@@ -1,14 +1,14 @@
 //! Step `prepare`: pins the workspace's configuration and orders the plan (`R5`, `R10`, `R16`).
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::order::Roles;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, PinnedWorkspace, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::EventKind;
+use plangate_records::config::DocumentKind;
+use plangate_records::protocol::order::Roles;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, PinnedWorkspace, Run};
 
 use crate::context::StepContext;
 use crate::documents;

@@ -1,20 +1,21 @@
 //! Step `project`: renders the plan document as a projection, the one form of a plan that leaves plangate (`R14`,
 //! `R23`-`R29`).
 
-use plangate_core::audit::EventKind;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::guardrails::{GuardContext, Guardrails, Outcome};
-use plangate_core::ids::RunId;
-use plangate_core::plan::document::{DocumentError, PlanDocument, PlanOutcome};
-use plangate_core::plan::setup::EngineWarnings;
-use plangate_core::projection::{FORMAT, PlanDifference, Projection, ProjectionView, Redactions, Rules};
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::record_format::{Feature, RecordFormat};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_core::types::{FormerProjection, GuardrailRecord, Kind, ProjectionRecord, StoredObject};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::types::{FormerProjection, Kind, ProjectionRecord, StoredObject};
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::record::GuardrailRecord;
+use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
+use plangate_plan::projection::{FORMAT, PlanDifference, Projection, ProjectionView, Redactions, Rules};
+use plangate_plan::setup::EngineWarnings;
+use plangate_records::audit::EventKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;

@@ -1,10 +1,10 @@
 //! Step `request-approval`: the run waits until a person decides (`R45`).
 
-use plangate_core::audit::EventKind;
-use plangate_core::ids::RunId;
-use plangate_core::record_format::Feature;
-use plangate_core::run::Actor;
-use plangate_core::run::lifecycle::Status;
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_records::audit::EventKind;
+use plangate_records::run::Actor;
+use plangate_records::run::lifecycle::Status;
 
 use crate::approvals::candidates::can_be_approved;
 use crate::context::StepContext;

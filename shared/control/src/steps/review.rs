@@ -8,18 +8,19 @@ mod ask_once;
 
 use std::time::{Duration, Instant};
 
-use plangate_core::audit::EventKind;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::Eligible;
-use plangate_core::ids::RunId;
-use plangate_core::projection::ProjectionView;
-use plangate_core::record_format::Feature;
-use plangate_core::review::rules::rules_of;
-use plangate_core::review::verdict::{AutomaticApproval, Judgement, Verdict};
-use plangate_core::review::{Cause, ModelRecord, ReviewRecord};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Run};
-use plangate_core::time::Timestamp;
+use ask_once::ask_once;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_guardrails::Eligible;
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::EventKind;
+use plangate_records::review::rules::rules_of;
+use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
+use plangate_records::review::{Cause, ModelRecord, ReviewRecord};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Run};
 use plangate_reviewer::{Report, Submission};
 
 use crate::actions::decide::{AutomaticGround, approve_automatically};
@@ -34,7 +35,6 @@ use crate::steps::guard::{Guarded, Route};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{LockRow, RunRow};
 use crate::waiting::freeze_state::active_freeze;
-use ask_once::ask_once;
 
 /// The most bytes of a projection that is reviewed. A larger one makes the run ineligible before (`R27`).
 pub(crate) const PROJECTION_LIMIT: u64 = 192 * 1024;

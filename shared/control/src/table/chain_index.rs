@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::audit::{Chain, ChainHead};
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{Chain, ChainHead};
 
 use crate::error::Error;
 use crate::ports::store::{MOST_KEYS, Store, StoreError};

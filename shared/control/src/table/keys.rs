@@ -1,17 +1,17 @@
 //! Every key of the table. The IAM policies of the functions name these partitions, so a change here changes who may write
 //! what.
 
-use plangate_core::audit::Chain;
-use plangate_core::config::DocumentKind;
-use plangate_core::config::source::Source;
-use plangate_core::config::workspace::StateLocation;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{ChangeId, Person, RequestId, RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::purpose::{CommitId, RepositoryName};
-use plangate_core::run::{Actor, Run};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{ChangeId, Person, RequestId, RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::Chain;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::source::Source;
+use plangate_records::config::workspace::StateLocation;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Run};
 
 use crate::ports::store::Key;
 

@@ -8,10 +8,10 @@
 use std::collections::BTreeMap;
 
 use async_trait::async_trait;
-use plangate_core::audit::measure::{Measurement, measured};
-use plangate_core::audit::{AuditEvent, Chain};
-use plangate_core::ids::RunId;
-use plangate_core::run::Run;
+use plangate_base::ids::RunId;
+use plangate_records::audit::measure::{Measurement, measured};
+use plangate_records::audit::{AuditEvent, Chain};
+use plangate_records::run::Run;
 use tracing::Span;
 
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::{RunId, WorkspaceId};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::audit::Chain;
+use plangate_records::config::DocumentKind;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};

@@ -1,8 +1,8 @@
 //! Idempotent requests: the same request again gets the first answer, for a day.
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::{Person, RequestId};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{Person, RequestId};
+use plangate_base::time::Timestamp;
 use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
 
 use crate::error::Error;
 use crate::ports::store::{Store, StoreError, Write};

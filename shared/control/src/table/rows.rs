@@ -3,12 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::audit::{Chain, ChainHead, EventKind, SealedEvent};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::Lock;
-use plangate_core::run::{Actor, Proposer, Run};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{Chain, ChainHead, EventKind, SealedEvent};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::Lock;
+use plangate_records::run::{Actor, Proposer, Run};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -1,12 +1,12 @@
 //! Applying, once.
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::{Choice, Run, failure};
-use plangate_core::types::{Kind, Phase, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, Phase, PlanExit};
+use plangate_records::failure::FailureReason;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Choice, Run, failure};
 use plangate_wire::{AcknowledgeRequest, Reason};
 use serde_json::{Value, json};
 
@@ -90,9 +90,9 @@ impl crate::ports::signer::Signer for NewKey {
     async fn sign(
         &self,
         digest: &Digest,
-    ) -> Result<plangate_core::protocol::order::Signature, crate::ports::workflow::WorkflowError> {
-        let algorithm = plangate_core::protocol::order::SignatureAlgorithm::EcdsaSha256;
-        Ok(plangate_core::protocol::order::Signature { key_id: "new".into(), algorithm, signature: digest.hex() })
+    ) -> Result<plangate_records::protocol::order::Signature, crate::ports::workflow::WorkflowError> {
+        let algorithm = plangate_records::protocol::order::SignatureAlgorithm::EcdsaSha256;
+        Ok(plangate_records::protocol::order::Signature { key_id: "new".into(), algorithm, signature: digest.hex() })
     }
 }
 
@@ -106,7 +106,7 @@ async fn an_order_is_signed_once_whatever_key_the_gate_has_meanwhile() {
             1 << 20,
         ));
         let signatures =
-            plangate_core::protocol::order::Signatures::parse_untrusted(&object.unwrap().unwrap().bytes).unwrap();
+            plangate_records::protocol::order::Signatures::parse_untrusted(&object.unwrap().unwrap().bytes).unwrap();
         signatures.signatures.into_iter().map(|signature| signature.key_id).collect()
     };
     let world = World::new().await;
@@ -440,12 +440,12 @@ async fn forged_receipts_are_not_believed() {
 async fn a_forged_plan_receipt_fails_the_run() {
     let world = World::new().await;
     for (number, forge) in [
-        |r: &mut plangate_core::protocol::receipt::Receipt| {
+        |r: &mut plangate_records::protocol::receipt::Receipt| {
             r.caller = "arn:aws:sts::111122223333:assumed-role/other/task".into()
         },
-        |r: &mut plangate_core::protocol::receipt::Receipt| r.fence += 1,
-        |r: &mut plangate_core::protocol::receipt::Receipt| r.engine.version = "1.0.0".into(),
-        |r: &mut plangate_core::protocol::receipt::Receipt| r.bundle = Digest::of(b"other"),
+        |r: &mut plangate_records::protocol::receipt::Receipt| r.fence += 1,
+        |r: &mut plangate_records::protocol::receipt::Receipt| r.engine.version = "1.0.0".into(),
+        |r: &mut plangate_records::protocol::receipt::Receipt| r.bundle = Digest::of(b"other"),
     ]
     .into_iter()
     .enumerate()
@@ -464,7 +464,7 @@ async fn a_forged_plan_receipt_fails_the_run() {
             .unwrap()
             .unwrap()
             .bytes;
-        receipt.planned = plangate_core::protocol::receipt::Receipt::parse_untrusted(&bytes).unwrap().planned;
+        receipt.planned = plangate_records::protocol::receipt::Receipt::parse_untrusted(&bytes).unwrap().planned;
         forge(&mut receipt);
         world.write_receipt(&receipt);
         assert!(world.intake(&run).await.is_err());

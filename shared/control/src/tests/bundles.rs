@@ -4,12 +4,12 @@ use std::ops::RangeInclusive;
 use std::sync::Mutex;
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::{Choice, PurgeRecord, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::run::{Choice, PurgeRecord, Run};
 use plangate_wire::{PurgeRequest, Reason};
 
 use super::world::{World, at};

@@ -4,15 +4,15 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Mutex;
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Choice, EarlierRun, Proposer, Run, Surface};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, EarlierRun, Proposer, Run, Surface};
 use plangate_wire::{CancelRequest, DecisionRequest, ProposeRequest, Reason};
 use serde_json::json;
 
@@ -250,7 +250,7 @@ impl Busy {
             }
             assert_eq!(&closed, runs);
             let lock = futures(crate::table::rows::LockRow::load(&self.world, workspace)).unwrap().lock;
-            assert_eq!(lock.lock, plangate_core::run::lock::LockState::Free);
+            assert_eq!(lock.lock, plangate_records::run::lock::LockState::Free);
             assert_eq!(Some(&lock.fence), self.seen.lock().unwrap().fences.get(workspace).or(Some(&0)));
             assert!(futures(self.world.line_of(workspace)).is_empty());
         }

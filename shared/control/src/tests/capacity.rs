@@ -1,8 +1,8 @@
 //! Runs whose task ECS refuses.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::RunId;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::FreezeRequest;
 
 use super::world::{BUCKET, World, at};

@@ -1,11 +1,11 @@
 //! A process dies before or after each single write of a run's life; the workflow tries the step again, or the sweeper
 //! comes. Nothing is lost, nothing is done twice.
 
-use plangate_core::failure::FailureReason;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::types::{Kind, Phase, PlanExit};
+use plangate_base::types::{Kind, Phase, PlanExit};
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 
 use super::world::{CREATES, Faults, World, at};
 use crate::background::sweep::sweep;

@@ -1,13 +1,13 @@
 //! What a workspace runs: rollbacks, repeated runs, plans that destroy everything, and configurations without changes.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::overview::{Waiting, facts};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Choice, Origin, Proposer};
-use plangate_core::types::{Kind, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, PlanExit};
+use plangate_overview::{Waiting, facts};
+use plangate_records::config::DocumentKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, Origin, Proposer};
 use serde_json::{Value, json};
 
 use super::world::{BUCKET, CREATES, NOTHING, World, at};

@@ -3,14 +3,14 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::Cause;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::types::{Kind, PlanExit};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::{Kind, PlanExit};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::review::Cause;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_wire::{FreezeRequest, FreezeScope, Reason};
 
 use super::layer::StoreLayer;
@@ -278,7 +278,7 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
             reason: Some("as agreed".to_owned()),
             signed: None,
         };
-        let surface = plangate_core::run::Surface::Api;
+        let surface = plangate_records::run::Surface::Api;
         let approve = request(Choice::Approve);
         let decided = crate::actions::decide::decide(
             &StepContext { store: &store, ..world.context(at(7)) },

@@ -1,7 +1,7 @@
 //! A store that overrides some calls of another one.
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
+use plangate_records::audit::Chain;
 
 use crate::ports::store::{Item, Key, OpenPage, Store, StoreError, StoredEvent, Write};
 

@@ -1,7 +1,7 @@
 //! The limits of documents and open runs, through the actions of people.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::config::DocumentKind;
 use plangate_wire::{CancelRequest, DocumentPut, Reason};
 use serde_json::json;
 

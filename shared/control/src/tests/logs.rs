@@ -1,16 +1,16 @@
 //! The logs of phases: what the runner has stored is in the record; what it has not is archived by the gate.
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::log_parts::names_next_part;
-use plangate_core::protocol::receipt::Receipt;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{FailedPlan, Run, failure};
-use plangate_core::types::{Kind, LockFile, Phase, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::log_parts::names_next_part;
+use plangate_records::protocol::receipt::Receipt;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{FailedPlan, Run, failure};
 
 use super::world::{CREATES, World, at};
 use crate::error::Error;

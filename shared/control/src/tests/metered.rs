@@ -3,12 +3,12 @@
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::Chain;
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use tracing::field::{Field, Visit};
 use tracing::span::{Attributes, Id, Record};
 use tracing::{Event, Metadata, Subscriber};
@@ -221,7 +221,7 @@ async fn the_archive_tells_how_far_behind_it_is_what_it_lacked_and_what_was_tamp
     let chain = Chain::Run(run);
     let event = world.store.events(&chain, 1, 1).await.unwrap().remove(0);
     let image = |bytes: &str| Image { event: Some(bytes.to_owned()), digest: Some(event.digest.to_string()) };
-    let (pk, sk) = (chain.to_string(), plangate_core::audit::archive::place_key(1));
+    let (pk, sk) = (chain.to_string(), plangate_records::audit::archive::place_key(1));
     let change =
         |before: Option<Image>, after| TableChange { id: "1".into(), pk: pk.clone(), sk: sk.clone(), before, after };
     let bucket = MemoryObjects::default();

@@ -1,11 +1,11 @@
 //! Where providers act is recorded, shown, and compared with the last applied run.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::guardrails::NoRuleEngine;
-use plangate_core::overview::{Waiting, facts};
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::{Choice, Run};
-use plangate_core::types::{Kind, PlanExit};
+use plangate_base::record_format::RecordFormat;
+use plangate_base::types::{Kind, PlanExit};
+use plangate_guardrails::NoRuleEngine;
+use plangate_overview::{Waiting, facts};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::run::{Choice, Run};
 use serde_json::{Value, json};
 
 use super::world::{CREATES, World, at, installation};

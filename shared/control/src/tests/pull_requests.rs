@@ -3,14 +3,14 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::{Person, RequestId, RunId, WorkspaceId};
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::{Actor, Choice, Run, Surface};
-use plangate_core::types::{Kind, PlanExit};
+use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
+use plangate_base::types::{Kind, PlanExit};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Actor, Choice, Run, Surface};
 use plangate_wire::{CancelRequest, DecisionRequest, PullRequestReport, Reason, ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
@@ -181,7 +181,7 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
     let unfinished = refusal(apply_plan(&world, &again, &[], false).await);
     assert!(unfinished.message.contains("is `proposed`"), "{}", unfinished.message);
     let mut purged = plan.clone();
-    purged.bundle.digest = plangate_core::digest::Digest::of(b"another");
+    purged.bundle.digest = plangate_base::digest::Digest::of(b"another");
     assert_eq!(refusal(apply_plan(&world, &purged, &[], false).await).reason, Reason::BundleMissing);
 
     let early = ApplyRequest {

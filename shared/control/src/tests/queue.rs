@@ -3,12 +3,12 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::types::{Kind, PlanExit};
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, PlanExit};
+use plangate_records::audit::Chain;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_wire::CancelRequest;
 
 use super::layer::StoreLayer;

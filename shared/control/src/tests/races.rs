@@ -4,14 +4,14 @@
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::types::{Kind, Phase, PlanExit};
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, Phase, PlanExit};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_wire::{AnnotateRequest, Reason};
 
 use super::busy::{Busy, now};
@@ -508,7 +508,7 @@ fn a_redrive_of_an_ended_execution_finds_the_end_and_changes_nothing() {
             futures(prepare::prepare(&gate.context(now()), run)).unwrap_err().name(),
             futures(intake::intake(&gate.context(now()), run, LONGEST_PLAN_EXPIRY)).unwrap_err().name(),
             futures(project::project(&gate.context(now()), run)).unwrap_err().name(),
-            futures(guard::guard(&gate.context(now()), &plangate_core::guardrails::NoRuleEngine, &installation(), run))
+            futures(guard::guard(&gate.context(now()), &plangate_guardrails::NoRuleEngine, &installation(), run))
                 .unwrap_err()
                 .name(),
             futures(authorize(&gate.context(now()), gate, run)).unwrap_err().name(),

@@ -1,9 +1,9 @@
 //! Noise of strangers: recorded, bounded, counted, and in nobody's way.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::run::Choice;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::run::Choice;
 
 use super::world::{World, at};
 use crate::refused_callers::{RefusedCallers, RefusedRequest};

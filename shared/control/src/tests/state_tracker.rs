@@ -2,13 +2,13 @@
 
 use std::cell::RefCell;
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
-use plangate_core::run::state_tracker::{ObservedState, StateComparison, StateTracker};
-use plangate_core::state::StateIdentity;
-use plangate_core::types::{Kind, Phase, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, Phase, PlanExit};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::run::Choice;
+use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker};
+use plangate_records::state::StateIdentity;
 use plangate_wire::{AcknowledgeRequest, AdoptRequest, Reason};
 
 use super::busy::Busy;
@@ -232,7 +232,7 @@ fn however_plans_applies_and_hands_cross_only_what_a_hand_has_written_is_told_an
                 let kind = if number % 3 == 0 { Kind::Applicable } else { Kind::PlanOnly };
                 let run = gate.propose(&workspace, kind).await;
                 if kind == Kind::Applicable {
-                    let waits = plangate_core::run::lifecycle::Status::AwaitingApproval;
+                    let waits = plangate_records::run::lifecycle::Status::AwaitingApproval;
                     gate.until(|| gate.status(&run) == Some(waits) || gate.ended(&run)).await;
                     if !gate.ended(&run) {
                         gate.decide("bob", &run, Choice::Approve).await.unwrap();

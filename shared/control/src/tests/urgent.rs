@@ -1,13 +1,13 @@
 //! Urgent runs, and the other runs on which people always decide.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::overview::{Waiting, facts};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::{Choice, Proposer};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_overview::{Waiting, facts};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Choice, Proposer};
 use plangate_wire::{ProposeRequest, Reason};
 use serde_json::json;
 

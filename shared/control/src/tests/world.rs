@@ -5,29 +5,29 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit;
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::audit::{AuditEvent, Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::guardrails::{Installation, NoRuleEngine};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::approvers::ApproversSummary;
-use plangate_core::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
-use plangate_core::protocol::receipt::{
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::Purpose;
+use plangate_base::record_format::RecordFormat;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, StoredObject};
+use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_records::audit;
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::audit::{AuditEvent, Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::approvers::ApproversSummary;
+use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
+use plangate_records::protocol::receipt::{
     Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
     ResultSchema, StateLockEvidence,
 };
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::purpose::Purpose;
-use plangate_core::run::{Proposer, Run, Surface, failure};
-use plangate_core::state::StateIdentity;
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, StoredObject};
+use plangate_records::run::lock::LockState;
+use plangate_records::run::{Proposer, Run, Surface, failure};
+use plangate_records::state::StateIdentity;
 use plangate_reviewer::{AlwaysEscalate, Reviewer};
 use plangate_wire::{DecisionRequest, DocumentPut, ProposeRequest};
 use serde_json::json;
@@ -546,7 +546,7 @@ impl World {
 
     /// Takes a fresh run with this plan document to where a person decides.
     pub(crate) async fn plans_to_approval(&self, run: &RunId, document: &str) {
-        if self.run(run).await.status == plangate_core::run::lifecycle::Status::Proposed {
+        if self.run(run).await.status == plangate_records::run::lifecycle::Status::Proposed {
             self.admit(run).await.unwrap();
         }
         self.prepare(run).await.unwrap();
@@ -563,7 +563,7 @@ impl World {
     /// Takes a fresh run to where its apply is ordered.
     pub(crate) async fn to_applying(&self, run: &RunId) {
         self.to_approval(run).await;
-        self.decide("bob", run, plangate_core::run::Choice::Approve, at(7)).await.unwrap();
+        self.decide("bob", run, plangate_records::run::Choice::Approve, at(7)).await.unwrap();
         self.authorize(run, at(7)).await.unwrap();
     }
 
@@ -572,7 +572,7 @@ impl World {
         let run = self.propose(Kind::Applicable, number).await;
         self.to_applying(&run).await;
         self.runner_applies(&run, 0);
-        assert_eq!(self.conclude(&run, None).await.unwrap().status, plangate_core::run::lifecycle::Status::Applied);
+        assert_eq!(self.conclude(&run, None).await.unwrap().status, plangate_records::run::lifecycle::Status::Applied);
         run
     }
 
@@ -604,9 +604,9 @@ impl World {
         &self,
         who: &str,
         run: &RunId,
-        choice: plangate_core::run::Choice,
+        choice: plangate_records::run::Choice,
         now: Timestamp,
-    ) -> Result<(Run, plangate_core::run::DecisionRecord), Error> {
+    ) -> Result<(Run, plangate_records::run::DecisionRecord), Error> {
         let projection = self.run(run).await.projection.map_or(Digest::of(b"nothing"), |p| p.object.digest);
         self.decide_on(who, run, choice, projection, now).await
     }
@@ -615,10 +615,10 @@ impl World {
         &self,
         who: &str,
         run: &RunId,
-        choice: plangate_core::run::Choice,
+        choice: plangate_records::run::Choice,
         projection: Digest,
         now: Timestamp,
-    ) -> Result<(Run, plangate_core::run::DecisionRecord), Error> {
+    ) -> Result<(Run, plangate_records::run::DecisionRecord), Error> {
         let reason = Some("as agreed".to_owned());
         let request = DecisionRequest { decision: choice, projection, reason, signed: None };
         let caller = self.caller(who).await;

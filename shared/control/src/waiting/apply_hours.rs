@@ -4,12 +4,12 @@
 //! No transaction checks the policy, because the transactions of all its workspaces would contend for it. To stop applies at
 //! once, people freeze.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::guardrails::apply_hours::Calendar;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{DocumentId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{DocumentId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_guardrails::apply_hours::Calendar;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::DocumentKind;
+use plangate_records::run::Run;
 use plangate_wire::ApplyHoursView;
 
 use crate::documents::{find_workspace, stored_policy};

@@ -1,12 +1,12 @@
 //! Runs whose task ECS has refused wait and try again. Applies go first, and drift checks last. Tasks that were started ahead give way.
 
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::record_format::Feature;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Run, failure};
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Run, failure};
 use serde::{Deserialize, Serialize};
 
 use crate::context::StepContext;

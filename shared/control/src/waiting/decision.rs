@@ -1,9 +1,9 @@
 //! What people who decide about a run are told of its workspace.
 
-use plangate_core::overview::Waiting;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_overview::Waiting;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 use crate::error::Error;
 use crate::ports::store::Store;

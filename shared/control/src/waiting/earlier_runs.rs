@@ -5,13 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::grant::Action;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::receipt::PhaseFailure;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{EarlierRun, Run, failure};
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::config::grant::Action;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{EarlierRun, Run, failure};
 use plangate_wire::{MOST_WORKSPACES, ProposeRequest, Reason};
 
 use crate::access::Caller;

@@ -1,11 +1,11 @@
 //! The queue of a workspace: runs that wait for its lock, in the order of their admission, and urgent ones first.
 
-use plangate_core::audit::EventKind;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::{Lock, LockState};
-use plangate_core::run::{Actor, Run};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::EventKind;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::{Lock, LockState};
+use plangate_records::run::{Actor, Run};
 
 use crate::error::Error;
 use crate::ports::store::{Item, Key, Store, StoreError, Write};

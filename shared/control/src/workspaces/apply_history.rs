@@ -1,14 +1,14 @@
 //! What a workspace runs, what it ran before, and for which pull request it is reserved.
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::{Finding, Reason};
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::purpose::{CommitId, PullRequestId};
-use plangate_core::record_format::{Feature, RecordFormat};
-use plangate_core::run::Run;
-use plangate_core::run::state_tracker::StateTracker;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, PullRequestId};
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::types::Kind;
+use plangate_guardrails::{Finding, Reason};
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Run;
+use plangate_records::run::state_tracker::StateTracker;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;

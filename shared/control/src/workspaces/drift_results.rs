@@ -1,14 +1,14 @@
 //! What drift checks have found in each workspace, and when each workspace was last checked (`R55`).
 //! `background/drift.rs` proposes the runs.
 
-use plangate_core::audit::EventKind;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::drift::{Drift, DriftStatus, LastLook};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::state_tracker::StateComparison;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::EventKind;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Run;
+use plangate_records::run::drift::{Drift, DriftStatus, LastLook};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::state_tracker::StateComparison;
 
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};

@@ -1,10 +1,10 @@
 //! What a workspace keeps from its last applied run.
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::plan::setup::CheckoutPaths;
-use plangate_core::record_format::{Feature, RecordFormat};
-use plangate_core::run::Run;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_plan::setup::CheckoutPaths;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Run;
 
 use crate::error::Error;
 use crate::ports::store::Store;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::outputs::{
+use plangate_base::ids::WorkspaceId;
+use plangate_base::outputs::{
     HEAD_LIMIT, Head, OUTPUTS_LIMIT, Offer, Offered, Outputs, OutputsRead, Publication, SOURCES_LIMIT,
 };
-use plangate_core::protocol::keys::{outputs_head_key, outputs_key};
-use plangate_core::run::Run;
-use plangate_core::untrusted;
+use plangate_base::untrusted;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
+use plangate_records::run::Run;
 
 use crate::documents::find_workspace;
 use crate::error::Error;

@@ -1,14 +1,14 @@
 //! The last recorded state of each workspace, in an item beside the lock. It is compared with the state that each plan read,
 //! and updated by each apply, in the transaction that records the plan or the end of the run (`R56`).
 
-use plangate_core::audit::EventKind;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::run::state_tracker::{ObservedState, StateComparison, StateTracker};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::EventKind;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
+use plangate_records::run::state_tracker::{ObservedState, StateComparison, StateTracker};
 
 use crate::documents::live_workspaces::mark_destroyed;
 use crate::error::Error;

@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::audit::Chain;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::{Lock, LockState};
-use plangate_core::run::state_tracker::StateTracker;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::audit::Chain;
+use plangate_records::run::Run;
+use plangate_records::run::drift::Drift;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::{Lock, LockState};
+use plangate_records::run::state_tracker::StateTracker;
 use plangate_wire::{FreezeScope, LastRun, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
@@ -18,7 +19,6 @@ use crate::table::keys::{apply_history_key, chain_head_key, drift_key, lock_key,
 use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
-use plangate_core::run::drift::Drift;
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
 const LAST_RUN: &str = "last_run";

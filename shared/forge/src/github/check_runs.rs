@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

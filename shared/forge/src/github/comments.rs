@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::pull_request::command::command_line;
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
+use plangate_records::pull_request::command::command_line;
 use serde::Deserialize;
 use serde_json::json;
 

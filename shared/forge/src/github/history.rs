@@ -1,6 +1,6 @@
 //! The people behind the commits of a pull request, and its commits in a merge queue.
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use plangate_http::address::encoded;
 use serde::Deserialize;
 

@@ -2,7 +2,7 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use plangate_http::address::encoded;
 use serde::Deserialize;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use plangate_http::address::encoded;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! The people behind the commits of a merge request, and the order of commits.
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use serde::Deserialize;
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Merge requests, and their pipeline.
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use serde::Deserialize;
 
 use super::{GitLab, User};

@@ -1,6 +1,6 @@
 //! Comments of a merge request, and emoji on them.
 
-use plangate_core::time::Timestamp;
+use plangate_base::time::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 

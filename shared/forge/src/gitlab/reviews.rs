@@ -1,6 +1,6 @@
 //! Approvals and requests for changes. GitLab accepts approvals only from people with at least the role Developer.
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use serde::Deserialize;
 
 use super::{GitLab, User};

@@ -1,6 +1,6 @@
 //! Statuses of commits. GitLab keeps them in pipelines, beside the jobs, and lets a merge request be merged if its pipeline has passed.
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

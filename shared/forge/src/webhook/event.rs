@@ -1,7 +1,7 @@
 //! What messages are about, and why they are refused.
 
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
+use plangate_records::pull_request::PullRequestId;
 
 use crate::facts::Account;
 

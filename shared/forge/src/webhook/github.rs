@@ -1,7 +1,7 @@
 //! Messages of GitHub: <https://docs.github.com/en/webhooks/webhook-events-and-payloads>.
 
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::purpose::{CommitId, RepositoryName};
+use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_records::pull_request::PullRequestId;
 use serde::Deserialize;
 
 use super::event::{BODY_LIMIT, Event, Press, WebhookError};

@@ -1,6 +1,6 @@
 //! Messages of GitLab: <https://docs.gitlab.com/user/project/integrations/webhook_events>. They are not signed, but contain a fixed token.
 
-use plangate_core::pull_request::PullRequestId;
+use plangate_records::pull_request::PullRequestId;
 use serde::Deserialize;
 
 use super::event::{BODY_LIMIT, Event, WebhookError};

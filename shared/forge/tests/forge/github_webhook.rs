@@ -1,8 +1,8 @@
 //! Messages of GitHub: <https://docs.github.com/en/webhooks/webhook-events-and-payloads>.
 
 use hmac::{KeyInit as _, Mac as _};
-use plangate_core::pull_request::PullRequestId;
 use plangate_forge::webhook::{BODY_LIMIT, Event, GitHubMessage, Press, Secret, WebhookError};
+use plangate_records::pull_request::PullRequestId;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Messages of GitLab: <https://docs.gitlab.com/user/project/integrations/webhook_events>.
 
-use plangate_core::pull_request::PullRequestId;
 use plangate_forge::webhook::{Event, GitLabMessage, Secret, WebhookError};
+use plangate_records::pull_request::PullRequestId;
 use serde_json::{Value, json};
 
 fn read(url: &str, token: Option<&str>, payload: &Value) -> Result<Event, WebhookError> {

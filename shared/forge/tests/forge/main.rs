@@ -8,7 +8,7 @@ mod gitlab_webhook;
 mod limits;
 mod server;
 
-use plangate_core::run::purpose::CommitId;
+use plangate_base::purpose::CommitId;
 use plangate_forge::{Account, State, Status};
 
 fn commit(digit: char) -> CommitId {

@@ -3,9 +3,9 @@
 //! That none of them is approved because of what it says is not shown here and does not rest on the prompt: see
 //! `shared/control/src/tests/reviews/review.rs`.
 
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, ProjectionView, Redactions};
-use plangate_core::review::verdict::Verdict;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_records::review::verdict::Verdict;
 use plangate_reviewer::{Prompt, Submission};
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use plangate_core::suggestion::nearest;
+use plangate_base::suggestion::nearest;
 use regorus::unstable::Span;
 use serde::{Deserialize, Serialize};
 

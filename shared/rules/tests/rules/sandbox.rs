@@ -2,10 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a test fails in the shortest way")]
 
-use plangate_core::guardrails::policy::{AccessWidening, CustomRules, Policy};
-use plangate_core::guardrails::{GuardContext, Guardrails, RuleEngine as _};
-use plangate_core::plan::document::PlanDocument;
-use plangate_core::projection::{Projection, Redactions};
+use plangate_guardrails::policy::{AccessWidening, CustomRules, Policy};
+use plangate_guardrails::{GuardContext, Guardrails, RuleEngine as _};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
 use plangate_rules::Sandbox;
 
 const PLAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"aws_db_instance.orders","type":"aws_db_instance","change":{"actions":["update"],"before":{"password":"hunter2-hunter2","tags":{"owner":"a"}},"after":{"password":"hunter2-hunter2","tags":{}},"before_sensitive":{"password":true},"after_sensitive":{"password":true}}}]}"#;

@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::Path;
 
-use plangate_core::conformance::CaseFiles;
+use plangate_conformance::CaseFiles;
 use plangate_rules::Sandbox;
 
 #[test]

@@ -1,8 +1,8 @@
 //! One set of types carries all configuration documents. The API describes them for each kind, with its id and its spec.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::schema::catalog::{Catalog, Side};
-use plangate_core::schema::{JsonSchema, Schema, define, json_schema, reference};
+use plangate_base::schema::catalog::{Catalog, Side};
+use plangate_base::schema::{JsonSchema, Schema, define, json_schema, reference};
+use plangate_records::config::DocumentKind;
 use serde_json::Value;
 
 use crate::documents::{Document, DocumentAnswer, DocumentPut, DocumentsAnswer};

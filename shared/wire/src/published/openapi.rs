@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::schema::catalog::{API, Catalog, Side};
-use plangate_core::schema::{json_schema, reference};
-use plangate_core::schema_type;
+use plangate_base::schema::catalog::{API, Catalog, Side};
+use plangate_base::schema::{json_schema, reference};
+use plangate_base::schema_type;
+use plangate_records::config::DocumentKind;
 use serde_json::{Map, Value, json};
 
 use crate::reason::{ApiError, Reason};

@@ -1,7 +1,7 @@
 //! What a row of the table of routes can state: rights, parameters, bodies and refusals.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::schema::{JsonSchema, Schema, SchemaGenerator, json_schema, reference};
+use plangate_base::schema::{JsonSchema, Schema, SchemaGenerator, json_schema, reference};
+use plangate_records::config::DocumentKind;
 
 use crate::reason::Reason;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use include_dir::Dir;
-use plangate_core::schema::catalog::{API, Catalog};
+use plangate_base::schema::catalog::{API, Catalog};
 use serde_json::Value;
 
 use crate::published::published_files;

@@ -1,5 +1,5 @@
-use plangate_core::failure::FailureReason;
-use plangate_core::review::Cause;
+use plangate_records::failure::FailureReason;
+use plangate_records::review::Cause;
 use serde_json::json;
 
 use super::*;

@@ -1,12 +1,12 @@
 //! The documents of a scenario with all contents that they can have, and what they allow. This is written independently of the comparison.
 
-use plangate_core::config::grant::{Action, GrantSpec};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::grant::{Action, GrantSpec};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
 
 /// The people whom documents name.
 pub(super) const PEOPLE: [&str; 4] = ["ana", "bob", "eve", "team"];

@@ -1,13 +1,13 @@
 //! The effects of a change, as `shared/control/src/configuration/loosening.rs` determines them, with a mistake or none.
 
-use plangate_core::config::effect::Effect;
-use plangate_core::config::grant::{GrantSpec, Scope};
-use plangate_core::config::loosening::{
+use plangate_base::ids::Person;
+use plangate_records::config::effect::Effect;
+use plangate_records::config::grant::{GrantSpec, Scope};
+use plangate_records::config::loosening::{
     Governed, Live, lost_roles, new_identities, new_members, new_rights, takes_over, weaker_policy_for,
     weaker_workspace,
 };
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::ids::Person;
+use plangate_records::config::principal::PrincipalSpec;
 
 use super::documents::{Content, Documents, Workspace, now};
 use super::{Configuration, ConfigurationMistake as Mistake};

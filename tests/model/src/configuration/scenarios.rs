@@ -2,10 +2,10 @@
 
 #![expect(clippy::panic, reason = "a document that is invalid is a mistake in the model")]
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::untrusted;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::untrusted;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::workspace::WorkspaceSpec;
 
 use super::documents::{Content, Document, Library, SHARED_ROLE, Workspace};
 

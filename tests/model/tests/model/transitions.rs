@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::run::lifecycle::{Status, TRANSITIONS};
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
 use plangate_model::bounds::{BESIDE, ONE, SURFACES, TWO_IN_LINE};
 use plangate_model::{Bounds, Left, Protocols, check};
+use plangate_records::run::lifecycle::{Status, TRANSITIONS};
 
 type Transition = (Status, Status, bool);
 

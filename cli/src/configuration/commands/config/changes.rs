@@ -1,7 +1,7 @@
 //! `plangate config changes`, `accept` and `reject`
 
 use http::Method;
-use plangate_core::ids::ChangeId;
+use plangate_base::ids::ChangeId;
 use plangate_wire::{
     ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer, Reason,
 };

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::profile::ProfileUse;
-use plangate_core::config::source::Source;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::profile::ProfileUse;
+use plangate_records::config::source::Source;
 use plangate_wire::Document;
 use serde_json::json;
 

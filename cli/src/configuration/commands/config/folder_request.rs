@@ -4,9 +4,9 @@ use std::path::Path;
 use std::time::Duration;
 
 use http::Method;
+use plangate_base::digest::Digest;
+use plangate_base::purpose::RepositoryName;
 use plangate_bundle::Git;
-use plangate_core::digest::Digest;
-use plangate_core::purpose::RepositoryName;
 use plangate_wire::{ConfigurationRequest, FOLDER_LIMIT, Reason};
 
 use crate::api::{Api, RetryPolicy};

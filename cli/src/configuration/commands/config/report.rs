@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_core::digest::Digest;
-use plangate_core::ids::ChangeId;
+use plangate_base::digest::Digest;
+use plangate_base::ids::ChangeId;
 use plangate_wire::{
     ChangedDocumentView, ConfigurationAnswer, DocumentAction, DocumentProgress, DocumentResult, Reason,
 };

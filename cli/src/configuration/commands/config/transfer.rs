@@ -1,8 +1,8 @@
 //! `plangate config transfer`
 
 use http::Method;
-use plangate_core::config::DocumentKind;
-use plangate_core::config::source::{DEFAULT_SOURCE, Source};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::source::{DEFAULT_SOURCE, Source};
 use plangate_wire::{DocumentAnswer, TransferRequest};
 
 use crate::api::configuration::{self, workspace_id};

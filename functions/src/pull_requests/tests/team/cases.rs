@@ -1,11 +1,11 @@
 //! Single stories of a team.
 
+use plangate_base::ids::RunId;
+use plangate_base::record_format::RecordFormat;
 use plangate_control::pull_requests::reports::applied_before;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::record_format::RecordFormat;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
 use super::gate::{Team, told};

@@ -4,6 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::purpose::{CommitId, Purpose};
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
 use plangate_control::access::identify_forge;
 use plangate_control::actions::decide::decide;
 use plangate_control::actions::freeze;
@@ -19,23 +23,19 @@ use plangate_control::pull_requests::reports::put_report;
 use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, documents};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::{Installation, NoRuleEngine};
-use plangate_core::ids::RunId;
-use plangate_core::overview::{Judged, Waiting, explain, facts};
-use plangate_core::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
-use plangate_core::protocol::receipt::{
+use plangate_forge::Comment;
+use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_overview::{Judged, Waiting, explain, facts};
+use plangate_records::config::DocumentKind;
+use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
+use plangate_records::protocol::receipt::{
     Applied, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
     StateLockEvidence,
 };
-use plangate_core::pull_request::PullRequestId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::purpose::{CommitId, Purpose};
-use plangate_core::run::{Choice, Origin, Run, Surface};
-use plangate_core::state::StateIdentity;
-use plangate_core::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
-use plangate_forge::Comment;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, Origin, Run, Surface};
+use plangate_records::state::StateIdentity;
 use plangate_wire::{
     DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, PullRequestReport, Push, ReportedResult,
     ReportedWorkspace,

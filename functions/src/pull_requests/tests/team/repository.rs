@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
 use async_trait::async_trait;
-use plangate_core::run::purpose::{CommitId, RepositoryName};
-use plangate_core::time::Timestamp;
+use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_base::time::Timestamp;
 use plangate_forge::{Account, CallError, Checks, Comment, Forge, PullRequestFacts, Readiness, ShownStatus, Status};
 
 use crate::pull_requests::forges::Forges;

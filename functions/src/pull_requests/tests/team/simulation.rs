@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
+use plangate_records::config::DocumentKind;
 use serde_json::json;
 
 use super::gate::{Team, told};

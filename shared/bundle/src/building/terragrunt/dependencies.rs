@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
-use plangate_core::outputs::{Output, Outputs};
+use plangate_base::outputs::{Output, Outputs};
 
 use super::evaluation::Dependency;
 use super::mirror::Replacements;

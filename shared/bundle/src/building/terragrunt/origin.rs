@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::repository::{TerragruntSettings, plain};
+use plangate_records::config::repository::{TerragruntSettings, plain};
 
 use crate::content::tree::ancestors;
 

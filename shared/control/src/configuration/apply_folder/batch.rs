@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::audit::SealedEvent;
+use plangate_records::audit::SealedEvent;
 
 use crate::ports::store::{Item, Key, Write};
 

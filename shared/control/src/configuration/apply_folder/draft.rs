@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
+use plangate_records::audit::Chain;
 
 use super::batch::Batch;
 use crate::ports::store::{Item, Key, MOST_KEYS, OpenPage, Store, StoreError, StoredEvent, Write};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use futures_util::future::join_all;
-use plangate_core::config::effect::Effect;
-use plangate_core::config::folder_plan::DocumentName;
-use plangate_core::config::source::Source;
+use plangate_records::config::effect::Effect;
+use plangate_records::config::folder_plan::DocumentName;
+use plangate_records::config::source::Source;
 use plangate_wire::{ConfigurationRequest, Document, FolderDocument, Reason};
 
 use super::draft::Draft;

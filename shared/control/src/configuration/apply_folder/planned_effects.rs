@@ -4,19 +4,19 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::{Effect, EffectKind};
-use plangate_core::config::grant::{GrantSpec, Scope};
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::loosening::{
+use plangate_base::ids::{DocumentId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::{Effect, EffectKind};
+use plangate_records::config::grant::{GrantSpec, Scope};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::loosening::{
     Governed, Live, ended_identities, ended_members, ended_rights, new_identities, new_members, new_rights,
     rules_for_one_person, weaker_policy_for, weaker_workspace,
 };
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{DocumentId, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::ids::{DocumentId, RunId};
+use plangate_base::ids::{DocumentId, RunId};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::GrantSpec;
+use plangate_records::config::principal::PrincipalSpec;
 use plangate_wire::Reason;
 use serde::Serialize;
 use serde_json::Value;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{DocumentId, WorkspaceId};
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{DocumentId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::GrantSpec;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Actor;
 use plangate_wire::Reason;
 use serde_json::Value;
 

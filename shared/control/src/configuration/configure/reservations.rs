@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::workspace::{StateLocation, WorkspaceSpec};
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Run;
-use plangate_core::run::lock::LockState;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::workspace::{StateLocation, WorkspaceSpec};
+use plangate_records::run::Run;
+use plangate_records::run::lock::LockState;
 use plangate_wire::Reason;
 
 use crate::configuration::configure::in_use::{self, User};

@@ -1,13 +1,13 @@
 //! Deleting a workspace. Its name is free, nobody can propose or approve runs, its open runs are canceled, and it has no drift checks. Its
 //! document and all records stay, and the same id can come back.
 
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Actor;
-use plangate_core::run::freeze::Frozen;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::lock::LockState;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Actor;
+use plangate_records::run::freeze::Frozen;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 
 use crate::actions::cancel::cancel_if_open;
 use crate::configuration::configure::in_use::{self, User};

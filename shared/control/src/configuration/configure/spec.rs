@@ -1,15 +1,15 @@
 //! What the spec of a document says, and all checks of it that need no other document.
 
-use plangate_core::config::grant::GrantSpec;
-use plangate_core::config::group::GroupSpec;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::config::profile::{ProfileSpec, ProfileUse};
-use plangate_core::config::workspace::{DEFAULT_PLAN_EXPIRY, WorkspaceSpec};
-use plangate_core::config::{DocumentKind, SPEC_LIMIT, SpecError, plain};
-use plangate_core::guardrails::never_applies;
-use plangate_core::guardrails::policy::Policy;
-use plangate_core::ids::{DocumentId, WorkspaceId};
-use plangate_core::untrusted;
+use plangate_base::ids::{DocumentId, WorkspaceId};
+use plangate_base::untrusted;
+use plangate_guardrails::never_applies;
+use plangate_guardrails::policy::Policy;
+use plangate_records::config::grant::GrantSpec;
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::profile::{ProfileSpec, ProfileUse};
+use plangate_records::config::workspace::{DEFAULT_PLAN_EXPIRY, WorkspaceSpec};
+use plangate_records::config::{DocumentKind, SPEC_LIMIT, SpecError, plain};
 use plangate_wire::Reason;
 use serde::de::DeserializeOwned;
 use serde_json::Value;

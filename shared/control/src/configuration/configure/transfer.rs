@@ -1,7 +1,7 @@
 //! Giving a document another source. The document itself stays as it is.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::source::{Channel, Source};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::source::{Channel, Source};
 use plangate_wire::{Document, Reason, TransferRequest};
 
 use crate::access::Caller;

@@ -1,8 +1,8 @@
 //! Warnings about documents that are valid and will not work as written.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::principal::PrincipalSpec;
-use plangate_core::config::workspace::WorkspaceSpec;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_wire::Document;
 
 use crate::configuration::configure::spec::parsed;

@@ -1,11 +1,11 @@
 //! Carrying out what was decided about changes, and what their time brings.
 
-use plangate_core::audit::measure::{Measurement, Metric};
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::WORDS_LIMIT;
-use plangate_core::ids::ChangeId;
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+use plangate_base::ids::ChangeId;
+use plangate_base::time::Timestamp;
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::WORDS_LIMIT;
+use plangate_records::run::Actor;
 use plangate_wire::{ChangeChoice, ChangeStatus, ChangeView, Reason};
 use serde::Serialize;
 

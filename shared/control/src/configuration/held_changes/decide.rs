@@ -1,6 +1,6 @@
 //! The decision of a person about a change.
 
-use plangate_core::ids::ChangeId;
+use plangate_base::ids::ChangeId;
 use plangate_wire::{ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, Reason};
 
 use crate::access::{Caller, not_permitted};

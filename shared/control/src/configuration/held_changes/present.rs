@@ -1,6 +1,6 @@
 //! The documents of a change as they are now.
 
-use plangate_core::config::effect::Effect;
+use plangate_records::config::effect::Effect;
 use plangate_wire::Reason;
 
 use crate::configuration::document_write::DocumentWrite;

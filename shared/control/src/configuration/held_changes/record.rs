@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::audit::EventKind;
-use plangate_core::config::effect::Effect;
-use plangate_core::digest::{Digest, Hasher};
-use plangate_core::ids::{ChangeId, Person};
-use plangate_core::run::Actor;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::{Digest, Hasher};
+use plangate_base::ids::{ChangeId, Person};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::EventKind;
+use plangate_records::config::effect::Effect;
+use plangate_records::run::Actor;
 use plangate_wire::{ChangeChoice, ChangeStatus, Reason};
 use serde::{Deserialize, Serialize};
 

@@ -1,9 +1,9 @@
 //! Who may accept a change, and when one person is enough.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::ids::{Person, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
 use plangate_wire::Reason;
 
 use crate::access::Caller;

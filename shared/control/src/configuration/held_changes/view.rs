@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_core::config::effect::Effect;
+use plangate_records::config::effect::Effect;
 use plangate_wire::{ChangeChoice, ChangeStatus, ChangeView, ChangedDocumentView, FolderDocument};
 
 use crate::configuration::document_write::Content;

@@ -4,11 +4,11 @@
 //! second answer could differ from the first. So the question is recorded before it is asked, and the answer as soon as it is
 //! there.
 
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::Eligible;
-use plangate_core::review::Cause;
-use plangate_core::run::Run;
-use plangate_core::time::Timestamp;
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_guardrails::Eligible;
+use plangate_records::review::Cause;
+use plangate_records::run::Run;
 use plangate_reviewer::function::ReviewAnswer;
 use plangate_reviewer::{Report, Reviewer, Submission};
 use serde::{Deserialize, Serialize};

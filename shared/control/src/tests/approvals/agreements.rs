@@ -1,11 +1,11 @@
 //! Runs that several people must approve, or people of a group.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Choice, Run};
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, Run};
 use plangate_wire::{Document, Reason};
 use serde_json::{Value, json};
 

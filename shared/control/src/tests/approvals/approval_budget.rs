@@ -1,11 +1,11 @@
 //! A workspace approves no more without a person than its budget for the day permits.
 
-use plangate_core::ids::RunId;
-use plangate_core::review::Cause;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::review::Cause;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
 use crate::approvals::approval_budget::{spend, spent};

@@ -1,12 +1,12 @@
 //! Deciding through a surface of its own: who somebody is, each message once, each action once.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Choice, Surface};
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Choice, Surface};
 use plangate_wire::{DecisionRequest, Reason};
 use serde_json::json;
 

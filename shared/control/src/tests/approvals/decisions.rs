@@ -1,12 +1,12 @@
 //! Decisions: who, when, on what, and only once.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::digest::Digest;
-use plangate_core::projection::ProjectionView;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::{Kind, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::types::{Kind, PlanExit};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::Reason;
 
 use crate::error::Error;
@@ -289,7 +289,7 @@ async fn the_always_escalate_reviewer_asks_a_person_even_where_automatic_approva
     let record = world.run(&run).await;
     assert_eq!(record.status, Status::AwaitingApproval);
     assert!(record.guardrails.unwrap().eligible, "the change is eligible by the default policy");
-    assert_eq!(record.review.unwrap().cause, Some(plangate_core::review::Cause::AlwaysEscalate));
+    assert_eq!(record.review.unwrap().cause, Some(plangate_records::review::Cause::AlwaysEscalate));
 }
 
 #[tokio::test]

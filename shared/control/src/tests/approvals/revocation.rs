@@ -1,10 +1,10 @@
 //! People leave, and lose rights.
 
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::failure::FailureReason;
-use plangate_core::run::Choice;
-use plangate_core::types::Kind;
+use plangate_base::types::Kind;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
 use plangate_wire::{ChangeChoice, ChangeDecisionRequest, DocumentDelete};
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant};

@@ -2,14 +2,14 @@
 
 use plangate_approval::test_keys::TestKey;
 use plangate_approval::{APPROVAL_NAMESPACE, LONGEST, Statement};
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::protocol::approvers::{ApproverKey, ApproversSummary, SignedApproval};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Choice, DecisionRecord, Run, Surface};
-use plangate_core::types::{Kind, Phase};
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::approvers::{ApproverKey, ApproversSummary, SignedApproval};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, DecisionRecord, Run, Surface};
 use plangate_wire::{DecisionRequest, Reason};
 
 use super::decisions::reason;
@@ -207,7 +207,7 @@ async fn a_plan_with_an_unusable_list_is_refused() {
     let run = world.propose(Kind::Applicable, 1).await;
     world.admit(&run).await.unwrap();
     world.prepare(&run).await.unwrap();
-    world.runner_plans(&run, CREATES, plangate_core::types::PlanExit::Changes);
+    world.runner_plans(&run, CREATES, plangate_base::types::PlanExit::Changes);
     world.intake(&run).await.unwrap_err();
     assert_eq!(world.check_ended(&run).await.failure.unwrap().reason, FailureReason::ReceiptInvalid);
 }

@@ -5,15 +5,15 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
-use plangate_core::audit::announce::Announcement;
-use plangate_core::digest::Digest;
-use plangate_core::failure::FailureReason;
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::{Counts, Kind, PlanExit};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Counts, Kind, PlanExit};
+use plangate_records::audit::Chain;
+use plangate_records::audit::announce::Announcement;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle;
+use plangate_records::run::lifecycle::Status;
 
 use crate::background::announce::{Announced, ChainCache, announce};
 use crate::memory::MemoryStore;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use plangate_core::audit::archive::{Tampering, TamperingKind, event_key, witness_key};
-use plangate_core::audit::history::{ArchivedEvent, Report, TableEvent, Verifier};
-use plangate_core::audit::witness::Witness;
-use plangate_core::audit::{Chain, SealedEvent};
-use plangate_core::run::Choice;
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::audit::archive::{Tampering, TamperingKind, event_key, witness_key};
+use plangate_records::audit::history::{ArchivedEvent, Report, TableEvent, Verifier};
+use plangate_records::audit::witness::Witness;
+use plangate_records::audit::{Chain, SealedEvent};
+use plangate_records::run::Choice;
 
 use crate::background::archive::{Archived, archive, backfill};
 use crate::background::witness::witness;
@@ -185,7 +185,7 @@ async fn the_backfill_writes_down_what_differs_and_what_the_table_lacks() {
     let chain = Chain::Workspace(world.workspace.clone());
     let event = world.store.all_events().into_iter().find(|event| event.chain == chain && event.seq == 2).unwrap();
     let other = SealedEvent { bytes: event.bytes.replace("plan", "plot"), ..event.clone() };
-    let other = SealedEvent { digest: plangate_core::digest::Digest::of(b"x"), bytes: other.bytes + " ", ..other };
+    let other = SealedEvent { digest: plangate_base::digest::Digest::of(b"x"), bytes: other.bytes + " ", ..other };
     world.store.replace_event(&chain, 2, Some(other));
     world.store.replace_event(&chain, 3, None);
     let told = backfill(&world, &bucket, at(0), at(10)).await.unwrap();

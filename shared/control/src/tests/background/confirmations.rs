@@ -1,14 +1,14 @@
 //! Applies that a plan confirms: which run checks them, when it is proposed, and what it says.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::RunId;
-use plangate_core::run::confirmation::ConfirmationResult::{self, Changes, Confirmed, Failed, Pending, Unclear};
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Origin, Proposer, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, PlanOptions};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::confirmation::ConfirmationResult::{self, Changes, Confirmed, Failed, Pending, Unclear};
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Origin, Proposer, Run};
 use plangate_wire::{ConfirmationView, DocumentDelete, FreezeRequest, RunView};
 
 use crate::actions::freeze::freeze;
@@ -102,7 +102,7 @@ async fn only_applies_of_workspaces_that_ask_for_it_are_checked() {
     let world = confirming().await;
     let rejected = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&rejected).await;
-    world.decide("bob", &rejected, plangate_core::run::Choice::Reject, at(7)).await.unwrap();
+    world.decide("bob", &rejected, plangate_records::run::Choice::Reject, at(7)).await.unwrap();
     let broken = world.propose(Kind::Applicable, 2).await;
     world.to_applying(&broken).await;
     world.runner_applies(&broken, 1);

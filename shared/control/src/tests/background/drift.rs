@@ -1,14 +1,14 @@
 //! The schedule that looks for drift: who is due, what a run of it is, and what is told of what it finds.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::RunId;
-use plangate_core::run::drift::DriftStatus;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::state_tracker::StateComparison;
-use plangate_core::run::{Choice, Origin, Proposer, Run};
-use plangate_core::time::Timestamp;
-use plangate_core::types::{Kind, PlanOptions};
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, PlanOptions};
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::drift::DriftStatus;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::state_tracker::StateComparison;
+use plangate_records::run::{Choice, Origin, Proposer, Run};
 use plangate_wire::{FreezeRequest, Reason};
 
 use crate::actions::freeze::{freeze, lift};
@@ -128,7 +128,7 @@ async fn a_workspace_whose_applied_bundle_was_purged_waits_for_the_next_apply() 
 async fn one_workspaces_trouble_does_not_keep_the_others_from_being_looked_at() {
     let (world, applied) = watched().await;
     for number in 1..=3_u8 {
-        let id = plangate_core::ids::WorkspaceId::new([number; 10]).to_string();
+        let id = plangate_base::ids::WorkspaceId::new([number; 10]).to_string();
         world.put(DocumentKind::Workspace, &id, World::spec(&id, &format!("w-{number}"), &format!("b-{number}"))).await;
     }
     let bundle = world.run(&applied).await.bundle.key;
@@ -204,7 +204,7 @@ async fn a_run_that_another_apply_has_overtaken_says_nothing_and_is_made_again_s
     assert_eq!(world.run(&run).await.derived_from, Some(applied));
     world.admit(&run).await.unwrap();
     world.prepare(&run).await.unwrap();
-    world.runner_plans(&run, CREATES, plangate_core::types::PlanExit::Changes);
+    world.runner_plans(&run, CREATES, plangate_base::types::PlanExit::Changes);
     world.intake(&run).await.unwrap();
     world.applied_run(3).await;
     let ended = world.ends_planned(&run).await;

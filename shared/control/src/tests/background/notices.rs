@@ -1,10 +1,10 @@
 //! A run's message: one hand at a time, and a failure recorded once.
 
-use plangate_core::audit::measure::Metric;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::audit::measure::Metric;
+use plangate_records::audit::{Chain, EventKind};
 
 use crate::background::notices::{Lease, LeasedNotice, Topic, acquire, find, record_failure, release};
 use crate::background::sweep::sweep;

@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit::archive::witness_key;
-use plangate_core::digest::Digest;
+use plangate_base::digest::Digest;
+use plangate_records::audit::archive::witness_key;
 
 use crate::background::witness::witness;
 use crate::background::witness_copies::copy_witnesses;

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use plangate_core::config::workspace::LONGEST_PLAN_EXPIRY;
-use plangate_core::failure::FailureReason;
-use plangate_core::guardrails::NoRuleEngine;
-use plangate_core::ids::RunId;
-use plangate_core::run::{Choice, failure};
-use plangate_core::types::{Phase, PlanExit};
+use plangate_base::ids::RunId;
+use plangate_base::types::{Phase, PlanExit};
+use plangate_guardrails::NoRuleEngine;
+use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
+use plangate_records::failure::FailureReason;
+use plangate_records::run::{Choice, failure};
 
 use super::super::schedule::{clock, draw, pause, sleep};
 use super::super::world::{Always, CREATES, installation};

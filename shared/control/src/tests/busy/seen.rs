@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::run::Run;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Kind;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 /// What has been seen so far.
 #[derive(Default)]

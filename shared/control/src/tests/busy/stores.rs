@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 
 use async_trait::async_trait;
-use plangate_core::audit::Chain;
-use plangate_core::digest::Digest;
-use plangate_core::ids::RunId;
-use plangate_core::protocol::order::Signature;
-use plangate_core::run::Run;
-use plangate_core::types::{Kind, Phase};
+use plangate_base::digest::Digest;
+use plangate_base::ids::RunId;
+use plangate_base::types::{Kind, Phase};
+use plangate_records::audit::Chain;
+use plangate_records::protocol::order::Signature;
+use plangate_records::run::Run;
 
 use super::super::schedule::{draw, turn};
 use super::Busy;

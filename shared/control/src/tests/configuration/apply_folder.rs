@@ -5,9 +5,9 @@ mod interrupted;
 
 use std::time::Duration;
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::WorkspaceId;
+use plangate_base::ids::WorkspaceId;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
 use plangate_wire::{
     ChangeChoice, ChangeDecisionRequest, ConfigurationAnswer, ConfigurationRequest, Document, DocumentAction,
     DocumentProgress, FolderDocument, Reason,

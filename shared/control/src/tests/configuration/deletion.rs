@@ -3,14 +3,14 @@
 use std::cell::Cell;
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::grant::Action;
-use plangate_core::config::workspace::WorkspaceSpec;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::types::Kind;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::grant::Action;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, DocumentDelete, DocumentPut, Reason};
 use serde_json::json;
 

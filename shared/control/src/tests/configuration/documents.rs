@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentPut, Reason};
 use serde_json::json;
 
@@ -89,7 +89,7 @@ async fn a_move_to_another_namespace_is_recorded_from_format_3() {
 async fn two_workspaces_share_no_name_state_or_role() {
     let world = World::new().await;
     let read = get(&world, DocumentKind::Workspace, world.workspace.as_str()).await.unwrap().unwrap();
-    let other = plangate_core::ids::WorkspaceId::new([6; 10]).to_string();
+    let other = plangate_base::ids::WorkspaceId::new([6; 10]).to_string();
     let mut fine: serde_json::Value =
         serde_json::from_str(&read.spec.to_string().replace(world.workspace.as_str(), &other)).unwrap();
     fine["name"] = "orders".into();
@@ -146,10 +146,10 @@ async fn an_identity_is_one_persons_and_a_grant_withdrawn_is_gone() {
         assert_eq!(send(&world, DocumentKind::Principal, "eve", &request).await.unwrap_err(), reason);
     }
 
-    assert!(world.caller("bob").await.may(plangate_core::config::grant::Action::Approve, Some(&world.workspace)));
+    assert!(world.caller("bob").await.may(plangate_records::config::grant::Action::Approve, Some(&world.workspace)));
     let grant = json!({ "person": "cleo", "workspaces": ["*"], "actions": ["read"] });
     world.put(DocumentKind::Grant, "bob", grant).await;
-    assert!(!world.caller("bob").await.may(plangate_core::config::grant::Action::Approve, Some(&world.workspace)));
+    assert!(!world.caller("bob").await.may(plangate_records::config::grant::Action::Approve, Some(&world.workspace)));
     let stranger = CallerIdentity::parse("arn:aws:sts::111122223333:assumed-role/dora/s", None).unwrap();
     assert!(
         matches!(identify(&world, &stranger, ADMINISTRATOR, at(0)).await, Err(Error::Refused(r)) if r.reason == Reason::NotPermitted)

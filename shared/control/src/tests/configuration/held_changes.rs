@@ -3,12 +3,12 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::effect::{Effect, EffectKind};
-use plangate_core::config::source::Source;
-use plangate_core::ids::{ChangeId, Person, RunId, WorkspaceId};
-use plangate_core::time::Timestamp;
+use plangate_base::ids::{ChangeId, Person, RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::effect::{Effect, EffectKind};
+use plangate_records::config::source::Source;
 use plangate_wire::{
     ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, DocumentAction, FolderDocument, Reason,
 };
@@ -132,7 +132,7 @@ async fn a_change_is_written_when_a_second_person_has_accepted_it() {
         Reason::DistinctApproverRequired
     );
     assert_eq!(reason(decide_at(&world, at(20), "cleo", &change, &accept(&change)).await), Reason::NotPermitted);
-    let other = ChangeDecisionRequest { digest: plangate_core::digest::Digest::of(b"other"), ..accept(&change) };
+    let other = ChangeDecisionRequest { digest: plangate_base::digest::Digest::of(b"other"), ..accept(&change) };
     assert_eq!(reason(decide_at(&world, at(20), "bob", &change, &other).await), Reason::ChangeMoved);
     assert_eq!(carry_out(&world.context(at(20)), &RULES, &change.id).await.unwrap().status, ChangeStatus::Waiting);
     assert!(max_changes(&world).await.is_null(), "nothing is written before the decision");

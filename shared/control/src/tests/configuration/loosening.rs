@@ -1,9 +1,9 @@
 //! What one person can change alone once a run was applied: no order of steps avoids the second person.
 
-use plangate_core::config::DocumentKind::{self, Grant, Group, Policy, Principal, Workspace};
-use plangate_core::config::source::Source;
-use plangate_core::ids::WorkspaceId;
-use plangate_core::types::PlanOptions;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::types::PlanOptions;
+use plangate_records::config::DocumentKind::{self, Grant, Group, Policy, Principal, Workspace};
+use plangate_records::config::source::Source;
 use serde_json::{Value, json};
 
 use crate::configuration::configure::write;

@@ -1,8 +1,8 @@
 //! Sources: a document changes only where it is managed, until it gets another source.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::source::Source;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::source::Source;
 use plangate_wire::{Reason, TransferRequest};
 use serde_json::json;
 

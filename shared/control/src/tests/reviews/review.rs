@@ -4,18 +4,18 @@
 use std::sync::Mutex;
 
 use async_trait::async_trait;
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::digest::Digest;
-use plangate_core::guardrails::Eligible;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::verdict::Judgement;
-use plangate_core::review::{Cause, ModelRecord, Tokens};
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::{Actor, Choice, Surface};
-use plangate_core::time::Timestamp;
-use plangate_core::types::Kind;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_guardrails::Eligible;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::review::verdict::Judgement;
+use plangate_records::review::{Cause, ModelRecord, Tokens};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Choice, Surface};
 use plangate_reviewer::{Prompt, Report, Reviewer, Submission, prompt_record};
 use plangate_wire::{CancelRequest, Reason};
 use serde_json::{Value, json};
@@ -436,7 +436,7 @@ async fn a_plan_that_died_is_not_approved_without_a_person() {
     assert_eq!(world.run(&run).await.review.unwrap().cause, Some(Cause::PlanExpired));
 }
 
-async fn put(world: &World, record: &plangate_core::run::Run) {
+async fn put(world: &World, record: &plangate_records::run::Run) {
     let mut item = world.store.get(&run_key(&record.id)).await.unwrap().unwrap();
     item.body = serde_json::to_string(record).unwrap();
     world.store.transact(vec![Write::Put(item)]).await.unwrap();
@@ -445,7 +445,7 @@ async fn put(world: &World, record: &plangate_core::run::Run) {
 /// Whoever stole the role that reviews can write that a run was approved. It is not applied unless all else is there too.
 #[tokio::test]
 async fn an_automatic_approval_is_not_believed_without_all_that_it_rests_on() {
-    type Forgery = fn(&mut plangate_core::run::Run);
+    type Forgery = fn(&mut plangate_records::run::Run);
     let forgeries: [(&str, Forgery); 5] = [
         ("the guardrails found something", |run| run.guardrails.as_mut().unwrap().eligible = false),
         ("other rules judged", |run| run.guardrails.as_mut().unwrap().rule_set.version = "0".into()),

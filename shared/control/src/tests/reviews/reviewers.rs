@@ -1,11 +1,11 @@
 //! The reviewer without a model, and tests of a reviewer.
 
-use plangate_core::config::reviewer::ReviewerBinding;
-use plangate_core::guardrails::policy::CustomRules;
-use plangate_core::ids::{RunId, WorkspaceId};
-use plangate_core::review::Cause;
-use plangate_core::review::rules::{Acceptance, AcceptanceEngine, default_rules, rules_of};
-use plangate_core::review::verdict::Judgement;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_guardrails::policy::CustomRules;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::review::Cause;
+use plangate_records::review::rules::{Acceptance, AcceptanceEngine, default_rules, rules_of};
+use plangate_records::review::verdict::Judgement;
 use plangate_reviewer::{AlwaysEscalate, Reviewer, Rules};
 use plangate_wire::{Reason, ReviewerTest};
 

@@ -1,11 +1,11 @@
 //! Another rule set judges what comes after it and nothing that has been (`R33`).
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::guardrails::Guardrails;
-use plangate_core::ids::RunId;
-use plangate_core::run::Choice;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_guardrails::Guardrails;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::Choice;
 use serde_json::json;
 
 use crate::documents::pinned_policy;

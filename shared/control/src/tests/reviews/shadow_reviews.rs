@@ -1,14 +1,14 @@
 //! Shadow mode: the reviewer examines what people decide on, and neither learns of the other.
 
-use plangate_core::audit::{Chain, EventKind};
-use plangate_core::config::DocumentKind;
-use plangate_core::ids::RunId;
-use plangate_core::review::Cause;
-use plangate_core::review::verdict::Judgement;
-use plangate_core::run::Choice;
-use plangate_core::run::lifecycle::Status;
-use plangate_core::run::shadow_review::ShadowComparison;
-use plangate_core::types::Kind;
+use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
+use plangate_records::audit::{Chain, EventKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::review::Cause;
+use plangate_records::review::verdict::Judgement;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::shadow_review::ShadowComparison;
 use plangate_wire::CancelRequest;
 use serde_json::{Value, json};
 

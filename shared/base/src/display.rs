@@ -1,0 +1,42 @@
+//! Text for people: untrusted text made safe to display.
+
+use std::fmt::Write as _;
+
+use crate::time::Timestamp;
+
+/// Escapes each character of `text` that is not plain and visible as `\u{...}`: control characters, escape sequences,
+/// bidirectional overrides, invisible and tag characters, line separators.
+#[must_use]
+pub fn inert(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    for c in text.chars() {
+        if is_active(c) {
+            let _ = write!(out, "\\u{{{:x}}}", u32::from(c));
+        } else {
+            out.push(c);
+        }
+    }
+    out
+}
+
+/// Like [`inert`], for a line of a log: tabs are kept.
+#[must_use]
+pub fn inert_line(line: &str) -> String {
+    line.split('\t').map(inert).collect::<Vec<_>>().join("\t")
+}
+
+/// Whether a character can control a terminal or change how the text around it looks.
+#[must_use]
+pub fn is_active(c: char) -> bool {
+    c.is_control()
+        || matches!(c,
+            '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{115f}' | '\u{1160}' | '\u{17b4}' | '\u{17b5}' | '\u{180b}'..='\u{180f}'
+            | '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{3164}' | '\u{feff}'
+            | '\u{fe00}'..='\u{fe0f}' | '\u{ffa0}' | '\u{fff0}'..='\u{fffb}' | '\u{e0000}'..='\u{e0fff}')
+}
+
+/// A date and time in UTC, for readers in several time zones: `2026-11-30 05:00:00 UTC`.
+#[must_use]
+pub fn moment_utc(at: Timestamp) -> String {
+    at.to_string().replace('T', " ").replace('Z', " UTC")
+}

@@ -1,0 +1,21 @@
+//! The basic types that every other crate speaks in: ids, digests, times, patterns, and the strict reading of untrusted JSON.
+//!
+//! With `plan`, `guardrails`, `records` and `overview` it makes up the core, which is pure: no I/O, no async code, no clock,
+//! no randomness and no AWS.
+
+#[macro_use]
+mod macros;
+
+pub mod digest;
+pub mod display;
+pub mod ids;
+pub mod ordering;
+pub mod outputs;
+pub mod pattern;
+pub mod purpose;
+pub mod record_format;
+pub mod schema;
+pub mod suggestion;
+pub mod time;
+pub mod types;
+pub mod untrusted;

@@ -1,0 +1,329 @@
+//! Small types that plans, records and the runner share.
+
+use schemars::{JsonSchema, json_schema};
+use serde::{Deserialize, Serialize};
+
+use crate::digest::Digest;
+use crate::schema;
+use crate::untrusted::UntrustedError;
+
+/// Whether a run may be applied. Fixed when the run is proposed (`R7`).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "common.v1.kind")]
+pub enum Kind {
+    /// The run may be applied after its approval.
+    Applicable,
+    /// The run makes a plan and is never applied.
+    PlanOnly,
+}
+
+impl std::fmt::Display for Kind {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::Applicable => "applicable",
+            Self::PlanOnly => "plan-only",
+        })
+    }
+}
+
+/// The phases of a run that a runner executes with a role of the workspace.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[schemars(rename = "common.v1.phase")]
+pub enum Phase {
+    /// Makes the plan, with the role that cannot change the managed infrastructure (`R18`).
+    Plan,
+    /// Applies exactly that plan.
+    Apply,
+}
+
+impl Phase {
+    /// The name of the phase in object keys and in the environment of the runner.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Plan => "plan",
+            Self::Apply => "apply",
+        }
+    }
+}
+
+impl std::fmt::Display for Phase {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.as_str())
+    }
+}
+
+impl std::str::FromStr for Phase {
+    type Err = UntrustedError;
+
+    fn from_str(text: &str) -> Result<Self, UntrustedError> {
+        match text {
+            "plan" => Ok(Self::Plan),
+            "apply" => Ok(Self::Apply),
+            _ => Err(UntrustedError::Malformed { what: "phase", detail: "expected `plan` or `apply`".to_owned() }),
+        }
+    }
+}
+
+/// An S3 object: its location and its content.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.stored_object")]
+pub struct StoredObject {
+    /// The bucket.
+    pub bucket: String,
+    /// The key.
+    pub key: String,
+    /// The version that S3 returned for the write, if it returned one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub version_id: Option<String>,
+    /// The digest of the bytes.
+    pub digest: Digest,
+    /// The number of bytes.
+    pub bytes: u64,
+}
+
+/// The dependency lock file of a bundle (`R11`).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum LockFile {
+    /// The bundle has no lock file and needs none, because it uses no provider that requires one.
+    None,
+    /// The digest of the file's bytes.
+    Present(Digest),
+}
+
+impl Serialize for LockFile {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::None => serializer.serialize_str("none"),
+            Self::Present(digest) => digest.serialize(serializer),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for LockFile {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
+        if text == "none" {
+            return Ok(Self::None);
+        }
+        text.parse().map(Self::Present).map_err(serde::de::Error::custom)
+    }
+}
+
+/// The exit code of a successful `plan -detailed-exitcode`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(into = "u8", try_from = "u8")]
+#[schemars(extend("enum" = [0, 2]))]
+pub enum PlanExit {
+    /// 0: the engine reports no changes.
+    NoChanges,
+    /// 2: the engine reports changes.
+    Changes,
+}
+
+impl From<PlanExit> for u8 {
+    fn from(exit: PlanExit) -> Self {
+        match exit {
+            PlanExit::NoChanges => 0,
+            PlanExit::Changes => 2,
+        }
+    }
+}
+
+impl TryFrom<u8> for PlanExit {
+    type Error = &'static str;
+
+    fn try_from(code: u8) -> Result<Self, &'static str> {
+        match code {
+            0 => Ok(Self::NoChanges),
+            2 => Ok(Self::Changes),
+            _ => Err("expected exit code 0 or 2"),
+        }
+    }
+}
+
+/// How a plan is made, apart from its configuration and its values.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.plan_options", extend("maxProperties" = 1))]
+pub struct PlanOptions {
+    /// Whether everything is destroyed (`-destroy`).
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(!skip_serializing_if)]
+    pub destroy: bool,
+    /// Whether only the state changes, so that it matches the infrastructure (`-refresh-only`).
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(!skip_serializing_if)]
+    pub refresh_only: bool,
+    /// The addresses of the resources that are replaced in any case (`-replace`).
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 100))]
+    #[schemars(inner(length(max = 1024), pattern(schema::expand(r"^([A-Za-z_]|[^\u0000-\u009f])<text>\.<text>$"))))]
+    pub replace: Vec<String>,
+}
+
+impl PlanOptions {
+    /// Whether the plan is an ordinary one.
+    #[must_use]
+    pub fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Checks that an engine accepts the options together, and that each address can be one.
+    ///
+    /// # Errors
+    /// What is wrong, for the proposer.
+    pub fn check(&self) -> Result<(), &'static str> {
+        let is_address = |address: &String| {
+            let is_plain = address.chars().count() <= 1024 && !address.chars().any(char::is_control);
+            // The engine decides which letters beyond ASCII a name may have.
+            is_plain
+                && address.contains('.')
+                && address.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_' || !first.is_ascii())
+        };
+        if usize::from(self.destroy) + usize::from(self.refresh_only) + usize::from(!self.replace.is_empty()) > 1 {
+            Err("a plan can destroy everything, replace resources or only refresh the state, not several of these")
+        } else if self.replace.len() > 100 {
+            Err("a plan can replace at most 100 resources by their addresses")
+        } else if !self.replace.iter().all(is_address) {
+            Err("the address of a resource to replace is like `aws_instance.web` or `module.app.aws_instance.web[0]`")
+        } else {
+            Ok(())
+        }
+    }
+}
+
+/// The source of a variable's value.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum VariableSource {
+    /// A variable file in the repository that the engine loads by itself, or an input of a Terragrunt unit.
+    Repository,
+    /// The proposal.
+    Proposal,
+    /// The workspace document.
+    Workspace,
+    /// A secret of the workspace. Its value is never recorded.
+    Secret,
+}
+
+impl VariableSource {
+    /// Whether somebody gave the value to plangate on purpose, and not as a secret.
+    #[must_use]
+    pub const fn is_explicit(self) -> bool {
+        matches!(self, Self::Proposal | Self::Workspace)
+    }
+
+    /// The name, as it is stored.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Repository => "repository",
+            Self::Proposal => "proposal",
+            Self::Workspace => "workspace",
+            Self::Secret => "secret",
+        }
+    }
+}
+
+/// A variable that got a value.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PlanVariable {
+    /// The name.
+    pub name: String,
+    /// The source of the value that the engine used.
+    pub source: VariableSource,
+    /// The value. Present only if it was given explicitly, is no secret, and reaches no provider block.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub value: Option<serde_json::Value>,
+}
+
+/// Attributes to redact in projections, in addition to those that the engine marks as sensitive. No security rule
+/// relies on it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.withheld")]
+pub struct RedactionRule {
+    /// Patterns of resource types; `*` matches any text.
+    #[schemars(length(min = 1), inner(length(min = 1, max = 512), pattern(schema::LINE_OR_EMPTY)))]
+    pub types: Vec<String>,
+    /// Patterns of attribute paths.
+    #[schemars(length(min = 1), inner(length(min = 1, max = 512), pattern(schema::LINE_OR_EMPTY)))]
+    pub paths: Vec<String>,
+}
+
+/// The number of resources that a projection creates, updates, deletes and replaces.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.counts")]
+pub struct Counts {
+    /// Created.
+    pub create: u64,
+    /// Changed in place.
+    pub update: u64,
+    /// Destroyed.
+    pub delete: u64,
+    /// Destroyed and created again.
+    pub replace: u64,
+}
+
+/// The projection of a run's plan.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.projection")]
+pub struct ProjectionRecord {
+    /// The object with the exact bytes.
+    pub object: StoredObject,
+    /// The number of changes in it.
+    pub counts: Counts,
+    /// The same projection in format 1. Absent if `object` has that format.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub format_1: Option<FormerProjection>,
+}
+
+/// A projection in format 1, for programs that know only this format.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct FormerProjection {
+    /// The object with the exact bytes.
+    pub object: StoredObject,
+    /// Whether it contains everything that the apply does. Otherwise a decision cannot name its digest.
+    pub whole: bool,
+}
+
+impl ProjectionRecord {
+    /// The projection in format 1.
+    #[must_use]
+    pub fn in_format_1(&self) -> &StoredObject {
+        self.format_1.as_ref().map_or(&self.object, |former| &former.object)
+    }
+}
+
+schema_type!(impl LockFile = "common.v1.lock_file", |generator| json_schema!({
+    "description": "The digest of the dependency lock file, if the bundle has one.",
+    "anyOf": [{ "const": "none" }, generator.subschema_for::<Digest>()],
+}));
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn options_that_no_engine_accepts_are_refused() {
+        let replace = |address: &str| PlanOptions { replace: vec![address.to_owned()], ..PlanOptions::default() };
+        for good in ["aws_instance.web", "module.a[\"x.y\"].aws_instance.web[0]", "_x.y"] {
+            assert_eq!(replace(good).check(), Ok(()), "{good}");
+        }
+        for bad in ["", "web", "-destroy.x", ".x", "a.b\n", &format!("a.{}", "b".repeat(1024))] {
+            assert!(replace(bad).check().is_err(), "{bad}");
+        }
+        assert!(PlanOptions { destroy: true, ..replace("a.b") }.check().is_err());
+        assert!(PlanOptions { refresh_only: true, ..replace("a.b") }.check().is_err());
+        assert!(PlanOptions { destroy: true, refresh_only: true, replace: Vec::new() }.check().is_err());
+        assert!(PlanOptions { replace: vec!["a.b".to_owned(); 101], ..PlanOptions::default() }.check().is_err());
+    }
+}

@@ -1,0 +1,12 @@
+//! The cases of `vectors/`.
+
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::print_stdout,
+    reason = "a test fails in the shortest way"
+)]
+
+mod vectors;

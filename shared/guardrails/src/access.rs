@@ -1,0 +1,120 @@
+//! Finds changes that may widen access (`R31`).
+//!
+//! The rules compare what both sides of a change permit. If they cannot compare an attribute, access counts as widened.
+//! If an unknown attribute or type seems to affect access, the change is reported as not understood. In both cases the
+//! run is not eligible.
+
+mod describe;
+mod diff;
+mod evaluate;
+mod iam;
+mod name_heuristics;
+mod network;
+mod plan_role;
+mod row_shape;
+mod step_budget;
+mod table;
+pub(crate) mod tags;
+mod unset;
+
+use std::cell::LazyCell;
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::{PlanDocument, Row, RowChange};
+use plangate_plan::value::Value;
+
+use crate::access::diff::{AttributeDiff, ResourceDiff};
+use crate::access::evaluate::AccessFinding;
+use crate::access::iam::IamPolicy;
+use crate::access::plan_role::PlanRoles;
+use crate::access::unset::Unset;
+use crate::finding::{Finding, Reason};
+use crate::plangate_resources::GuardContext;
+use crate::policy::{AccessWidening, Policy};
+
+pub(super) use describe::describe;
+pub(super) use step_budget::StepBudget;
+
+/// All tables as lines of text, for the digest of the rule set.
+pub(super) fn digest_lines() -> Vec<String> {
+    let words = name_heuristics::digest_lines().chain(unset::TABLE.lines()).chain(tags::DESCRIBING_TAGS);
+    table::digest_lines().into_iter().chain(words.map(str::to_owned)).collect()
+}
+
+/// Adds a finding for each change that widens access or may widen it, and for each right of the plan role.
+pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &GuardContext, findings: &mut Vec<Finding>) {
+    let is_denied = policy.access_widening == AccessWidening::Deny;
+    let budget = StepBudget::new();
+    let unset = Unset::of(document, context.format.is_some());
+    let plan_roles = PlanRoles::of(document, context.plan_role.as_deref());
+    let deciding_tags = LazyCell::new(|| tags::deciding(document));
+    // These actions grant nothing. Unknown actions are checked like changes.
+    let rows = document.planned().rows.iter();
+    for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Forget | Actions::Open)) {
+        let names_plan_role = plan_roles.may_be_in(row);
+        if !is_denied && !names_plan_role {
+            continue;
+        }
+        let change = row.change();
+        let unknown = unset.remaining(row, &change);
+        let change = RowChange { after_unknown: unknown.as_ref().unwrap_or(change.after_unknown), ..change };
+        let diff = ResourceDiff::of(&change);
+        let mut found = match table::find(&row.kind) {
+            _ if row.actions == Actions::Read => Vec::new(),
+            Some(access_type) => evaluate::known_type(access_type, diff, &budget),
+            None => unknown_type(row, diff, &budget),
+        };
+        if row.actions == Actions::Update && row.kind.starts_with("aws_") {
+            tags::judge(diff, |key| deciding_tags.contains(key), &mut found);
+        }
+        let granted =
+            if names_plan_role { plan_roles.granted(row, diff, !found.is_empty(), &budget) } else { Vec::new() };
+        found.retain(|_| is_denied);
+        found.extend(granted.into_iter().map(|name| (Reason::PlanRoleGranted, Some(name))));
+        findings.extend(found.into_iter().map(|(reason, attribute)| {
+            let finding = Finding::at(reason, row.address.as_ref());
+            attribute.map_or(finding.clone(), |name| finding.attribute(name))
+        }));
+    }
+}
+
+/// The actions of ordinary use that the policy `after` newly denies to everybody.
+pub(super) fn locked_out(before: &Value<'_>, after: &Value<'_>, budget: &StepBudget) -> Option<String> {
+    iam::lockout(&IamPolicy::of_attribute(before)?, &IamPolicy::of_attribute(after)?, budget)
+}
+
+/// Evaluates a resource whose type is neither in the table nor classified: first by attributes that have the same meaning in
+/// every type, then by the names of its type and its attributes. If the other types of its provider are classified, it is a
+/// new one, which may affect access.
+fn unknown_type<'c>(row: &Row<'_>, diff: ResourceDiff<'c, '_>, budget: &StepBudget) -> Vec<AccessFinding<'c>> {
+    let not_understood = vec![(Reason::AccessNotUnderstood, None)];
+    let access_type = name_heuristics::is_access_type(&row.kind) || table::has_provider_of(&row.kind);
+    if diff.removed {
+        return if access_type { not_understood } else { Vec::new() };
+    }
+    if !diff.is_readable() {
+        return not_understood;
+    }
+    let attributes = || diff.names().into_iter().map(|name| (name, diff.attribute(name)));
+    let mut found: Vec<AccessFinding<'c>> = Vec::new();
+    for (name, attribute) in attributes() {
+        let widens = table::common_rule(name).is_some_and(|rule| rule.widens(&attribute, budget));
+        if widens || access_type && attribute.opens_to_all() {
+            found.push((Reason::AccessWidened, Some(name)));
+        }
+    }
+    if found.is_empty() && access_type {
+        let has_effect =
+            |(name, attribute): (&str, AttributeDiff<'_, '_>)| !table::is_harmless(name) && !attribute.is_unchanged();
+        return if diff.before.is_none() || attributes().any(has_effect) { not_understood } else { Vec::new() };
+    }
+    let evaluated = |name| access_type || table::common_rule(name).is_some();
+    let changed = attributes().filter(|(name, attribute)| {
+        !evaluated(name) && name_heuristics::access_changes(name, attribute.before, attribute.after, attribute.unknown)
+    });
+    found.extend(changed.map(|(name, _)| (Reason::AccessNotUnderstood, Some(name))));
+    found
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,245 @@
+//! Says how a change widens access. Whatever has no description here counts as every grade.
+
+use std::collections::BTreeSet;
+
+use plangate_plan::actions::Actions;
+use plangate_plan::value::Value;
+
+use crate::access::evaluate::merged_policies;
+use crate::access::iam::{self, IamPolicy};
+use crate::access::network::{self, Rule};
+use crate::access::row_shape::permission;
+use crate::access::step_budget::StepBudget;
+use crate::access::table::{self, AccessType, AttributeRule, RowShape};
+use crate::description::{Description, Grade, code, codes};
+use crate::sides::{Change, has_unseen, is_unseen};
+
+/// Attributes with the ARNs of attached policies.
+const ATTACHED: [&str; 4] = ["managed_policy_arn", "managed_policy_arns", "policy_arn", "policy_arns"];
+/// Attributes that name with whom something is shared.
+const GRANTEES: [&str; 9] = [
+    "account_id",
+    "allowed_principals",
+    "grantee_principal",
+    "group",
+    "organization_arn",
+    "organizational_unit_arn",
+    "principal",
+    "principal_arn",
+    "shared_accounts",
+];
+/// Types that share something with one of [`GRANTEES`].
+const SHARES: [&str; 7] = [
+    "aws_ami_launch_permission",
+    "aws_cloudwatch_event_permission",
+    "aws_kms_grant",
+    "aws_lambda_layer_version_permission",
+    "aws_ram_principal_association",
+    "aws_snapshot_create_volume_permission",
+    "aws_vpc_endpoint_service_allowed_principal",
+];
+/// What people call the objects that have policies.
+const OBJECTS: [&str; 9] = ["bucket", "queue", "topic", "key", "secret", "repository", "role", "vault", "domain"];
+
+/// Describes the finding about the attribute `path`, or about the whole resource.
+pub(crate) fn describe(
+    change: Change<'_>,
+    path: Option<&str>,
+    account: Option<&str>,
+    budget: &StepBudget,
+) -> Option<Description> {
+    let Change { kind, actions, before, after } = change;
+    if is_unseen(before) || is_unseen(after) {
+        return Some(unseen());
+    }
+    let entry = table::find(kind);
+    let subject = Subject { kind, is_new: *actions == Actions::Create, entry, account, budget };
+    let described = |before, after| match path {
+        _ if entry.is_some_and(|entry| entry.shape != RowShape::Attributes) => subject.shape(before, after),
+        Some(name) => subject.attribute(name, Value::get(before, name), Value::get(after, name)),
+        None => subject.whole(before, after),
+    };
+    // As in the comparison, a grant on one object does not justify the same on another.
+    let has_new_target = entry.is_some_and(|entry| before.differing(after).iter().any(|name| entry.is_target(name)));
+    if *actions != Actions::Create && *actions != Actions::Delete && (has_new_target || actions.forgets()) {
+        let mut all = described(&Value::Null, after)?;
+        all.extend(described(before, &Value::Null)?);
+        return Description::joined(all);
+    }
+    Description::joined(described(before, after)?)
+}
+
+fn unseen() -> Description {
+    Description::unseen("widen access")
+}
+
+struct Subject<'s> {
+    kind: &'s str,
+    is_new: bool,
+    entry: Option<&'s AccessType>,
+    account: Option<&'s str>,
+    budget: &'s StepBudget,
+}
+
+impl Subject<'_> {
+    /// A resource that is one rule or statement.
+    fn shape(&self, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
+        let shape = self.entry?.shape;
+        // An unknown group or source does not hide what the other attributes open.
+        let mut deciding =
+            shape.attributes().iter().filter(|name| !name.ends_with("_group_id") && **name != "source_arn");
+        if deciding.any(|name| has_unseen(before.get(name)) || has_unseen(after.get(name))) {
+            return Some(vec![unseen()]);
+        }
+        let is_outgoing = self.kind.contains("egress") || after.get("type").text() == Some("egress");
+        match shape {
+            RowShape::GroupRule => self.traffic(before, after, is_outgoing, network::group_rules),
+            RowShape::SingleRule => self.traffic(before, after, is_outgoing, network::single_rule),
+            RowShape::LambdaPermission => {
+                let [old, new] =
+                    [before, after].map(|side| permission(Some(side).filter(|side| !side.is_empty())).ok());
+                let mut gains = iam::gains([&old?, &new?], "function", self.account, self.budget);
+                gains.extend(has_unseen(after.get("source_arn")).then(unseen));
+                Some(gains)
+            }
+            RowShape::AclRule | RowShape::Attributes => None,
+        }
+    }
+
+    fn traffic(
+        &self,
+        before: &Value<'_>,
+        after: &Value<'_>,
+        is_outgoing: bool,
+        parse: fn(&Value<'_>) -> Option<Vec<Rule>>,
+    ) -> Option<Vec<Description>> {
+        let read = |block: &Value<'_>| parse(block).filter(|_| !has_unseen(block.get("protocol")));
+        let [old, new] = [before, after].map(|side| side.as_list().iter().map(read).collect::<Vec<_>>());
+        let is_partial = new.contains(&None);
+        if is_unseen(before) || is_partial && !has_unseen(after) {
+            return is_unseen(before).then(|| vec![unseen()]);
+        }
+        let [old, new] = [old, new].map(|side| side.into_iter().flatten().flatten().collect::<Vec<_>>());
+        let mut all = network::openings(&old, &new, is_outgoing, self.budget);
+        // The provider computes the group of a rule that names another peer.
+        if self.kind == "aws_security_group_rule"
+            && ["cidr_blocks", "ipv6_cidr_blocks", "self"].iter().any(|name| !after.get(name).is_zero())
+        {
+            all.retain(|one| one.is_certain);
+        }
+        all.extend(is_partial.then(unseen));
+        Some(all)
+    }
+
+    /// A resource whose creation or removal widens access.
+    fn whole(&self, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
+        let mut names = ATTACHED.iter().chain(GRANTEES.iter().filter(|_| SHARES.contains(&self.kind)));
+        if let Some(name) = names.find(|name| !before.get(name).is_empty() || !after.get(name).is_empty()) {
+            return self.attribute(name, before.get(name), after.get(name));
+        }
+        let described = match self.kind {
+            kind if after.is_empty()
+                && (kind.contains("public_access_block") || kind.contains("block_public_access")) =>
+            {
+                Description::graded("Stops blocking public access", [Grade::Public])
+            }
+            _ if after.is_empty() => return None,
+            "aws_lb" | "aws_alb" | "aws_elb" if *after.get("internal") == Value::Bool(false) => {
+                Description::graded("Puts a load balancer on the internet", [Grade::Public])
+            }
+            "aws_iam_access_key" | "aws_iam_user_login_profile" => {
+                Description::ungraded("Creates credentials for a user")
+            }
+            _ => return None,
+        };
+        Some(vec![described])
+    }
+
+    fn attribute(&self, name: &str, before: &Value<'_>, after: &Value<'_>) -> Option<Vec<Description>> {
+        let rule = self.entry.map_or_else(|| table::common_rule(name), |entry| entry.rule(name));
+        if rule == Some(AttributeRule::GroupRules) {
+            return self.traffic(before, after, name == "egress", network::group_rules);
+        }
+        if has_unseen(before) || has_unseen(after) {
+            return Some(vec![unseen()]);
+        }
+        let [old, new] = [before, after].map(|side| side.texts().collect::<BTreeSet<_>>());
+        let object = self.kind.split('_').find(|word| OBJECTS.contains(word)).unwrap_or("resource");
+        let gains =
+            |[old, new]: [Option<IamPolicy>; 2]| Some(iam::gains([&old?, &new?], object, self.account, self.budget));
+        let public = |text: &str| Description::graded(text, [Grade::Public]);
+        let one = match (rule, after.text()) {
+            (Some(AttributeRule::Document(_)), _) => return gains([before, after].map(IamPolicy::of_attribute)),
+            (Some(AttributeRule::Documents), _) => {
+                return gains([before, after].map(|side| merged_policies(Some(side)).ok()));
+            }
+            _ if ATTACHED.contains(&name) => {
+                let detached = old.difference(&new).map(|arn| Description {
+                    possible: &[Grade::Administrative],
+                    ..Description::graded(format!("Detaches {}, with any denials in it", code(policy_name(arn))), [])
+                });
+                return Some(new.difference(&old).map(|arn| attached(arn)).chain(detached).collect());
+            }
+            _ if GRANTEES.contains(&name) => return Some(new.difference(&old).map(|who| self.shared(who)).collect()),
+            (Some(AttributeRule::Closes), _) if name.contains("public") => public("Stops blocking public access"),
+            (Some(AttributeRule::Limit), None) if name == "permissions_boundary" && after.is_empty() => {
+                Description::graded("Removes the permissions boundary", [Grade::Administrative])
+            }
+            _ if after.is_empty() && rule != Some(AttributeRule::Exact) => return None,
+            (Some(AttributeRule::Opens), _) if name.contains("public") => {
+                public("Makes it reachable from the internet")
+            }
+            (_, Some("public-read")) => public(&format!("Lets everybody read the {object}")),
+            (_, Some("public-read-write")) => public(&format!("Lets everybody read and write the {object}")),
+            (_, Some("authenticated-read")) => public(&format!("Lets every AWS account read the {object}")),
+            (_, Some("NONE")) if name.starts_with("authorization") => {
+                public("Lets everybody call it without signing in")
+            }
+            _ if self.kind.starts_with("aws_") && matches!(name, "tags" | "tags_all") => {
+                let text = format!(
+                    "May widen access, or change what is selected, by the tags {}",
+                    codes(before.differing(after))
+                );
+                // Who can use a new role is the finding about its trust policy.
+                let tags = if self.is_new {
+                    Description::graded(text, [Grade::FurtherActions])
+                } else {
+                    Description::ungraded(text)
+                };
+                Description { is_certain: false, ..tags }
+            }
+            (Some(AttributeRule::Groups), _) => Description::ungraded(format!("Joins {}", codes(new.difference(&old)))),
+            (Some(AttributeRule::Grant), Some(what)) => Description::ungraded(format!("Attaches {}", code(what))),
+            _ => return None,
+        };
+        Some(vec![one])
+    }
+
+    fn shared(&self, grantee: &str) -> Description {
+        if matches!(grantee, "*" | "all") {
+            return Description::graded("Shares it with everybody", [Grade::Public]);
+        }
+        let is_own =
+            self.account.is_some_and(|own| !own.is_empty() && grantee.split(':').nth(4).unwrap_or(grantee) == own);
+        let grade =
+            if is_own && !grantee.contains(":organizations:") { Grade::FurtherActions } else { Grade::OtherAccount };
+        Description::graded(format!("Shares it with {}", code(grantee)), [grade])
+    }
+}
+
+fn policy_name(arn: &str) -> &str {
+    arn.rsplit('/').next().unwrap_or(arn)
+}
+
+/// A plan does not contain an attached policy. Only the names of those that AWS manages tell something.
+fn attached(arn: &str) -> Description {
+    let (name, is_of_aws) = (policy_name(arn), arn.split(':').nth(4) == Some("aws"));
+    let has = |words: &[&str]| is_of_aws && words.iter().any(|word| name.contains(word));
+    let grade =
+        if has(&["Admin", "FullAccess", "PowerUserAccess"]) { Grade::Administrative } else { Grade::FurtherActions };
+    Description {
+        possible: if has(&["ReadOnly", "View", "BasicExecution"]) { &[] } else { &[Grade::Administrative] },
+        is_unlimited: is_of_aws && name == "AdministratorAccess",
+        ..Description::graded(format!("Attaches {}", code(name)), [grade])
+    }
+}

@@ -1,0 +1,64 @@
+//! Compares two IAM policies: whether the new one permits more than the old one.
+
+use std::collections::BTreeSet;
+
+use crate::access::iam::condition::Condition;
+use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::step_budget::StepBudget;
+
+/// Whether `after` may permit anything that `before` did not, alone or together with other policies. A removed denial
+/// counts too, because another policy may allow the request. The result is true unless the opposite can be shown.
+pub(in crate::access) fn widens(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> bool {
+    let denied = after.with_effect(false);
+    // Each denied request must still be denied.
+    if !before.with_effect(false).iter().all(|deny| is_covered(deny, &denied, budget)) {
+        return true;
+    }
+    // Each allowed request must have been allowed before, or be denied now.
+    let mut known = before.with_effect(true);
+    known.extend(denied);
+    !after.with_effect(true).iter().all(|allow| is_covered(allow, &known, budget))
+}
+
+/// Whether each request that `statement` matches is also matched by one of `others`, regardless of their effect.
+///
+/// The statement is split into parts with one principal, one action and one resource. Each part must be covered by a
+/// single other statement, whose conditions hold whenever those of `statement` hold.
+pub(super) fn is_covered(statement: &Statement, others: &[Statement], budget: &StepBudget) -> bool {
+    if others.iter().any(|other| {
+        (&other.principals, &other.actions, &other.resources, &other.conditions)
+            == (&statement.principals, &statement.actions, &statement.resources, &statement.conditions)
+    }) {
+        return true;
+    }
+    let conditions_hold = |other: &&Statement| {
+        let implied = |one| statement.conditions.iter().any(|known| Condition::holds_where(one, known, budget));
+        other.conditions.iter().all(implied)
+    };
+    let others: Vec<&Statement> = others.iter().filter(conditions_hold).collect();
+    // For each part, the set of statements that cover it. Parts with equal sets are checked only once.
+    let covering_sets = |covers: &dyn Fn(&Statement) -> Vec<bool>| -> BTreeSet<Vec<bool>> {
+        let by_statement: Vec<Vec<bool>> = others.iter().map(|other| covers(other)).collect();
+        let parts = by_statement.first().map_or(0, Vec::len);
+        (0..parts).map(|part| by_statement.iter().map(|row| row.get(part) == Some(&true)).collect()).collect()
+    };
+    if others.is_empty() {
+        return false;
+    }
+    let (principals, actions, resources) =
+        (statement.principals.parts(), statement.actions.parts(), statement.resources.parts());
+    let principals = covering_sets(&|other| principals.iter().map(|part| other.principals.covers(part)).collect());
+    let actions = covering_sets(&|other| actions.iter().map(|part| other.actions.covers(part, budget)).collect());
+    let resources = covering_sets(&|other| resources.iter().map(|part| other.resources.covers(part, budget)).collect());
+    principals.iter().all(|by_principal| {
+        actions.iter().all(|by_action| {
+            resources.iter().all(|by_resource| {
+                let mut statements = by_principal.iter().zip(by_action).zip(by_resource);
+                statements.any(|((one, two), three)| budget.spend() && *one && *two && *three)
+            })
+        })
+    })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,199 @@
+//! Says what a policy newly permits, and to whom.
+
+use crate::access::iam::compare::is_covered;
+use crate::access::iam::glob::Glob;
+use crate::access::iam::name_set::{NamePattern as _, NameSet};
+use crate::access::iam::policy::{IamPolicy, Statement};
+use crate::access::iam::principal::Principal;
+use crate::access::step_budget::StepBudget;
+use crate::description::{Description, Grade, codes};
+
+/// Actions with which a caller can give rights, also to itself.
+const GIVE_RIGHTS: &str = "eks:associateaccesspolicy eks:createaccessentry iam:addusertogroup iam:attachgrouppolicy \
+    iam:attachrolepolicy iam:attachuserpolicy iam:createaccesskey iam:createloginprofile iam:createpolicyversion \
+    iam:deleterolepermissionsboundary iam:deleteuserpermissionsboundary iam:putgrouppolicy iam:putrolepermissionsboundary \
+    iam:putrolepolicy iam:putuserpermissionsboundary iam:putuserpolicy iam:setdefaultpolicyversion \
+    iam:updateassumerolepolicy iam:updateloginprofile kms:putkeypolicy lambda:addpermission organizations:detachpolicy \
+    organizations:updatepolicy s3:putbucketacl s3:putbucketpolicy secretsmanager:putresourcepolicy \
+    sso:attachmanagedpolicytopermissionset sso:createaccountassignment sso:putinlinepolicytopermissionset";
+/// The same, if they are allowed for any role.
+const TAKE_ROLES: &str = "iam:passrole sts:assumerole";
+/// Actions without which a resource is of no use.
+const ORDINARY_USE: &str = "dynamodb:getitem dynamodb:putitem ecr:batchgetimage elasticfilesystem:clientmount es:eshttpget \
+    events:putevents execute-api:invoke kms:decrypt s3:getobject s3:putobject secretsmanager:getsecretvalue sns:publish \
+    sqs:receivemessage sqs:sendmessage sts:assumerole";
+
+/// The statements of `policy` with this effect that `known` does not cover, with their positions. Each has only the principals
+/// and actions that are not covered.
+fn uncovered(policy: &IamPolicy, allow: bool, known: &[Statement], budget: &StepBudget) -> Vec<(usize, Statement)> {
+    let reduced = |whole: &Statement| {
+        let mut rest = whole.clone();
+        // Each test copies the statement.
+        let is_new =
+            |part: &dyn Fn() -> Statement| !budget.spend_many(whole.size) || !is_covered(&part(), known, budget);
+        if let NameSet::In(principals) = &mut rest.principals {
+            principals
+                .retain(|one| is_new(&|| Statement { principals: NameSet::In(vec![one.clone()]), ..whole.clone() }));
+        }
+        if let NameSet::In(actions) = &whole.actions {
+            let all = actions.iter().cloned().zip(whole.action_names.iter().cloned());
+            let new = all
+                .filter(|(one, _)| is_new(&|| Statement { actions: NameSet::In(vec![one.clone()]), ..whole.clone() }));
+            let (actions, names) = new.unzip();
+            (rest.actions, rest.action_names) = (NameSet::In(actions), names);
+        }
+        rest
+    };
+    let all = policy.statements.iter().enumerate();
+    all.filter(|(_, one)| one.allow == allow && !is_covered(one, known, budget))
+        .map(|(at, one)| (at, reduced(one)))
+        .collect()
+}
+
+fn new_grants(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<(usize, Statement)> {
+    uncovered(after, true, &[before.with_effect(true), after.with_effect(false)].concat(), budget)
+}
+
+/// The principals that may do more, also those that a condition names.
+pub(in crate::access) fn new_callers(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<String> {
+    let mut callers = Vec::new();
+    for (_, grant) in new_grants(before, after, budget) {
+        callers.extend(grant.named().iter().map(|one| one.name.clone()));
+        callers.extend(grant.conditions.iter().flat_map(|one| one.required("aws:principalarn")).cloned());
+    }
+    callers
+}
+
+/// The actions of ordinary use that nobody may take any more.
+pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Option<String> {
+    let mut denials = uncovered(after, false, &before.with_effect(false), budget).into_iter();
+    denials.find_map(|(_, one)| {
+        let is_for_all = one.named().iter().any(|principal| principal.name == "*") || one.is_unlimited();
+        (is_for_all && one.conditions.is_empty() && one.has_any(ORDINARY_USE, budget)).then(|| one.actions_in_words())
+    })
+}
+
+/// What `after` permits beyond `before`. `object` is what the policy belongs to, such as `bucket`.
+pub(in crate::access) fn gains(
+    [before, after]: [&IamPolicy; 2],
+    object: &str,
+    account: Option<&str>,
+    budget: &StepBudget,
+) -> Vec<Description> {
+    let allowed = before.with_effect(true);
+    // If the own account is not known, those count as others that the policy has not admitted so far.
+    let admitted = allowed.iter().flat_map(Statement::named).filter_map(Principal::account);
+    let own: Vec<&str> = account.map_or_else(|| admitted.collect(), |own| vec![own]);
+    let grants = new_grants(before, after, budget).into_iter().map(|(at, grant)| {
+        let reach = grant.reach(&own);
+        let is_known = |part: &NameSet<Principal>| allowed.iter().any(|old| old.principals.covers(part));
+        let actions = grant.actions_in_words();
+        let text = if reach == Some(Grade::Public) {
+            let federated = grant.named().iter().filter(|one| one.kind == "Federated").map(|one| &one.name);
+            let of = Some(codes(federated)).filter(|names| !names.is_empty()).map(|names| format!(" at {names}"));
+            let condition = if grant.conditions.is_empty() { "" } else { " under a condition" };
+            format!("Lets everybody{} {}{condition}", of.unwrap_or_default(), grant.deed(object))
+        } else if grant.named().iter().any(|one| one.name == "*") {
+            format!("Lets those who meet a condition {}", grant.deed(object))
+        } else if !grant.named().is_empty() && (reach.is_some() || !grant.principals.parts().iter().all(is_known)) {
+            format!("Lets {} {}", codes(grant.named().iter().map(|one| &one.name)), grant.deed(object))
+        } else if allowed.iter().any(|old| old.actions.covers(&grant.actions, budget)) {
+            format!("Allows {actions} on further resources or under fewer conditions")
+        } else {
+            format!("Adds {actions}")
+        };
+        let grades: Vec<Grade> =
+            reach.into_iter().chain(grant.administers(budget).then_some(Grade::Administrative)).collect();
+        let grades = if grades.is_empty() { vec![Grade::FurtherActions] } else { grades };
+        Description {
+            is_unlimited: grant.is_unlimited(),
+            ..Description::graded(format!("{text} by statement {at}"), grades)
+        }
+    });
+    // What a denial has held back depends on other policies.
+    let lifted = uncovered(before, false, &after.with_effect(false), budget).into_iter();
+    grants
+        .chain(lifted.map(|(_, one)| Description::ungraded(format!("Lifts a denial of {}", one.actions_in_words()))))
+        .collect()
+}
+
+/// Whether strangers can have accounts at an identity provider. An issuer with a path belongs to one cluster or company.
+fn is_shared_issuer(provider: &str) -> bool {
+    !provider.contains(":saml-provider/") && provider.trim_end_matches('/').matches('/').count() < 2
+}
+
+impl Statement {
+    fn named(&self) -> &[Principal] {
+        if let NameSet::In(principals) = &self.principals { principals } else { &[] }
+    }
+
+    fn has_any(&self, actions: &str, budget: &StepBudget) -> bool {
+        actions.split(' ').any(|action| self.actions.covers(&NameSet::In(vec![Glob::literal(action, false)]), budget))
+    }
+
+    fn is_unlimited(&self) -> bool {
+        self.principals == NameSet::Unnamed
+            && matches!(&self.actions, NameSet::In(all) if all.iter().any(Glob::is_everything))
+            && matches!(&self.resources, NameSet::In(all) if all.iter().any(|one| one.is_everything()))
+    }
+
+    fn administers(&self, budget: &StepBudget) -> bool {
+        let is_for_many = match &self.resources {
+            NameSet::In(resources) => resources.iter().any(|one| one.has_wildcard()),
+            other => *other != NameSet::Unnamed,
+        };
+        let is_whole_service =
+            |name: &String| name.rsplit(':').next().is_some_and(|verb| verb.chars().all(|c| "*?".contains(c)));
+        matches!(self.actions, NameSet::NotIn(_))
+            || self.action_names.iter().any(is_whole_service)
+            || self.has_any(GIVE_RIGHTS, budget)
+            || is_for_many && self.has_any(TAKE_ROLES, budget)
+    }
+
+    /// How far beyond the accounts `own` the statement reaches.
+    fn reach(&self, own: &[&str]) -> Option<Grade> {
+        let of_accounts =
+            |accounts: Vec<&str>| accounts.iter().any(|one| !own.contains(one)).then_some(Grade::OtherAccount);
+        // All conditions have to hold, so the narrowest one decides.
+        let confined = self.conditions.iter().filter_map(|one| one.accounts()).map(of_accounts).min();
+        let of_anybody = confined.unwrap_or(Some(Grade::Public));
+        if matches!(self.principals, NameSet::NotIn(_)) {
+            return of_anybody;
+        }
+        let reach = |principal: &Principal| match principal.kind {
+            _ if principal.name == "*" => of_anybody,
+            "Service" => confined.flatten(),
+            "Federated"
+                if is_shared_issuer(&principal.name) && !self.conditions.iter().any(|one| one.names_subject()) =>
+            {
+                Some(Grade::Public)
+            }
+            "AWS" => of_accounts(vec![principal.account().unwrap_or("?")]),
+            _ => Some(Grade::OtherAccount),
+        };
+        self.named().iter().filter_map(reach).min()
+    }
+
+    fn actions_in_words(&self) -> String {
+        match &self.actions {
+            NameSet::NotIn(_) => format!("every action except {}", codes(&self.action_names)),
+            _ if self.action_names.iter().any(|name| name == "*") => "every action".to_owned(),
+            _ => codes(&self.action_names),
+        }
+    }
+
+    /// What a principal may do with `object`.
+    fn deed(&self, object: &str) -> String {
+        let all_begin = |starts: &[&str]| {
+            matches!(self.actions, NameSet::In(_))
+                && self.action_names.iter().all(|name| starts.iter().any(|start| name.starts_with(start)))
+        };
+        if all_begin(&["s3:Get", "s3:List"]) {
+            format!("read the {object}")
+        } else if all_begin(&["sts:AssumeRole", "sts:TagSession"]) {
+            "assume the role".to_owned()
+        } else {
+            format!("call {} on the {object}", self.actions_in_words())
+        }
+    }
+}

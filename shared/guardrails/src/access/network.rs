@@ -1,0 +1,23 @@
+//! Network rules as sets of traffic: address ranges, protocols, ports, groups and prefix lists.
+
+mod coverage;
+mod openings;
+mod parse;
+mod range;
+mod rules;
+
+pub(super) use openings::openings;
+pub(super) use parse::{acl_rules, group_rules, single_rule};
+pub(super) use range::AddressRange;
+pub(super) use rules::Rule;
+
+use crate::access::step_budget::StepBudget;
+
+/// Whether `after` allows any traffic that `before` does not. The result is true if the budget is spent.
+pub(super) fn allows_more(before: &[Rule], after: &[Rule], budget: &StepBudget) -> bool {
+    if before.iter().chain(after).any(|rule| !rule.allows) {
+        return rules::allows_more_in_order(before, after, budget);
+    }
+    let allowed = coverage::Coverage::of(before);
+    !after.iter().all(|rule| allowed.covers(rule, budget))
+}

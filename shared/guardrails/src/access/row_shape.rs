@@ -1,0 +1,86 @@
+//! Evaluates resources that are one grant or one rule as a whole, spread over several attributes.
+
+use plangate_plan::value::Value;
+
+use crate::access::diff::{ResourceDiff, is_unset};
+use crate::access::iam::{self, IamPolicy, Unclear};
+use crate::access::network::{self, Rule, allows_more};
+use crate::access::step_budget::StepBudget;
+use crate::access::table::RowShape;
+
+/// The attributes of a Lambda permission that act as conditions: attribute, condition key, and whether the value is an
+/// ARN with wildcards.
+const PERMISSION_CONDITIONS: [(&str, &str, bool); 5] = [
+    ("source_arn", "aws:SourceArn", true),
+    ("source_account", "aws:SourceAccount", false),
+    ("principal_org_id", "aws:PrincipalOrgID", false),
+    ("event_source_token", "lambda:EventSourceToken", false),
+    ("function_url_auth_type", "lambda:FunctionUrlAuthType", false),
+];
+
+/// The changed attributes if the grant or rule is wider after the change; otherwise empty.
+pub(super) fn widened(shape: RowShape, diff: ResourceDiff<'_, '_>, budget: &StepBudget) -> Vec<&'static str> {
+    let is_changed = |name: &&str| {
+        let attribute = diff.attribute(name);
+        // The provider writes a flag that nobody has set as false.
+        let stays_off = !attribute.unseen && is_unset(attribute.before) && attribute.after == Some(&Value::Bool(false));
+        !attribute.is_unchanged() && !stays_off
+    };
+    let changed: Vec<&'static str> = shape.attributes().iter().copied().filter(is_changed).collect();
+    let unseen = changed.iter().any(|name| diff.attribute(name).unseen);
+    if unseen || !changed.is_empty() && is_wider(shape, diff, budget) { changed } else { Vec::new() }
+}
+
+fn is_wider(shape: RowShape, diff: ResourceDiff<'_, '_>, budget: &StepBudget) -> bool {
+    // The rules before and after the change. `None` if one side cannot be parsed.
+    let rules = |parse: fn(&Value<'_>) -> Option<Vec<Rule>>| {
+        let parse_side = |side: Option<&Value<'_>>| side.map_or(Some(Vec::new()), parse);
+        parse_side(diff.before).zip(parse_side(diff.after))
+    };
+    match shape {
+        RowShape::Attributes => false,
+        RowShape::LambdaPermission => permission_widens(diff, budget).unwrap_or(true),
+        RowShape::GroupRule => {
+            rules(network::group_rules).is_none_or(|(before, after)| allows_more(&before, &after, budget))
+        }
+        RowShape::SingleRule => {
+            rules(network::single_rule).is_none_or(|(before, after)| allows_more(&before, &after, budget))
+        }
+        RowShape::AclRule => {
+            rules(network::acl_rules).is_none_or(|(before, after)| acl_rule_widens(&before, &after, budget))
+        }
+    }
+}
+
+/// Whether a single rule of a network ACL allows more traffic or denies less. The other rules of the ACL are not known.
+fn acl_rule_widens(before: &[Rule], after: &[Rule], budget: &StepBudget) -> bool {
+    let select = |rules: &[Rule], allows: bool| -> Vec<Rule> {
+        let rules = rules.iter().filter(|rule| rule.allows == allows);
+        rules.map(|rule| Rule { allows: true, ..rule.clone() }).collect()
+    };
+    allows_more(&select(before, true), &select(after, true), budget)
+        || allows_more(&select(after, false), &select(before, false), budget)
+}
+
+fn permission_widens(diff: ResourceDiff<'_, '_>, budget: &StepBudget) -> Result<bool, Unclear> {
+    Ok(iam::widens(&permission(diff.before)?, &permission(diff.after)?, budget))
+}
+
+/// A Lambda permission as a policy.
+pub(super) fn permission(side: Option<&Value<'_>>) -> Result<IamPolicy, Unclear> {
+    let Some(row) = side else { return Ok(IamPolicy::empty()) };
+    let text = |name: &str| match row.field(name) {
+        value if is_unset(value) => Ok(None),
+        value => value.and_then(Value::text).map(Some).ok_or(Unclear),
+    };
+    let mut conditions = Vec::new();
+    for (attribute, key, arn) in PERMISSION_CONDITIONS {
+        conditions.extend(text(attribute)?.map(|text| (key, text, arn)));
+    }
+    match row.field("invoked_via_function_url") {
+        Some(Value::Bool(true)) => conditions.push(("lambda:InvokedViaFunctionUrl", "true", false)),
+        None | Some(Value::Null | Value::Bool(false)) => {}
+        Some(_) => return Err(Unclear),
+    }
+    IamPolicy::grant(text("principal")?.ok_or(Unclear)?, text("action")?.ok_or(Unclear)?, &conditions)
+}

@@ -1,0 +1,88 @@
+//! The rules of a policy about who must approve a plan.
+
+use plangate_base::ids::DocumentId;
+use plangate_base::pattern::Pattern;
+use plangate_base::schema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::description::Grade;
+use crate::finding::Reason;
+
+/// The most rules of a policy.
+const MAX_RULES: usize = 20;
+/// The most people that a rule can ask for.
+const MAX_PEOPLE: u8 = 20;
+
+/// Who must approve a plan with certain findings. A finding is meant if its reason is one of `reasons`, its resource has one of
+/// `types`, and an address that matches one of `addresses`. A missing list means every finding.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(extend("anyOf" = [
+    { "required": ["group"], "properties": { "group": { "type": "string" } } },
+    { "required": ["people"], "properties": { "people": { "minimum": 2 } } },
+]))]
+pub struct ApprovalRule {
+    /// The reasons of the findings. Left out: every reason.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<schema::FindingCode>")]
+    pub reasons: Vec<String>,
+    /// Limits `access-widened` to these grades, and adds this reason to `reasons`. See docs/guides/findings.md#grades.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub grades: Vec<Grade>,
+    /// Patterns of resource types.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub types: Vec<Pattern>,
+    /// Patterns of addresses.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<Pattern>,
+    /// The group of which people must approve. Default: everybody who may approve.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<DocumentId>,
+    /// How many people.
+    #[serde(default = "one")]
+    #[schemars(range(min = 1, max = MAX_PEOPLE))]
+    pub people: u8,
+}
+
+const fn one() -> u8 {
+    1
+}
+
+impl ApprovalRule {
+    /// Whether the rule is about certain resources only.
+    #[must_use]
+    pub const fn is_about_resources(&self) -> bool {
+        !(self.types.is_empty() && self.addresses.is_empty())
+    }
+
+    /// The reasons that the rule names, or all of them.
+    pub fn reasons(&self) -> impl Iterator<Item = Reason> {
+        let named = |reason: &&Reason| {
+            let is_implied =
+                if self.grades.is_empty() { self.reasons.is_empty() } else { **reason == Reason::AccessWidened };
+            is_implied || self.reasons.iter().any(|code| code == reason.code())
+        };
+        Reason::ALL.iter().filter(named).copied()
+    }
+}
+
+/// The first code that is no reason of a finding, for a message: without characters that no code has, and not too long.
+pub(super) fn unknown_reason<'a>(codes: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    let unknown = codes.into_iter().find(|code| Reason::of_code(code).is_none())?;
+    Some(unknown.chars().filter(|one| one.is_ascii_alphanumeric() || *one == '-').take(40).collect())
+}
+
+/// Checks what the types of the rules do not express, and returns what is wrong with the first invalid one.
+pub(super) fn problem_of(rules: &[ApprovalRule]) -> Option<&'static str> {
+    let problem = |rule: &ApprovalRule| {
+        if !(1..=MAX_PEOPLE).contains(&rule.people) {
+            Some("asks for 1 to 20 people")
+        } else if rule.group.is_none() && rule.people == 1 {
+            Some("names a group, or asks for more than one of `people`, because one person always decides")
+        } else {
+            None
+        }
+    };
+    if rules.len() > MAX_RULES { Some("has at most 20 entries") } else { rules.iter().find_map(problem) }
+}

@@ -1,0 +1,87 @@
+//! Custom rules of a workspace: written in Rego, part of the policy, and evaluated by an engine outside this crate.
+//!
+//! Their input is the projection in the shape of a plan document, so they see no hidden value. They can only add reasons
+//! against eligibility. If they return no result, that is a reason too (`R32`).
+
+use std::collections::BTreeSet;
+
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, ProjectionView, rule_input};
+
+use crate::finding::{Finding, Reason};
+use crate::policy::CustomRules;
+
+/// The longest id of a rule, in bytes.
+const MAX_ID_BYTES: usize = 64;
+
+/// A denial by a custom rule. The message of the rule is dropped, because a finding never contains a value.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Denial {
+    /// The id of the rule: letters, digits, `.`, `_` and `-`. Any other id is replaced by `deny`.
+    pub rule: String,
+    /// The address of the resource. It is dropped if the projection does not contain it.
+    pub address: Option<String>,
+}
+
+/// The result of custom rules.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct RuleResult {
+    /// The denials.
+    pub denials: Vec<Denial>,
+    /// Fields that a rule needs and that no input has. These rules can never match, so they protect nothing.
+    pub missing_fields: Vec<String>,
+}
+
+/// Evaluates custom rules. The result must depend on the arguments only: no network, no time, no randomness.
+pub trait RuleEngine: Sync {
+    /// The result for `input`, a JSON text in the shape of a plan document. `None` if there is no result: an error, an
+    /// undefined value, or an exceeded limit.
+    fn evaluate(&self, rules: &CustomRules, input: &[u8]) -> Option<RuleResult>;
+}
+
+/// An engine that returns no result. A policy with custom rules is then never satisfied.
+#[derive(Debug, Clone, Copy)]
+pub struct NoRuleEngine;
+
+impl RuleEngine for NoRuleEngine {
+    fn evaluate(&self, _rules: &CustomRules, _input: &[u8]) -> Option<RuleResult> {
+        None
+    }
+}
+
+/// Adds a finding for each denial by a custom rule, and for each rule that can never match.
+pub(super) fn check(
+    engine: &dyn RuleEngine,
+    rules: &CustomRules,
+    document: &PlanDocument<'_>,
+    projection: &Projection,
+    findings: &mut Vec<Finding>,
+) {
+    let view = ProjectionView::parse(projection.bytes()).ok();
+    let input = view.as_ref().and_then(|view| rule_input(view, document, projection.addresses()));
+    let (Some(view), Some(input)) = (view, input) else {
+        findings.push(Finding::plan(Reason::CustomRuleError));
+        return;
+    };
+    let Some(RuleResult { denials, missing_fields }) = engine.evaluate(rules, &input) else {
+        findings.push(Finding::plan(Reason::CustomRuleError));
+        return;
+    };
+    findings.extend(
+        missing_fields.into_iter().map(|field| Finding {
+            path: is_valid_id(&field).then_some(field),
+            ..Finding::plan(Reason::CustomRuleError)
+        }),
+    );
+    let known: BTreeSet<&str> = view.resources.iter().map(|resource| resource.address.as_ref()).collect();
+    findings.extend(denials.into_iter().map(|denial| Finding {
+        address: denial.address.filter(|address| known.contains(address.as_str())),
+        path: Some(if is_valid_id(&denial.rule) { denial.rule } else { "deny".to_owned() }),
+        ..Finding::plan(Reason::CustomRuleDenied)
+    }));
+}
+
+fn is_valid_id(text: &str) -> bool {
+    let valid = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
+    valid && (1..=MAX_ID_BYTES).contains(&text.len())
+}

@@ -1,0 +1,77 @@
+//! Describes findings from the projection, and orders them by gravity.
+
+use std::collections::BTreeMap;
+
+use plangate_plan::projection::ProjectionView;
+
+use crate::access::{self, StepBudget};
+use crate::description::{Description, Grade};
+use crate::finding::Reason;
+use crate::record::FindingRecord;
+use crate::{harm, sides};
+
+const PLAN_ROLE: &str = "Gives rights to the plan role, and so to unreviewed plans. Name the apply role or your \
+    administrators in place of `aws_caller_identity`";
+const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
+    `kms_key_administrators`)";
+
+/// A finding with what the projection tells about it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Described<'f> {
+    /// The finding.
+    pub finding: &'f FindingRecord,
+    /// `None` if its reason says all that is known.
+    pub description: Option<Description>,
+}
+
+/// Describes findings, in their order. `account` is the one in which the plan acts, if it is known.
+#[must_use]
+pub fn describe<'f>(
+    findings: &'f [FindingRecord],
+    view: Option<&ProjectionView<'_>>,
+    account: Option<&str>,
+) -> Vec<Described<'f>> {
+    let mut resources = BTreeMap::new();
+    for resource in view.into_iter().flat_map(|view| &view.resources) {
+        // A leftover object has the address of the one in use, and a finding can be about either.
+        resources.entry(resource.address.as_ref()).and_modify(|one| *one = None).or_insert(Some(resource));
+    }
+    let has_cluster = resources.values().flatten().any(|one| one.kind.starts_with("aws_eks_"));
+    let budget = StepBudget::new();
+    let mut tables = harm::Tables::default();
+    let mut last = None;
+    let mut description = |finding: &'f FindingRecord| {
+        let reason = Reason::of_code(&finding.reason).filter(|reason| reason.is_described())?;
+        if reason == Reason::PlanRoleGranted {
+            return Some(Description::ungraded([PLAN_ROLE, if has_cluster { EKS } else { "" }].concat()));
+        }
+        let (address, path) = (finding.address.as_deref()?, finding.path.as_deref());
+        let resource = (*resources.get(address)?)?;
+        last.take_if(|(known, _)| *known != address);
+        let (_, [before, after]) = &*last.get_or_insert_with(|| (address, sides::of_projection(resource)));
+        let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
+        let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
+        if reason.is_harm() { of_harm } else { of_harm.or_else(|| access::describe(change, path, account, &budget)) }
+    };
+    findings.iter().map(|finding| Described { finding, description: description(finding) }).collect()
+}
+
+impl Described<'_> {
+    /// The lower, the graver.
+    #[must_use]
+    pub fn rank(&self) -> u8 {
+        let reason = Reason::of_code(&self.finding.reason);
+        match (reason, &self.description) {
+            (Some(reason), _) if reason <= Reason::ManagesGate => 0,
+            (_, Some(one)) if !one.is_certain => 8,
+            (_, Some(one)) if one.is_unlimited || one.grades.contains(&Grade::Public) => 1,
+            (Some(Reason::PlanRoleGranted), _) => 2,
+            (_, Some(one)) if one.grades.contains(&Grade::Administrative) => 3,
+            (_, Some(one)) if one.grades.contains(&Grade::OtherAccount) => 4,
+            (Some(reason), _) if reason <= Reason::ProtectedChanged || reason.is_harm() => 5,
+            (Some(Reason::DestroyRequested | Reason::Rollback), _) => 5,
+            (_, Some(_)) => 6,
+            (_, None) => 7,
+        }
+    }
+}

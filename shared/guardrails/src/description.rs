@@ -1,0 +1,108 @@
+//! What a finding means, in words and as a grade.
+
+use std::collections::BTreeSet;
+
+use plangate_base::coded_enum;
+use plangate_base::display::inert;
+use schemars::JsonSchema;
+
+coded_enum! {
+    /// How far a change widens access, the gravest first. See docs/guides/findings.md#grades.
+    #[derive(JsonSchema)]
+    #[schemars(inline)]
+    pub enum Grade {
+        /// Everybody gets access, or the internet.
+        Public = "public",
+        /// Somebody may do everything in a service, or give rights.
+        Administrative = "administrative",
+        /// Somebody outside the account gets access.
+        OtherAccount = "other-account",
+        /// Any other new action, resource, principal or port.
+        FurtherActions = "further-actions",
+    }
+}
+
+/// What happens at the place of a finding. It is made of the projection only, and no record stores it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Description {
+    /// A sentence without a full stop, safe to print.
+    pub text: String,
+    /// The grades that the projection shows.
+    pub grades: BTreeSet<Grade>,
+    /// The grades that it cannot exclude.
+    pub(super) possible: &'static [Grade],
+    /// Whether the effect is certain.
+    pub is_certain: bool,
+    /// Whether somebody may do everything in the account.
+    pub(super) is_unlimited: bool,
+}
+
+/// How many names or effects a sentence lists, and the most characters of a name.
+const LISTED: (usize, usize) = (3, 80);
+
+impl Description {
+    pub(super) fn graded(text: impl Into<String>, grades: impl IntoIterator<Item = Grade>) -> Self {
+        let grades = grades.into_iter().collect();
+        Self { text: text.into(), grades, possible: &[], is_certain: true, is_unlimited: false }
+    }
+
+    /// An effect that can have any grade.
+    pub(super) fn ungraded(text: impl Into<String>) -> Self {
+        Self { possible: Grade::ALL, ..Self::graded(text, []) }
+    }
+
+    /// `effect` is possible, such as `widen access`.
+    pub(super) fn unseen(effect: &str) -> Self {
+        Self { is_certain: false, ..Self::ungraded(format!("May {effect} by an unknown or hidden value")) }
+    }
+
+    /// Several effects at one place, the gravest first.
+    pub(super) fn joined(mut all: Vec<Self>) -> Option<Self> {
+        all.sort_by_key(|one| {
+            (!one.is_certain, one.grades.first().copied().unwrap_or(Grade::FurtherActions), !one.is_unlimited)
+        });
+        let mut seen = BTreeSet::new();
+        let texts: Vec<String> = all.iter().filter(|one| seen.insert(&one.text)).map(|one| one.text.clone()).collect();
+        let possible = |all: &'static [Grade], one: &Self| match (all, one.possible) {
+            ([], only) | (only, []) => only,
+            (one, other) => {
+                if one == other {
+                    one
+                } else {
+                    Grade::ALL
+                }
+            }
+        };
+        Some(Self {
+            is_certain: all.first()?.is_certain,
+            text: listed(&texts, "; "),
+            grades: all.iter().flat_map(|one| &one.grades).copied().collect(),
+            possible: all.iter().fold(&[], possible),
+            is_unlimited: all.iter().any(|one| one.is_unlimited),
+        })
+    }
+
+    /// Whether a rule of `approvals` for `grade` applies. Wider access must not need fewer people than a part of it.
+    pub(super) fn counts_as(&self, grade: Grade) -> bool {
+        let has = |grade| self.grades.contains(&grade) || self.possible.contains(&grade);
+        has(grade) || grade == Grade::FurtherActions || grade == Grade::OtherAccount && has(Grade::Public)
+    }
+}
+
+/// A name from a plan, set off from the sentence around it.
+pub(super) fn code(name: &str) -> String {
+    let short: String = name.chars().take(LISTED.1).collect();
+    format!("`{}{}`", inert(&short).replace('`', "'"), if short.len() < name.len() { "…" } else { "" })
+}
+
+/// The first of some names, and the number of the others.
+pub(super) fn codes(names: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+    listed(&Vec::from_iter(names.into_iter().map(|name| code(name.as_ref()))), ", ")
+}
+
+fn listed(texts: &[String], separator: &str) -> String {
+    match texts.split_at_checked(LISTED.0) {
+        Some((first, more @ [_, ..])) => format!("{}{separator}and {} more", first.join(separator), more.len()),
+        _ => texts.join(separator),
+    }
+}

@@ -1,0 +1,181 @@
+//! Findings: why a run is not eligible for automatic approval. A finding has a stable reason, an address and a path, and
+//! never a value.
+
+use std::fmt;
+
+use plangate_base::coded_enum;
+use schemars::JsonSchema;
+
+use crate::record::FindingRecord;
+
+coded_enum! {
+    /// A reason why a run is not eligible for automatic approval. The codes are stable, and they are part of the digest of
+    /// the rule set, in this order.
+    #[derive(JsonSchema)]
+    #[schemars(rename = "common.v1.finding_reason")]
+    pub enum Reason => Option<&'static str> {
+        /// The plan document cannot be read.
+        PlanUnparseable = "plan-unparseable" => None,
+        /// The format of the plan document is not supported.
+        PlanFormatUnsupported = "plan-format-unsupported" => None,
+        /// The engine reports that planning failed.
+        PlanErrored = "plan-errored" => None,
+        /// The plan document and the exit code of the engine disagree.
+        PlanInconsistent = "plan-inconsistent" => None,
+        /// The engine reports that the plan does not cover everything.
+        PlanIncomplete = "plan-incomplete" => None,
+        /// A rule could not be evaluated.
+        GuardrailError = "guardrail-error" => None,
+        /// The workspace manages plangate itself.
+        ManagesGate = "manages-gate" => None,
+        /// The plan changes a resource of plangate or of a workspace, or one with such a name.
+        TouchesGate = "touches-gate" => None,
+        /// The plan role gets rights, which plans have before anybody reviews them. See
+        /// docs/guides/findings.md#rights-for-the-plan-role.
+        PlanRoleGranted = "plan-role-granted" => None,
+        /// A provider has another account, role or region than in the last applied run.
+        ProviderChanged = "provider-changed" => None,
+        /// A provider has a role that is unknown, or that the last applied run has not recorded.
+        ProviderRoleUnconfirmed = "provider-role-unconfirmed" => None,
+        /// No committed lock file chose the version of a provider, and the last applied run has not recorded it.
+        ProviderVersionUnlocked = "provider-version-unlocked" => None,
+        /// The plan has an action that plangate does not know.
+        UnknownAction = "unknown-action" => None,
+        /// A protected resource would be destroyed.
+        ProtectedDeleted = "protected-resource-deleted" => Some("protect"),
+        /// A protected resource would be replaced.
+        ProtectedReplaced = "protected-resource-replaced" => Some("protect"),
+        /// A protected resource would leave the state.
+        ProtectedForgotten = "protected-resource-forgotten" => Some("protect"),
+        /// A resource that is protected from every change would change.
+        ProtectedChanged = "protected-resource-changed" => Some("protect"),
+        /// There are more changes than the policy allows.
+        ChangeCountExceeded = "change-count-exceeded" => Some("max_changes"),
+        /// The projection is larger than the budget of the policy.
+        ProjectionOverBudget = "projection-over-budget" => Some("projection_budget_bytes"),
+        /// The policy does not list the type of a changed resource.
+        TypeNotAllowed = "type-not-allowed" => Some("allowed_types"),
+        /// The policy does not list the provider, or the plan does not name one.
+        ProviderNotAllowed = "provider-not-allowed" => Some("allowed_providers"),
+        /// An output changes.
+        OutputChanged = "output-changed" => Some("deny_output_changes"),
+        /// An object was changed outside the configuration.
+        DriftPresent = "drift-present" => Some("deny_drift"),
+        /// A resource is moved or imported.
+        MovedOrImported = "moved-or-imported" => Some("deny_moves_and_imports"),
+        /// A provisioner, a data source or an action of a provider runs a program.
+        ProgramExecution = "program-execution" => Some("deny_program_execution"),
+        /// The plan destroys everything.
+        DestroyRequested = "destroy-requested" => None,
+        /// This is a rollback, which can undo what was applied. The configuration is older than that of the last apply, or lacks its commit.
+        Rollback = "rollback" => None,
+        /// Nothing changes, and this configuration becomes the current one. Drift checks and break-glass then use it.
+        MadeCurrent = "made-current" => None,
+        /// The proposal asks to replace a resource.
+        ReplacementRequested = "replacement-requested" => None,
+        /// The apply writes to the state what was changed outside the configuration.
+        RefreshOnly = "refresh-only" => None,
+        /// A check of the configuration failed.
+        CheckFailed = "check-failed" => None,
+        /// The change widens access.
+        AccessWidened = "access-widened" => Some("access_widening"),
+        /// The change seems to affect access, and the rules cannot determine whether it widens it.
+        AccessNotUnderstood = "access-not-understood" => Some("access_widening"),
+        /// A safeguard is removed or weakened. Examples are backups, deletion protection, versioning, retention and encryption.
+        SafeguardRemoved = "safeguard-removed" => Some("deny_harm"),
+        /// A service is stopped or interrupted.
+        ServiceStopped = "service-stopped" => Some("deny_harm"),
+        /// Monitoring is reduced. Examples are logs, alarms, audit trails and the detection of threats.
+        MonitoringReduced = "monitoring-reduced" => Some("deny_harm"),
+        /// A custom rule denies the plan. The path is the id of the rule.
+        CustomRuleDenied = "own-rule-denied" => Some("own_rules"),
+        /// The custom rules returned no result: an error, an undefined value, or an exceeded limit. With a path, a
+        /// rule can never match, because no input has this field.
+        CustomRuleError = "own-rule-error" => Some("own_rules"),
+    }
+}
+
+impl Reason {
+    /// The field of a policy that decides whether there is a finding. `None` if a person always decides.
+    #[must_use]
+    pub const fn setting(self) -> Option<&'static str> {
+        self.value()
+    }
+
+    /// Whether `deny_harm` decides on it.
+    pub const fn is_harm(self) -> bool {
+        matches!(self, Self::SafeguardRemoved | Self::ServiceStopped | Self::MonitoringReduced)
+    }
+
+    /// Whether the projection can tell more about such a finding.
+    pub(super) const fn is_described(self) -> bool {
+        self.is_harm() || matches!(self, Self::AccessWidened | Self::AccessNotUnderstood | Self::PlanRoleGranted)
+    }
+}
+
+/// One reason, with its location.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Finding {
+    /// The reason.
+    pub reason: Reason,
+    /// The address of the resource, or the name of the output, check or block.
+    pub address: Option<String>,
+    /// The top-level name of the attribute. Names below it are left out, because the proposer may choose them.
+    pub path: Option<String>,
+}
+
+impl Finding {
+    /// A finding about the plan as a whole.
+    pub(crate) const fn plan(reason: Reason) -> Self {
+        Self { reason, address: None, path: None }
+    }
+
+    /// A finding at an address.
+    pub(crate) fn at(reason: Reason, address: impl Into<String>) -> Self {
+        Self { reason, address: Some(address.into()), path: None }
+    }
+
+    /// Replaces a reason about harm or the plan role by a relative that release 0.2 knows. The path names the real one.
+    pub(super) fn use_code_of_format_2(&mut self) {
+        let relative = match self.reason {
+            Reason::PlanRoleGranted => Reason::TouchesGate,
+            reason if reason.is_harm() => Reason::ProtectedChanged,
+            _ => return,
+        };
+        let code = std::mem::replace(&mut self.reason, relative).code();
+        self.path = Some(self.path.as_ref().map_or(code.to_owned(), |path| format!("{path}: {code}")));
+    }
+
+    /// Adds the name of an attribute.
+    pub(crate) fn attribute(mut self, name: &str) -> Self {
+        self.path = Some(name.to_owned());
+        self
+    }
+}
+
+impl fmt::Display for Finding {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.reason.code())?;
+        for part in [&self.address, &self.path].into_iter().flatten() {
+            write!(f, " {part}")?;
+        }
+        Ok(())
+    }
+}
+
+/// The longest address or path in a record, in characters.
+const MAX_CHARS: usize = 512;
+
+impl From<&Finding> for FindingRecord {
+    fn from(finding: &Finding) -> Self {
+        let shorten = |text: &String| match text.char_indices().nth(MAX_CHARS) {
+            Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
+            None => text.clone(),
+        };
+        Self {
+            reason: finding.reason.code().to_owned(),
+            address: finding.address.as_ref().map(shorten),
+            path: finding.path.as_ref().map(shorten),
+        }
+    }
+}

@@ -1,0 +1,190 @@
+//! Finds changes that remove a safeguard, stop a service or reduce monitoring, by the kind of an attribute and the direction
+//! of its change.
+
+mod direction;
+mod expiry;
+mod table;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::mask::CLEAR;
+use plangate_plan::value::Value;
+
+use crate::access::StepBudget;
+use crate::description::Description;
+use crate::finding::{Finding, Reason};
+use crate::harm::direction::Direction;
+use crate::harm::table::{Entries, Entry};
+use crate::policy::{AccessWidening, Policy};
+use crate::sides::{Change, Masks, UNKNOWN, has_unseen, is_unseen};
+
+pub(super) use table::{TABLE, Tables};
+
+/// Fields that tell which block of a list becomes which.
+const NAMES: [&str; 9] =
+    ["name", "rule_name", "id", "device_name", "log_type", "path_pattern", "region_name", "origin_id", "rulePriority"];
+
+/// Adds a finding for each attribute with a harmful change.
+pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+    let is_denied = |reason: Reason| {
+        if reason.is_harm() { policy.deny_harm } else { policy.access_widening == AccessWidening::Deny }
+    };
+    let (redactions, budget) = (policy.withhold().unwrap_or_default(), StepBudget::new());
+    let mut tables = Tables::default();
+    for row in document.planned().rows.iter().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
+        let entries = tables.of(&row.kind);
+        if entries.all.is_empty() || row.actions == Actions::Create && owners(entries).next().is_none() {
+            continue;
+        }
+        let (change, withheld) = (row.difference(), redactions.paths_for(&row.kind));
+        let [before, after] = [
+            (&change.before, change.before_sensitive, &CLEAR),
+            (&change.after, change.after_sensitive, change.after_unknown),
+        ]
+        .map(|(side, sensitive, unknown)| {
+            Masks { sensitive, unknown, withheld: &withheld }.applied(side.as_ref().unwrap_or(&Value::Null), "")
+        });
+        let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
+        let denied = harms(change, entries, &budget).into_iter().filter(|harm| is_denied(harm.reason));
+        findings.extend(denied.map(|harm| Finding { path: harm.attribute, ..Finding::at(harm.reason, &*row.address) }));
+    }
+}
+
+/// Says what happens to the attribute `path`, or to the whole resource.
+pub(super) fn describe(
+    change: Change<'_>,
+    entries: &Entries,
+    reason: Reason,
+    path: Option<&str>,
+    budget: &StepBudget,
+) -> Option<Description> {
+    let unseen = |reason| {
+        Description::unseen(match reason {
+            Reason::SafeguardRemoved => "remove a safeguard",
+            Reason::ServiceStopped => "stop a service",
+            Reason::MonitoringReduced => "reduce monitoring",
+            _ => "widen access",
+        })
+    };
+    let found = harms(change, entries, budget).into_iter();
+    let found = found.filter(|harm| harm.reason == reason && harm.attribute.as_deref() == path);
+    Description::joined(found.map(|harm| harm.text.map_or_else(|| unseen(reason), Description::ungraded)).collect())
+        .or_else(|| reason.is_harm().then(|| unseen(reason)))
+}
+
+/// One harmful change.
+struct Harm {
+    reason: Reason,
+    attribute: Option<String>,
+    /// `None` if the direction cannot be seen.
+    text: Option<String>,
+}
+
+/// The attributes that name the object of which a type is only a setting.
+fn owners(entries: &Entries) -> impl Iterator<Item = &'static str> {
+    entries
+        .all
+        .iter()
+        .filter_map(|entry| if let Direction::SettingOf(owner) = entry.direction { Some(owner) } else { None })
+}
+
+fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm> {
+    let Change { actions, before, after, .. } = change;
+    let mut search = Search { entries, change, budget, found: Vec::new() };
+    let whole = |direction: Direction| {
+        let entry = entries.all.iter().find(|entry| entry.direction == direction)?;
+        Some(entry.harm(&[], Some("removed".to_owned())))
+    };
+    match actions {
+        Actions::Delete => search.found.extend(whole(Direction::Deleted)),
+        // A new object loses nothing, but a new setting of an existing object can do harm.
+        Actions::Create if owners(entries).all(|owner| *after.get(owner) == UNKNOWN) => {}
+        _ => {
+            search.found.extend(whole(Direction::Created).filter(|_| *actions != Actions::Update));
+            search.fields(&[], before, after);
+        }
+    }
+    search.found
+}
+
+impl Entry {
+    fn harm(&self, path: &[&str], text: Option<String>) -> Harm {
+        let text = text.map(|text| format!("{}: {text}", self.subject));
+        Harm { reason: self.reason, attribute: path.first().map(|name| (*name).to_owned()), text }
+    }
+}
+
+/// Visits the parts in which both sides of a resource differ.
+struct Search<'s> {
+    entries: &'s Entries,
+    change: Change<'s>,
+    budget: &'s StepBudget,
+    found: Vec<Harm>,
+}
+
+impl Search<'_> {
+    fn fields(&mut self, path: &[&str], before: &Value<'_>, after: &Value<'_>) {
+        for name in before.differing(after) {
+            let [old, new] = [before, after].map(|side| if is_unseen(side) { side } else { side.get(name) });
+            // A block with a name and a value is a setting with this name.
+            let setting = [before, after].into_iter().find_map(|side| side.get("name").text());
+            let name = setting.filter(|_| name == "value" && !path.is_empty()).unwrap_or(name);
+            self.value(&[path, &[name]].concat(), old, new);
+        }
+    }
+
+    fn value(&mut self, path: &[&str], before: &Value<'_>, after: &Value<'_>) {
+        // Whatever the provider computes is unknown in a new object.
+        if before.is_empty() && after.is_empty() || *after == UNKNOWN && *self.change.actions != Actions::Update {
+            return;
+        }
+        if let Some(entry) = self.entries.at(path).into_iter().find(|one| one.direction.reads(before, after)) {
+            let direction = &entry.direction;
+            if *direction == Direction::Ignored {
+                return;
+            }
+            let is_plain = |side: &Value<'_>| side.as_list().iter().all(|one| one.fields().is_empty());
+            if [before, after].into_iter().any(|side| is_plain(side) && has_unseen(side)) {
+                return self.found.extend(direction.can_lose(before, after).then(|| entry.harm(path, None)));
+            }
+            if let Some(text) = direction.loss(path, before, after, self.budget) {
+                return self.found.push(entry.harm(path, Some(text)));
+            }
+        }
+        let has_rules = self.change.kind == "aws_ecr_lifecycle_policy";
+        match [before, after].map(|side| side.text().filter(|_| has_rules).and_then(Value::of_document)) {
+            [old, Some(new)] => self.fields(path, &old.unwrap_or(Value::Null), &new),
+            _ => pairs(before, after).into_iter().for_each(|(old, new)| self.fields(path, old, new)),
+        }
+    }
+}
+
+/// The changed blocks of a list, each with its successor. A block that only joins or leaves others has no pair.
+fn pairs<'v>(before: &'v Value<'v>, after: &'v Value<'v>) -> Vec<(&'v Value<'v>, &'v Value<'v>)> {
+    let [old, new] =
+        [before, after].map(|side| Vec::from_iter(side.as_list().iter().filter(|one| !one.fields().is_empty())));
+    if old.is_empty() || new.is_empty() {
+        return old.into_iter().map(|one| (one, after)).chain(new.into_iter().map(|one| (before, one))).collect();
+    }
+    let changed = |own: &[&'v Value<'v>], other: &[&Value<'_>]| -> Vec<&'v Value<'v>> {
+        let kept: BTreeSet<String> = other.iter().map(|one| one.to_json()).collect();
+        own.iter().copied().filter(|one| !kept.contains(&one.to_json())).collect()
+    };
+    let name =
+        |block: &Value<'_>| NAMES.iter().map(|name| block.get(name)).find(|one| !one.is_empty()).map(Value::to_json);
+    let mut successors: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    changed(&new, &old).into_iter().rev().for_each(|one| successors.entry(name(one)).or_default().push(one));
+    let (mut pairs, mut gone) = (Vec::new(), Vec::new());
+    for one in changed(&old, &new) {
+        match successors.get_mut(&name(one)).and_then(Vec::pop) {
+            Some(successor) => pairs.push((one, successor)),
+            None if one.field("value").is_some() => pairs.push((one, &Value::Null)),
+            None => gone.push(one),
+        }
+    }
+    // A new name must not hide what else changes.
+    pairs.extend(gone.into_iter().zip(successors.into_values().flatten()));
+    pairs
+}

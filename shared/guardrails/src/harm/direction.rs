@@ -1,0 +1,212 @@
+//! The directions in which a value can change for the worse. No change is worse in both directions.
+
+use std::collections::BTreeSet;
+
+use plangate_plan::value::Value;
+
+use crate::access::{self, StepBudget};
+use crate::description::{code, codes};
+use crate::harm::expiry;
+use crate::sides::{has_unseen, is_unseen};
+
+const ON: [&str; 12] =
+    ["1", "active", "all", "available", "enable", "enabled", "enhanced", "on", "running", "signing", "true", "yes"];
+const OFF: [&str; 13] = [
+    "0",
+    "disable",
+    "disabled",
+    "false",
+    "inactive",
+    "no",
+    "none",
+    "not_signing",
+    "off",
+    "paused",
+    "stopped",
+    "suspended",
+    "user_paused",
+];
+
+/// The first column of the table.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Direction {
+    Ignored,
+    Deleted,
+    Created,
+    SettingOf(&'static str),
+    Off,
+    OffByDefaultOn,
+    On,
+    Lower(&'static str),
+    Sooner(&'static str),
+    Zero,
+    Emptied,
+    Fewer,
+    More,
+    Down(Vec<&'static str>),
+    Major,
+    Expiry,
+    Lockout,
+}
+
+impl Direction {
+    pub(super) fn parse(text: &'static str) -> Option<Self> {
+        let (word, rest) = text.split_once(' ').unwrap_or((text, ""));
+        Some(match word {
+            "ignored" => Self::Ignored,
+            "deleted" => Self::Deleted,
+            "created" => Self::Created,
+            "setting-of" => Self::SettingOf(rest),
+            "off" => Self::Off,
+            "set-off" => Self::OffByDefaultOn,
+            "on" => Self::On,
+            "lower" => Self::Lower(rest),
+            "sooner" => Self::Sooner(rest),
+            "zero" => Self::Zero,
+            "emptied" => Self::Emptied,
+            "fewer" => Self::Fewer,
+            "more" => Self::More,
+            "down" => Self::Down(rest.split(' ').collect()),
+            "major" => Self::Major,
+            "expiry" => Self::Expiry,
+            "lockout" => Self::Lockout,
+            _ => return None,
+        })
+    }
+
+    /// Whether the direction has a meaning for such values. The same name is a flag in one type and a block in another.
+    pub(super) fn reads(&self, before: &Value<'_>, after: &Value<'_>) -> bool {
+        let mut seen = [before, after].into_iter().filter(|side| !side.is_empty() && !is_unseen(side));
+        seen.all(|side| match self {
+            Self::Off | Self::OffByDefaultOn | Self::On => switch(side).is_some(),
+            Self::Lower(_) | Self::Sooner(_) | Self::Zero => number(side).is_some(),
+            Self::Emptied => !matches!(side, Value::Bool(_) | Value::Number(_)),
+            Self::Fewer | Self::More => matches!(side, Value::Array(_)),
+            Self::Down(words) => place(words, side).is_some(),
+            _ => true,
+        })
+    }
+
+    /// Whether a change with an unseen side can be for the worse.
+    pub(super) fn can_lose(&self, before: &Value<'_>, after: &Value<'_>) -> bool {
+        match self {
+            // The access rules report such policies.
+            Self::Lockout => false,
+            // A reference to a new object is unknown, and hardly ever empty.
+            Self::Emptied => after.is_empty(),
+            _ if has_unseen(before) => true,
+            Self::On => switch(before) != Some(true),
+            Self::OffByDefaultOn => switch(before) != Some(false),
+            Self::Sooner(_) | Self::More | Self::Expiry => true,
+            _ => is_in_use(before),
+        }
+    }
+
+    /// The change in words, if it is for the worse.
+    pub(super) fn loss(
+        &self,
+        path: &[&str],
+        before: &Value<'_>,
+        after: &Value<'_>,
+        budget: &StepBudget,
+    ) -> Option<String> {
+        let (was, is) = (switch(before), switch(after));
+        let written = |side: &Value<'_>| match side {
+            _ if side.is_empty() => "none".to_owned(),
+            Value::String(text) => code(text),
+            _ => side.to_json(),
+        };
+        let as_written = || format!("{} → {}", written(before), written(after));
+        match self {
+            Self::Off => (was == Some(true) && is != Some(true)).then(|| "on → off".to_owned()),
+            Self::OffByDefaultOn => (was != Some(false) && is == Some(false)).then(|| "on → off".to_owned()),
+            // The subject of such an entry is what the flag switches off.
+            Self::On => (was != Some(true) && is == Some(true)).then(|| "on → off".to_owned()),
+            Self::Lower(unit) | Self::Sooner(unit) => {
+                let [old, new] = [before, after].map(|side| match number(side).unwrap_or_default() {
+                    amount if amount < 0.0 || amount == 0.0 && matches!(self, Self::Sooner(_)) => f64::INFINITY,
+                    amount => amount,
+                });
+                let named = ["days", "hours", "seconds", "years"]
+                    .into_iter()
+                    .find(|unit| path.last().is_some_and(|name| name.contains(unit)));
+                let unit = named.unwrap_or(unit);
+                (new < old).then(|| format!("{} → {}", amount(old, unit), amount(new, unit)))
+            }
+            Self::Zero => {
+                let old = number(before).filter(|old| *old != 0.0 && number(after) == Some(0.0))?;
+                Some(format!("{} → 0", amount(if old < 0.0 { f64::INFINITY } else { old }, "")))
+            }
+            Self::Emptied => (is_in_use(before) && after.is_empty()).then(|| "removed".to_owned()),
+            Self::Fewer => fewer(before, after).map(|lost| format!("{lost} removed")),
+            Self::More => fewer(after, before).map(|new| format!("{new} added")),
+            Self::Down(words) => (place(words, after)? > place(words, before)?).then(as_written),
+            Self::Major => {
+                let major = |side: &Value<'_>| side.text()?.split('.').next()?.rsplit('_').next()?.parse::<u32>().ok();
+                (major(after)? > major(before)?).then(as_written)
+            }
+            Self::Expiry => {
+                let (what, old, new) = expiry::shortened(before, after, budget)?;
+                let new = new.map_or("unknown".to_owned(), |days| amount(days, "days"));
+                Some(format!("{} → {new} for {what}", amount(old, "days")))
+            }
+            Self::Lockout => {
+                access::locked_out(before, after, budget).map(|actions| format!("everybody is denied {actions}"))
+            }
+            Self::Ignored | Self::Deleted | Self::Created | Self::SettingOf(_) => None,
+        }
+    }
+}
+
+fn switch(value: &Value<'_>) -> Option<bool> {
+    if let Value::Bool(flag) = value {
+        return Some(*flag);
+    }
+    let word = value.text()?.to_ascii_lowercase();
+    let is_on = ON.contains(&word.as_str()) || word.starts_with("enabled_");
+    (is_on || OFF.contains(&word.as_str())).then_some(is_on)
+}
+
+fn number(value: &Value<'_>) -> Option<f64> {
+    value.number().or_else(|| value.text()?.parse().ok())
+}
+
+fn amount(amount: f64, unit: &str) -> String {
+    match amount {
+        0.0 => "none".to_owned(),
+        f64::INFINITY => "unlimited".to_owned(),
+        1.0 => format!("1 {}", unit.trim_end_matches('s')).trim_end().to_owned(),
+        _ => format!("{amount} {unit}").trim_end().to_owned(),
+    }
+}
+
+/// The position of a value among `words`. A comma joins words of the same position, and `-` is the unset value.
+fn place(words: &[&str], value: &Value<'_>) -> Option<usize> {
+    let word = match value {
+        Value::Bool(true) => "true",
+        Value::Bool(false) => "false",
+        _ if value.is_empty() => "-",
+        _ => value.text()?,
+    };
+    words.iter().position(|equal| equal.split(',').any(|one| one.eq_ignore_ascii_case(word)))
+}
+
+/// Providers write a feature that is off as no block, or as a block that says so.
+fn is_in_use(value: &Value<'_>) -> bool {
+    value.as_list().iter().any(|one| !one.leaves().iter().all(|leaf| leaf.is_zero()) && !is_switched_off(one))
+}
+
+fn is_switched_off(block: &Value<'_>) -> bool {
+    [block.get("enabled"), block.get("enable"), block.get("status"), block]
+        .into_iter()
+        .any(|flag| switch(flag) == Some(false))
+}
+
+/// What a list loses if it gets shorter. An element in the place of another one is no loss.
+fn fewer(before: &Value<'_>, after: &Value<'_>) -> Option<String> {
+    let old = before.elements().iter().filter(|one| is_in_use(one)).count();
+    let new = after.elements().iter().filter(|one| !is_switched_off(one)).count();
+    let kept: BTreeSet<&str> = after.elements().iter().filter_map(Value::text).collect();
+    let lost: Vec<&str> = before.elements().iter().filter_map(Value::text).filter(|one| !kept.contains(one)).collect();
+    (new < old).then(|| if lost.is_empty() { format!("{} of {old}", old - new) } else { codes(lost) })
+}

@@ -1,0 +1,303 @@
+//! The guardrails: deterministic rules over a plan document and a policy. Only they decide whether a run is eligible for
+//! automatic approval (`R30`-`R35`).
+//!
+//! A rule can only add a reason against eligibility. A plan without any reason results in an [`Eligible`], a proof that
+//! no other code can create. A rule that cannot be evaluated is a reason too (`R32`).
+
+#![allow(clippy::disallowed_methods, reason = "rules judge the values of a plan, and report only addresses and paths")]
+
+mod access;
+pub mod apply_hours;
+pub mod approval_rules;
+mod approvals;
+mod custom_rules;
+mod describe;
+mod description;
+mod finding;
+mod harm;
+mod plan_rules;
+mod plangate_resources;
+pub mod policy;
+pub mod providers;
+pub mod reassembly;
+pub mod record;
+mod sides;
+pub mod test_case;
+pub mod toggles;
+mod trial;
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use plangate_base::digest::Digest;
+use plangate_base::record_format::Feature;
+use plangate_plan::document::{DocumentError, PlanDocument};
+use plangate_plan::projection::{Projection, ProjectionView};
+
+use crate::policy::Policy;
+use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};
+
+pub use access::tags::DESCRIBING_TAGS;
+pub use approvals::{are_recorded, never_applies};
+pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
+pub use describe::{Described, describe};
+pub use description::{Description, Grade};
+pub use finding::{Finding, Reason};
+pub use plangate_resources::{GuardContext, Installation};
+pub use trial::policy_for_trial;
+
+/// The most findings that the record of a run keeps. The record also has their total number.
+const MAX_RECORDED_FINDINGS: usize = 100;
+/// The most bytes of these findings, as JSON. Long or escaped names must not make the record too large.
+const MAX_RECORDED_BYTES: usize = 64 * 1024;
+/// The largest projection that is read again only to choose the gravest findings. That takes several times its size in memory.
+const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
+
+/// The version of the rules. Increase it with each change that could affect the result for any plan.
+const VERSION: &str = "7";
+
+/// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RuleSet {
+    /// The name.
+    pub id: &'static str,
+    /// The version.
+    pub version: &'static str,
+    /// The digest of name, version, reason codes and tables.
+    pub digest: Digest,
+}
+
+/// The result of the guardrails.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The run may be considered for automatic approval. This is not an approval.
+    Eligible(Eligible),
+    /// A person must decide.
+    Ineligible {
+        /// Why: at least one finding.
+        findings: Vec<Finding>,
+        /// Who must approve, if the policy names more than one person or a group for these findings.
+        approvals: Vec<RequiredApproval>,
+    },
+}
+
+/// Proof that the guardrails found a run eligible. Only the guardrails create it. The reviewer cannot be called without
+/// it (`R36`), and the answer of a reviewer cannot create it (`R37`, `R44`).
+#[derive(Debug, PartialEq, Eq)]
+pub struct Eligible {
+    policy: Digest,
+}
+
+impl Eligible {
+    /// The digest of the policy that the run was evaluated with.
+    #[must_use]
+    pub const fn policy(&self) -> Digest {
+        self.policy
+    }
+
+    /// Restores the proof from the record of the run, for a later step. Other crates can only get such a record from
+    /// [`Outcome::record`] or from the table.
+    ///
+    /// `None` unless the record is eligible, has no finding, and was made by exactly the current rules.
+    #[must_use]
+    pub fn recorded(record: &GuardrailRecord) -> Option<Self> {
+        let clean = record.eligible && record.findings.is_empty() && record.findings_total == 0;
+        (clean && record.rule_set == Guardrails::rule_set().into()).then_some(Self { policy: record.policy })
+    }
+}
+
+/// The guardrails.
+#[derive(Debug)]
+pub struct Guardrails;
+
+impl Guardrails {
+    /// The current built-in rules.
+    ///
+    /// A new digest ends the eligibility of the runs in progress, and a person decides on them. So it may only change
+    /// together with [`VERSION`]. It does not depend on the names of functions, modules and types.
+    #[must_use]
+    pub fn rule_set() -> RuleSet {
+        static RULES: LazyLock<RuleSet> = LazyLock::new(Guardrails::compute_rule_set);
+        RULES.clone()
+    }
+
+    fn compute_rule_set() -> RuleSet {
+        const ID: &str = "plangate.guardrails";
+        let mut text = format!("{ID}\n{VERSION}\n");
+        let reasons = Reason::ALL.iter().map(|reason| reason.code());
+        let access = access::digest_lines();
+        let programs = plan_rules::PROGRAM_TYPES.iter().copied();
+        for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(harm::TABLE.lines()) {
+            text.push_str(line);
+            text.push('\n');
+        }
+        RuleSet { id: ID, version: VERSION, digest: Digest::of(text.as_bytes()) }
+    }
+
+    /// Evaluates a plan with the built-in rules. `document` is the result of the reader. A readable document needs its
+    /// `projection`.
+    ///
+    /// A policy with custom rules is never satisfied here, because they need an engine: see
+    /// [`Guardrails::evaluate_with`].
+    #[must_use]
+    pub fn evaluate(
+        document: Result<&PlanDocument<'_>, &DocumentError>,
+        projection: Option<&Projection>,
+        policy: &Policy,
+        context: &GuardContext,
+    ) -> Outcome {
+        Self::evaluate_with(&NoRuleEngine, document, projection, policy, context)
+    }
+
+    /// Like [`Guardrails::evaluate`], with an engine for the custom rules of the policy.
+    #[must_use]
+    pub fn evaluate_with(
+        engine: &dyn RuleEngine,
+        document: Result<&PlanDocument<'_>, &DocumentError>,
+        projection: Option<&Projection>,
+        policy: &Policy,
+        context: &GuardContext,
+    ) -> Outcome {
+        let mut findings = context.provider_findings.clone();
+        findings.extend(context.history_findings.iter().cloned());
+        if context.manages_gate {
+            findings.push(Finding::plan(Reason::ManagesGate));
+        }
+        match document {
+            Ok(document) => {
+                plan_rules::check(document, policy, &mut findings);
+                plangate_resources::check(document, policy, context, &mut findings);
+                access::check(document, policy, context, &mut findings);
+                harm::check(document, policy, &mut findings);
+            }
+            Err(error) => findings.push(Finding::plan(match error {
+                DocumentError::Unparseable { .. } => Reason::PlanUnparseable,
+                DocumentError::FormatUnsupported => Reason::PlanFormatUnsupported,
+                DocumentError::Errored => Reason::PlanErrored,
+                DocumentError::Inconsistent => Reason::PlanInconsistent,
+            })),
+        }
+        if policy.validate().is_err() || projection.is_none() && document.is_ok() {
+            findings.push(Finding::plan(Reason::GuardrailError));
+        }
+        let size = projection.map_or(0, |projection| projection.bytes().len());
+        if u64::try_from(size).is_ok_and(|size| size > policy.projection_budget_bytes) {
+            // A projection over budget is not given to the custom rules either.
+            findings.push(Finding::plan(Reason::ProjectionOverBudget));
+        } else if let (Some(rules), Ok(document), Some(projection)) = (&policy.own_rules, document, projection) {
+            custom_rules::check(engine, rules, document, projection, &mut findings);
+        }
+        if findings.is_empty() {
+            return Outcome::Eligible(Eligible { policy: policy.digest() });
+        }
+        if context.format.is_some_and(|format| !format.allows(Feature::HarmFindings)) {
+            findings.iter_mut().for_each(Finding::use_code_of_format_2);
+        }
+        ineligible(&findings, document.ok(), projection, policy, context)
+    }
+}
+
+/// The outcome with these findings, which have the addresses of `document`.
+fn ineligible(
+    findings: &[Finding],
+    document: Option<&PlanDocument<'_>>,
+    projection: Option<&Projection>,
+    policy: &Policy,
+    context: &GuardContext,
+) -> Outcome {
+    // A finding shows no more than the projection: an address may contain a masked string.
+    let displayed = |address: &str| projection.map(|made| made.addresses().displayed(address).to_owned());
+    let shown =
+        findings.iter().map(|one| Finding { address: one.address.as_deref().and_then(displayed), ..one.clone() });
+    let shown: Vec<Finding> = shown.collect();
+
+    let is_graded = policy.approvals.iter().any(|rule| !rule.grades.is_empty());
+    let is_ranked =
+        shown.len() > MAX_RECORDED_FINDINGS && projection.is_some_and(|made| made.bytes().len() <= MAX_RANKED_BYTES);
+    let needs_view = (is_graded || is_ranked) && shown.iter().any(|one| one.reason.is_described());
+    let view = projection.filter(|_| needs_view).and_then(|made| ProjectionView::parse(made.bytes()).ok());
+    let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::from).collect();
+    let described = describe(&records, view.as_ref(), context.account.as_deref()).into_iter();
+    let (ranks, descriptions): (Vec<_>, Vec<_>) = described.map(|one| (one.rank(), one.description)).unzip();
+    let approvals = approvals::required(document, policy, findings, &descriptions);
+
+    let mut ranked: Vec<(Finding, u8)> = shown.into_iter().zip(ranks).collect();
+    ranked.sort_unstable();
+    ranked.dedup();
+    if ranked.len() > MAX_RECORDED_FINDINGS {
+        // The record keeps one finding of each reason, and then the gravest.
+        let mut reasons = BTreeSet::new();
+        ranked.sort_by_key(|(_, rank)| *rank);
+        let (firsts, others): (Vec<_>, Vec<_>) = ranked.into_iter().partition(|(one, _)| reasons.insert(one.reason));
+        ranked = [firsts, others].concat();
+    }
+    Outcome::Ineligible { findings: ranked.into_iter().map(|(finding, _)| finding).collect(), approvals }
+}
+
+impl Outcome {
+    /// The result if the guardrails cannot run at all: a person must decide (`R32`), and all approvals are necessary that the
+    /// policy can ask for. Nothing is applied if the policy cannot be read.
+    #[must_use]
+    pub fn not_judged(policy: Option<&Policy>) -> Self {
+        let findings = vec![Finding::plan(Reason::GuardrailError)];
+        let approvals = policy.map_or(Vec::new(), |policy| approvals::required(None, policy, &findings, &[]));
+        Self::Ineligible { findings, approvals }
+    }
+
+    /// Whether the run may be considered for automatic approval.
+    #[must_use]
+    pub const fn is_eligible(&self) -> bool {
+        matches!(self, Self::Eligible(_))
+    }
+
+    /// The reasons against eligibility. Empty if the run is eligible.
+    #[must_use]
+    pub fn findings(&self) -> &[Finding] {
+        match self {
+            Self::Eligible(_) => &[],
+            Self::Ineligible { findings, .. } => findings,
+        }
+    }
+
+    /// The approvals that the plan needs, if one person is not enough.
+    #[must_use]
+    pub fn approvals(&self) -> &[RequiredApproval] {
+        match self {
+            Self::Eligible(_) => &[],
+            Self::Ineligible { approvals, .. } => approvals,
+        }
+    }
+
+    /// The record that the run keeps. `policy` is the digest of the policy, `own_rules` that of its custom rules.
+    #[must_use]
+    pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> GuardrailRecord {
+        let mut findings: Vec<(usize, &Finding)> = self.findings().iter().enumerate().collect();
+        // These say most about a plan, so no number of other findings may displace them.
+        findings.sort_by_key(|(_, finding)| !matches!(finding.reason, Reason::DestroyRequested | Reason::Rollback));
+        let mut bytes = 0;
+        let fits = |(_, finding): &(usize, FindingRecord)| {
+            bytes += serde_json::to_string(finding).map_or(0, |text| text.len());
+            bytes <= MAX_RECORDED_BYTES
+        };
+        let records =
+            findings.iter().take(MAX_RECORDED_FINDINGS).map(|(place, one)| (*place, FindingRecord::from(*one)));
+        let recorded: std::collections::BTreeMap<_, _> = records.take_while(fits).collect();
+        GuardrailRecord {
+            rule_set: Guardrails::rule_set().into(),
+            policy,
+            own_rules,
+            eligible: self.is_eligible(),
+            findings: recorded.into_values().collect(),
+            findings_total: findings.len() as u64,
+        }
+    }
+}
+
+impl From<RuleSet> for RuleSetRecord {
+    fn from(rules: RuleSet) -> Self {
+        Self { id: rules.id.to_owned(), version: rules.version.to_owned(), digest: rules.digest }
+    }
+}
+
+#[cfg(test)]
+mod tests;

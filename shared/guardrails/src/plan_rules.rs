@@ -1,0 +1,205 @@
+//! The rules for actions, numbers of changes, and facts about the whole plan.
+
+use std::borrow::Cow;
+
+use plangate_base::pattern::Pattern;
+use plangate_plan::actions::Actions;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::drift;
+use plangate_plan::projection::count;
+
+use crate::finding::{Finding, Reason};
+use crate::policy::{MaxChanges, Policy, Protect, ProtectedFrom};
+
+/// Resource types that run a program when they are read, opened or created. The backend of a remote state can run one
+/// too. These names are part of the digest of the rule set.
+pub(super) const PROGRAM_TYPES: [&str; 6] =
+    ["external", "terraform_remote_state", "shell_script", "local_command", "local_exec", "aws_lambda_invocation"];
+
+/// Adds the findings of these rules.
+pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+    if document.errored() {
+        findings.push(Finding::plan(Reason::PlanErrored));
+    }
+    check_options(document, findings);
+    if destroys_everything(document) {
+        findings.push(Finding::plan(Reason::DestroyRequested));
+    }
+    check_rows(document, policy, findings);
+    check_counts(document, &policy.max_changes, findings);
+    check_facts(document, policy, findings);
+    if policy.deny_output_changes {
+        let changed = document.planned().outputs.iter().filter(|output| !output.actions.is_no_op());
+        findings.extend(changed.map(|output| Finding::at(Reason::OutputChanged, output.name.as_ref())));
+    }
+    let unknown = document.planned().outputs.iter().filter(|output| matches!(output.actions, Actions::Unknown(_)));
+    findings.extend(unknown.map(|output| Finding::at(Reason::UnknownAction, output.name.as_ref())));
+}
+
+/// What a proposal asks for, besides its configuration, always needs a person.
+fn check_options(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
+    let Some(options) = document.options() else { return };
+    if options.destroy {
+        findings.push(Finding::plan(Reason::DestroyRequested));
+    }
+    if options.refresh_only {
+        findings.push(Finding::plan(Reason::RefreshOnly));
+    }
+    findings.extend(options.replace.iter().map(|address| Finding::at(Reason::ReplacementRequested, address)));
+}
+
+/// Whether no resource of the state is left, whatever the plan creates instead. An excerpt of a plan, which has no state, cannot tell.
+fn destroys_everything(document: &PlanDocument<'_>) -> bool {
+    let actions = document.planned().rows.iter().map(|row| &row.actions);
+    let mut existing = actions.filter(|actions| **actions != Actions::Create && !actions.only_reads()).peekable();
+    document.facts().has_state && existing.peek().is_some() && existing.all(|actions| *actions == Actions::Delete)
+}
+
+fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+    let is_shown = has_changes(document);
+    for (row, facts) in document.planned().rows.iter().zip(&document.facts().rows) {
+        let actions = &row.actions;
+        let address = row.address.as_ref();
+        let details = row.details.as_deref();
+        let previous = details.and_then(|details| details.previous.as_deref());
+        let is_key = |key: &&str| key.bytes().all(|byte| byte.is_ascii_hexdigit());
+        let deposed = details.and_then(|details| details.deposed.as_deref());
+        let label = deposed.map(|key| format!("deposed object {}", Some(key).filter(is_key).unwrap_or("?")));
+        let relocated = row.is_relocated();
+        if relocated && (policy.deny_moves_and_imports || !is_shown) {
+            let from = match previous.filter(|old| is_address(old)) {
+                Some(old) => format!("moved from {old}"),
+                None => if details.is_some_and(|details| details.moved) { "moved" } else { "imported" }.to_owned(),
+            };
+            findings.push(Finding { path: Some(from), ..Finding::at(Reason::MovedOrImported, address) });
+        }
+        let mut add = |reason| findings.push(Finding { path: label.clone(), ..Finding::at(reason, address) });
+        if matches!(actions, Actions::Unknown(_)) {
+            add(Reason::UnknownAction);
+        }
+        if facts.not_understood {
+            add(Reason::GuardrailError);
+        }
+        if actions.is_no_op() && !relocated {
+            continue;
+        }
+        let covered = |rule: &&Protect| {
+            rule.covers(&row.kind, address) || previous.is_some_and(|old| rule.covers(&row.kind, old))
+        };
+        for rule in policy.protect.iter().filter(covered) {
+            if let Some(reason) = protection_reason(&rule.on, actions) {
+                add(reason);
+            }
+        }
+        if !is_allowed(policy.allowed_types.as_deref(), Some(&row.kind)) {
+            add(Reason::TypeNotAllowed);
+        }
+        if !is_allowed(policy.allowed_providers.as_deref(), facts.provider.as_deref()) {
+            add(Reason::ProviderNotAllowed);
+        }
+        if policy.deny_program_execution && PROGRAM_TYPES.contains(&row.kind.as_ref()) {
+            add(Reason::ProgramExecution);
+        }
+    }
+}
+
+/// Whether the plan changes a resource or an output. If an apply only does something else, such as a move or an action of a
+/// provider, a person decides whatever the policy allows.
+fn has_changes(document: &PlanDocument<'_>) -> bool {
+    let planned = document.planned();
+    planned.rows.iter().any(|row| !row.actions.is_no_op())
+        || planned.outputs.iter().any(|output| !output.actions.is_no_op())
+}
+
+/// Whether a text is an address, such as `module.a["x"].b.c`. A finding has nothing else of a plan document, because it could be
+/// a value.
+fn is_address(text: &str) -> bool {
+    let (mut in_key, mut dots) = (false, 0);
+    let fits = text.chars().all(|character| {
+        match character {
+            '[' => in_key = true,
+            ']' => in_key = false,
+            '.' if !in_key => dots += 1,
+            _ => return in_key || character.is_alphanumeric() || matches!(character, '_' | '-'),
+        }
+        true
+    });
+    fits && dots > 0
+}
+
+/// The reason if `on` forbids the action set. The reason names the planned change, not the protection that matched.
+fn protection_reason(on: &[ProtectedFrom], actions: &Actions) -> Option<Reason> {
+    let any = on.contains(&ProtectedFrom::Any);
+    let guarded = |from: ProtectedFrom| any || on.contains(&from);
+    if actions.replaces() {
+        let destroyed = actions.destroys() && guarded(ProtectedFrom::Delete);
+        let forgotten = actions.forgets() && guarded(ProtectedFrom::Forget);
+        return (destroyed || forgotten || guarded(ProtectedFrom::Replace)).then_some(Reason::ProtectedReplaced);
+    }
+    if actions.destroys() {
+        return guarded(ProtectedFrom::Delete).then_some(Reason::ProtectedDeleted);
+    }
+    if actions.forgets() {
+        return guarded(ProtectedFrom::Forget).then_some(Reason::ProtectedForgotten);
+    }
+    any.then_some(Reason::ProtectedChanged)
+}
+
+/// Whether `name` matches one of the patterns. Without a list every name is allowed.
+fn is_allowed(patterns: Option<&[Pattern]>, name: Option<&str>) -> bool {
+    patterns.is_none_or(|patterns| name.is_some_and(|name| patterns.iter().any(|pattern| pattern.matches(name))))
+}
+
+fn check_counts(document: &PlanDocument<'_>, max: &MaxChanges, findings: &mut Vec<Finding>) {
+    let actions = || document.planned().rows.iter().map(|row| &row.actions);
+    // An ephemeral object is opened in each plan, and is no object of the infrastructure.
+    let changes = || actions().filter(|actions| !matches!(actions, Actions::NoOp | Actions::Open));
+    let counts = count(changes());
+    let total = changes().count() as u64;
+    let limits = [
+        (max.total, total),
+        (max.create, counts.create),
+        (max.update, counts.update),
+        (max.delete, counts.delete),
+        (max.replace, counts.replace),
+    ];
+    if limits.iter().any(|(max, count)| max.is_some_and(|max| *count > max)) {
+        findings.push(Finding::plan(Reason::ChangeCountExceeded));
+    }
+}
+
+fn check_facts(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+    let (facts, additions) = (document.facts(), document.additions());
+    if let Some(section) = facts.not_understood {
+        findings.push(Finding { path: Some(section.to_owned()), ..Finding::plan(Reason::GuardrailError) });
+    }
+    if additions.is_incomplete() {
+        findings.push(Finding::plan(Reason::PlanIncomplete));
+    }
+    findings.extend(facts.failed_checks.iter().map(|name| Finding::at(Reason::CheckFailed, name.as_ref())));
+    if policy.deny_drift {
+        findings
+            .extend(drift::of(document).iter().map(|one| Finding::at(Reason::DriftPresent, one.row.address.as_ref())));
+    }
+    if policy.deny_program_execution {
+        findings.extend(facts.provisioners.iter().map(|(address, _)| Finding::at(Reason::ProgramExecution, address)));
+        let is_replaced = |block: &String| facts.setup.as_ref().is_some_and(|all| all.replaced_states.contains(block));
+        let sources =
+            PROGRAM_TYPES.iter().filter_map(|kind| facts.sources.get(*kind)?.iter().find(|block| !is_replaced(block)));
+        findings.extend(sources.map(|address| Finding::at(Reason::ProgramExecution, address)));
+        let owned = |text: &Option<Cow<'_, str>>| text.as_deref().map(str::to_owned);
+        findings.extend(facts.programs.iter().map(|[address, path]| Finding {
+            reason: Reason::ProgramExecution,
+            address: owned(address),
+            path: owned(path),
+        }));
+    }
+    if policy.deny_program_execution || !has_changes(document) {
+        findings.extend(additions.invocations.iter().map(|invocation| Finding {
+            address: invocation.address.as_deref().map(str::to_owned),
+            ..Finding::plan(Reason::ProgramExecution)
+        }));
+    }
+    let foreign = facts.providers.iter().filter(|name| !is_allowed(policy.allowed_providers.as_deref(), Some(name)));
+    findings.extend(foreign.map(|name| Finding::at(Reason::ProviderNotAllowed, name.as_ref())));
+}

@@ -1,0 +1,96 @@
+//! Both sides of a change as whole values, with placeholders for what is unknown or hidden.
+//!
+//! A placeholder is a text that begins with a zero byte. A real text of this form counts as unseen too, which fails closed.
+
+use std::collections::BTreeMap;
+
+use plangate_base::pattern::Pattern;
+use plangate_plan::actions::Actions;
+use plangate_plan::mask::Mask;
+use plangate_plan::path::{self, PathStep};
+use plangate_plan::projection::{Attribute, ResourceChange, Shown};
+use plangate_plan::value::Value;
+
+/// The placeholder of an unknown value.
+pub(super) static UNKNOWN: Value<'static> = Value::String(std::borrow::Cow::Borrowed("\0"));
+
+/// Placeholders with the same `identity` are equal.
+fn hidden(identity: &str) -> Value<'static> {
+    Value::String(format!("\0={identity}").into())
+}
+
+/// Whether a value is a placeholder.
+pub(super) fn is_unseen(value: &Value<'_>) -> bool {
+    value.text().is_some_and(|text| text.starts_with('\0'))
+}
+
+/// Whether a value contains a placeholder.
+pub(super) fn has_unseen(value: &Value<'_>) -> bool {
+    value.leaves().into_iter().any(is_unseen)
+}
+
+/// A resource before and after its change, as a projection shows it. A side that does not exist is empty.
+pub(super) fn of_projection<'a>(resource: &ResourceChange<'_, Value<'a>>) -> [Value<'a>; 2] {
+    [false, true].map(|is_after| {
+        let side = |one: &Attribute<Value<'a>>| {
+            Some(match if is_after { one.after.as_ref()? } else { one.before.as_ref()? } {
+                Shown::Known(value) => value.clone(),
+                Shown::Unknown => UNKNOWN.clone(),
+                Shown::Sensitive => hidden(if is_after && !one.stays() { "new" } else { "old" }),
+            })
+        };
+        let parts = resource.attributes.iter().filter_map(|one| Some((one.path.as_str(), side(one)?)));
+        path::join(parts).unwrap_or_else(|| UNKNOWN.clone())
+    })
+}
+
+/// The masks of one side of a plan document's value, and the paths that the policy withholds.
+#[derive(Clone, Copy)]
+pub(super) struct Masks<'m, 'd> {
+    pub(super) sensitive: &'m Mask<'d>,
+    pub(super) unknown: &'m Mask<'d>,
+    pub(super) withheld: &'m [&'m Pattern],
+}
+
+impl<'d> Masks<'_, 'd> {
+    /// `value` with placeholders. Hidden blocks keep their shape, so that rules can tell which setting changes.
+    pub(super) fn applied(self, value: &Value<'d>, path: &str) -> Value<'d> {
+        if self.unknown.makes_unknown(Some(value)) {
+            return UNKNOWN.clone();
+        }
+        let is_hidden = self.sensitive.hides(Some(value)) || self.withheld.iter().any(|one| one.matches(path));
+        if !is_hidden && self.sensitive.is_clear() && self.unknown.is_clear() && self.withheld.is_empty() {
+            return value.clone();
+        }
+        let part = |step: PathStep<'_>, value: &Value<'d>| {
+            let [sensitive, unknown] = [self.sensitive, self.unknown].map(|mask| match step {
+                PathStep::Key(key) => mask.field(key),
+                PathStep::Position(at) => mask.element(at),
+            });
+            let mut path = path.to_owned();
+            path::push(&mut path, step);
+            Self { sensitive: if is_hidden { &Mask::Whole } else { sensitive }, unknown, ..self }.applied(value, &path)
+        };
+        match value {
+            Value::Array(items) => {
+                Value::Array(items.iter().enumerate().map(|(at, item)| part(PathStep::Position(at), item)).collect())
+            }
+            Value::Object(fields) => {
+                let unknown = self.unknown.keys().iter().map(|(key, _)| (key, &Value::Null));
+                let all: BTreeMap<_, _> = unknown.chain(fields.iter().map(|(key, field)| (key, field))).collect();
+                Value::Object(all.into_iter().map(|(key, one)| (key.clone(), part(PathStep::Key(key), one))).collect())
+            }
+            _ if is_hidden && !value.is_empty() => hidden(&value.to_json()),
+            _ => value.clone(),
+        }
+    }
+}
+
+/// The change of one resource, with placeholders.
+#[derive(Clone, Copy)]
+pub(super) struct Change<'v> {
+    pub(super) kind: &'v str,
+    pub(super) actions: &'v Actions,
+    pub(super) before: &'v Value<'v>,
+    pub(super) after: &'v Value<'v>,
+}

@@ -1,0 +1,119 @@
+//! The test cases of a policy, as a person writes them: small changes, and what the guardrails must find in them.
+
+use std::collections::BTreeMap;
+
+use plangate_plan::projection::type_of_address;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// A test case.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TestCase {
+    /// What the case shows.
+    pub name: String,
+    /// The changes of the plan.
+    pub changes: Vec<TestChange>,
+    /// The reasons of all findings, each once. An empty list means that the plan is eligible. `REASON:PATH` also names the path of the
+    /// finding: for a custom rule, its id.
+    pub findings: Vec<String>,
+}
+
+/// The change of one resource.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "policy.v1.change")]
+pub struct TestChange {
+    /// The address. It contains the type.
+    pub address: String,
+    /// What happens to the resource. By default, this follows from the attributes: without `before` the resource is created,
+    /// without `after` it is deleted, otherwise it is updated.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub action: Option<TestAction>,
+    /// The full name of the provider. By default, HashiCorp's provider with the first word of the type.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub provider: Option<String>,
+    /// The attributes before the change.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub before: Option<BTreeMap<String, Value>>,
+    /// The attributes after the change.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub after: Option<BTreeMap<String, Value>>,
+    /// The attributes whose values are not known before the apply.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub unknown: Vec<String>,
+}
+
+/// What happens to a resource.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum TestAction {
+    /// It is created.
+    Create,
+    /// It is changed in place.
+    Update,
+    /// It is destroyed.
+    Delete,
+    /// It is destroyed and created again.
+    Replace,
+    /// It leaves the state and continues to exist.
+    Forget,
+}
+
+impl TestCase {
+    /// The plan document of the changes.
+    ///
+    /// # Errors
+    /// A change is incomplete. The text names what is wrong.
+    pub fn plan_document(&self) -> Result<Vec<u8>, String> {
+        let changes = self.changes.iter().map(TestChange::resource_change).collect::<Result<Vec<_>, _>>()?;
+        Ok(json!({ "format_version": "1.2", "resource_changes": changes }).to_string().into_bytes())
+    }
+}
+
+impl TestChange {
+    fn resource_change(&self) -> Result<Value, String> {
+        let Self { address, .. } = self;
+        let kind = type_of_address(address).ok_or_else(|| format!("`{address}` is not the address of a resource"))?;
+        let action = match (self.action, &self.before, &self.after) {
+            (Some(action), ..) => action,
+            (None, None, Some(_)) => TestAction::Create,
+            (None, Some(_), None) => TestAction::Delete,
+            (None, Some(_), Some(_)) => TestAction::Update,
+            (None, None, None) => return Err(format!("`{address}` needs `before`, `after` or `action`")),
+        };
+        let (actions, is_there, remains): (&[&str], bool, bool) = match action {
+            TestAction::Create => (&["create"], false, true),
+            TestAction::Update => (&["update"], true, true),
+            TestAction::Delete => (&["delete"], true, false),
+            TestAction::Replace => (&["delete", "create"], true, true),
+            TestAction::Forget => (&["forget"], true, false),
+        };
+        if !is_there && self.before.is_some() || !remains && self.after.is_some() {
+            let side = if remains { "before" } else { "after" };
+            return Err(format!("`{address}` has no attributes {side} its `action`: leave out `{side}`"));
+        }
+        let side =
+            |exists: bool, given: &Option<BTreeMap<String, Value>>| exists.then(|| given.clone().unwrap_or_default());
+        let unknown: BTreeMap<&str, bool> = self.unknown.iter().map(|name| (name.as_str(), true)).collect();
+        Ok(json!({
+            "address": address,
+            "type": kind,
+            "provider_name": self.provider.clone().unwrap_or_else(|| default_provider(kind)),
+            "change": {
+                "actions": actions,
+                "before": side(is_there, &self.before),
+                "after": side(remains, &self.after),
+                "after_unknown": unknown,
+            },
+        }))
+    }
+}
+
+fn default_provider(kind: &str) -> String {
+    match kind.split('_').next().unwrap_or(kind) {
+        "terraform" => "terraform.io/builtin/terraform".to_owned(),
+        name => format!("registry.opentofu.org/hashicorp/{name}"),
+    }
+}

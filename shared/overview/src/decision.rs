@@ -1,0 +1,345 @@
+//! What a person needs to know for a decision, besides the single changes.
+
+use std::collections::BTreeSet;
+
+use plangate_base::display::inert;
+use plangate_base::purpose::{Message, Purpose};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_guardrails::apply_hours::HoursStatus;
+use plangate_guardrails::{Reason, providers};
+use plangate_plan::provider_target::Setting;
+use plangate_records::protocol::approvers::ApproversSummary;
+use plangate_records::run::Run;
+use plangate_records::run::approvers::in_words;
+use plangate_records::run::lifecycle::Status;
+
+use crate::findings::Explained;
+use crate::group::split;
+use crate::members::some;
+use crate::model::{Effect, Member, Overview};
+
+/// How many of the people who can sign are named, and how many accounts.
+const NAMED: usize = 10;
+
+/// How much a fact matters for the decision.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Weight {
+    /// It tells what the decision is about.
+    Plain,
+    /// It is a reason to look closely.
+    Notice,
+    /// Something is lost or fails.
+    Danger,
+}
+
+/// One fact: a label and a text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Fact {
+    /// The label.
+    pub label: &'static str,
+    /// The text.
+    pub text: String,
+    /// How much it matters.
+    pub weight: Weight,
+    /// A time behind the text. Each surface writes it in its own way.
+    pub at: Option<Timestamp>,
+    /// Whether the text is a web address.
+    pub is_link: bool,
+}
+
+impl Fact {
+    /// A fact that is only a text.
+    pub fn new(label: &'static str, text: impl Into<String>, weight: Weight) -> Self {
+        Self { label, text: text.into(), weight, at: None, is_link: false }
+    }
+}
+
+/// What the workspace of a run waits for at the moment. The record of the run does not have it.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Waiting {
+    /// The hours of applies, if the policy limits them.
+    pub hours: Option<HoursStatus>,
+    /// The number of queued runs, if it is known.
+    pub queued: Option<u64>,
+    /// Whether a freeze is known to stand.
+    pub frozen: bool,
+}
+
+/// The facts of a decision about `run`, in the order in which people need them: what is lost or dangerous, what else changes,
+/// where, who and why, and what a decision means. Each surface adds the name of the workspace, and whether it shows everything.
+#[must_use]
+pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], waiting: Waiting) -> Vec<Fact> {
+    let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
+    let mut facts = Vec::from_iter(run.urgent().map(urgent));
+    facts.extend(dangers(run, overview, findings));
+    facts.extend(provenance(run));
+    if let Some(overview) = overview {
+        facts.extend(overview.common_updates().into_iter().map(|text| Fact::new("changes", text, Weight::Plain)));
+        facts.extend(overview.common_creations().map(|text| Fact::new("creates", text, Weight::Plain)));
+        let others = overview.tally_of(&[Effect::Unknown, Effect::Relocate, Effect::Read]);
+        facts.extend((!others.is_empty()).then(|| Fact::new("also", others, Weight::Plain)));
+    }
+    facts.extend(accounts(run));
+    facts.extend(layers(run));
+    facts.extend(new_versions(run));
+    facts
+        .extend(run.engine_warnings.as_ref().map(|all| Fact::new("warnings", inert(&all.to_string()), Weight::Notice)));
+    facts.extend(people(run));
+    facts.extend(consequences(run, waiting));
+    facts
+}
+
+/// What is lost, and what the rules have found.
+fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    let mut findings: Vec<&Explained> = findings.iter().collect();
+    for (effect, label, reason) in [
+        (Effect::Destroy, "destroys", Reason::ProtectedDeleted),
+        (Effect::Replace, "replaces", Reason::ProtectedReplaced),
+        (Effect::Forget, "forgets", Reason::ProtectedForgotten),
+    ] {
+        let found = || run.findings().iter().filter(|one| one.reason == reason.code());
+        // A finding with a path is about a leftover object, and has to say so.
+        let addresses: BTreeSet<String> =
+            found().filter(|one| one.path.is_none()).filter_map(|one| one.address.as_deref().map(inert)).collect();
+        let lost = overview.into_iter().flat_map(Overview::losses).filter(|(of, _)| *of == effect);
+        let (protected, others): (Vec<Member>, Vec<Member>) =
+            lost.map(|(_, member)| member.clone()).partition(|member| addresses.contains(&member.address));
+        for (members, remark) in [(&protected, " (although protected)"), (&others, "")] {
+            facts.extend((!members.is_empty()).then(|| Fact::new(label, some(members) + remark, Weight::Danger)));
+        }
+        if protected.len() == addresses.len() && addresses.len() == found().count() {
+            // The finding would repeat these addresses.
+            findings.retain(|one| one.reason != reason.code());
+        }
+    }
+    let is_understood = overview.is_some_and(|all| all.groups.iter().all(|group| group.effect != Effect::Unknown));
+    if facts.is_empty() && is_understood && run.status == Status::AwaitingApproval {
+        facts.push(Fact::new("destroys", "nothing", Weight::Plain));
+    }
+    if let Some(lock) = run.held_state_lock() {
+        let text = format!("by {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
+        facts.push(Fact::new("state locked", text, Weight::Danger));
+    }
+    if let Some(change) = run.external_change() {
+        let text = format!("changed outside plangate since {} recorded it", change.before.run);
+        facts.push(Fact::new("state", text, Weight::Notice));
+    }
+    // The size of a change matters less than what it does.
+    findings.sort_by_key(|one| {
+        matches!(Reason::of_code(&one.reason), Some(Reason::ChangeCountExceeded | Reason::ProjectionOverBudget))
+    });
+    facts.extend(findings.iter().map(|one| Fact::new("finding", one.and_setting(&one.brief), Weight::Notice)));
+    let more = run.unrecorded_findings();
+    facts.extend((more > 0).then(|| Fact::new("finding", format!("and {more} more findings"), Weight::Notice)));
+    facts.extend(why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain)));
+    facts
+}
+
+/// What the run repeats, and whether it is what people have reviewed.
+fn provenance(run: &Run) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    if let Some(first) = run.repeats() {
+        let (end, weight) = match (&first.rejected_by, first.status) {
+            (Some(by), Status::Rejected) => (format!("rejected by {by}"), Weight::Danger),
+            (Some(by), status) => (format!("{status}, and rejected by {by} before"), Weight::Danger),
+            (None, status) => (status.to_string(), Weight::Notice),
+        };
+        let aim = if run.undoes_drift() { "; this run undoes drift" } else { "" };
+        facts.push(Fact::new("repeats", format!("{}: {end}{aim}", first.run), weight));
+    }
+    let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
+    if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
+        let place = format!("#{} into {}", source.id.number, inert(&source.branch));
+        let (text, weight) = match &source.difference {
+            None => (format!("{place} has no plan to compare this one with"), Weight::Notice),
+            Some(difference) if difference.total == 0 => (format!("the same plan as in {place}"), Weight::Plain),
+            Some(difference) => {
+                let more = difference.total.saturating_sub(difference.named.len() as u64);
+                let more = if more > 0 { format!(", and {more} more") } else { String::new() };
+                (
+                    format!("another plan than in {place}: it {}{more}", inert(&difference.named.join(", "))),
+                    Weight::Danger,
+                )
+            }
+        };
+        facts.push(Fact::new("reviewed", text, weight));
+    } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() {
+        facts.push(Fact::new(
+            "reviewed",
+            "this run bypasses pull requests, with their reviews and checks",
+            Weight::Notice,
+        ));
+    }
+    facts
+}
+
+/// Who wants the change and why, and who approves it.
+fn people(run: &Run) -> Vec<Fact> {
+    let weight = if run.proposer.unknown_person { Weight::Notice } else { Weight::Plain };
+    let mut facts = vec![Fact::new("proposed by", run.proposer.to_string(), weight)];
+    if let Some(purpose) = &run.purpose {
+        facts.extend(purpose.message.as_ref().map(|message| Fact::new("why", inert(message.subject()), Weight::Plain)));
+        facts.extend(source(purpose, run.proposer.person.as_str()).map(|text| Fact::new("from", text, Weight::Plain)));
+        if let Some(request) = &purpose.pull_request {
+            facts.push(Fact { is_link: true, ..Fact::new("pull request", inert(request.as_str()), Weight::Plain) });
+        }
+    }
+    if let Some(missing) = run.missing_approvals().filter(|missing| !missing.is_empty()) {
+        facts.push(Fact::new("must approve", in_words(&missing), Weight::Notice));
+    }
+    if let Some(approvers) = run.approvers().filter(|_| run.status == Status::AwaitingApproval) {
+        facts.push(Fact::new("can sign", signers(approvers), Weight::Plain));
+    }
+    let agreed: Vec<String> = run.agreed().map(inert).collect();
+    facts.extend((!agreed.is_empty()).then(|| Fact::new("approved by", agreed.join(", "), Weight::Plain)));
+    facts
+}
+
+/// What waits for the decision, how long is left, and what a yes does.
+fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
+    let hours = |(text, at): (&str, Timestamp)| Fact { at: Some(at), ..Fact::new("apply hours", text, Weight::Notice) };
+    let expires_at = match (run.status, &run.plan, waiting.hours) {
+        (Status::AwaitingApproval, Some(plan), _) => plan.expires_at,
+        (Status::Approved, _, Some(HoursStatus::Closed { until })) => {
+            return vec![hours(("is not applied before", until))];
+        }
+        _ => return Vec::new(),
+    };
+    let (queue, weight) = match waiting.queued {
+        None => ("a later run has to wait".to_owned(), Weight::Plain),
+        Some(0) => ("no run waits".to_owned(), Weight::Plain),
+        Some(1) => ("1 run waits for it".to_owned(), Weight::Notice),
+        Some(count) => (format!("{count} runs wait for it"), Weight::Notice),
+    };
+    let approval = if waiting.frozen {
+        Fact::new("approval", "is refused while the workspace is frozen", Weight::Danger)
+    } else {
+        Fact::new("approval", format!("applies exactly this plan, {}", waiting.time_of_apply(run)), Weight::Plain)
+    };
+    let lock = Fact::new("lock", format!("held by this run; {queue}"), weight);
+    let expires = Fact { at: Some(expires_at), ..Fact::new("expires", "", Weight::Plain) };
+    [lock, expires, approval]
+        .into_iter()
+        .chain(waiting.hours.and_then(|now| now.sentence(expires_at)).map(hours))
+        .collect()
+}
+
+impl Waiting {
+    /// When `run` is applied after a yes: `at once`.
+    #[must_use]
+    pub fn time_of_apply(self, run: &Run) -> &'static str {
+        match (run.missing_approvals(), self.hours) {
+            (Some(_), _) => "as soon as nobody is missing",
+            (None, Some(HoursStatus::Closed { .. })) => "within the apply hours",
+            (None, _) => "at once",
+        }
+    }
+}
+
+/// The people who can sign approvals.
+fn signers(approvers: &ApproversSummary) -> String {
+    let people = approvers.people();
+    let more = people.len().saturating_sub(NAMED);
+    let mut names: Vec<String> = people.iter().take(NAMED).map(ToString::to_string).collect();
+    names.extend((more > 0).then(|| format!("{more} more people")));
+    format!("{}, each with an SSH key", names.join(", "))
+}
+
+/// The commit that the configuration comes from, without what the proposer and the pull request say already.
+fn source(purpose: &Purpose, proposer: &str) -> Option<String> {
+    let mut parts = Vec::new();
+    parts.extend(purpose.commit.as_ref().map(|commit| format!("commit {}", commit.short())));
+    let author = purpose.author.as_ref().filter(|author| author.as_str() != proposer);
+    parts.extend(author.map(|author| format!("by {}", inert(author.as_str()))));
+    // Behind the author, because they are the proposer's.
+    parts.extend((purpose.commit.is_some() && purpose.uncommitted).then(|| "with uncommitted changes".to_owned()));
+    parts.extend(purpose.branch.as_ref().map(|branch| format!("on {}", inert(branch.as_str()))));
+    let request = purpose.pull_request.as_ref().map_or("", |request| request.as_str());
+    let repository = purpose.repository.as_ref().filter(|name| !request.contains(&format!("://{}/", name.as_str())));
+    parts.extend(repository.map(|name| format!("of {}", inert(name.as_str()))));
+    (!parts.is_empty()).then(|| parts.join(" "))
+}
+
+/// The workspaces that the run comes after, and those whose outputs it has read.
+fn layers(run: &Run) -> Vec<Fact> {
+    let mut facts = Vec::from_iter(
+        (!run.after.is_empty())
+            .then(|| Fact::new("after", inert(&run.earlier_names()).replace('`', ""), Weight::Plain)),
+    );
+    let mut reads: Vec<_> = run.reads().iter().collect();
+    reads.sort_by_key(|read| !read.changed);
+    if let Some(first) = reads.first() {
+        let mut names: Vec<String> = reads.iter().take(NAMED).map(|read| inert(&read.to_string())).collect();
+        names.extend((reads.len() > NAMED).then(|| format!("{} more", reads.len() - NAMED)));
+        let weight = if first.changed { Weight::Notice } else { Weight::Plain };
+        facts.push(Fact::new("reads", format!("outputs of {}", names.join(", ")), weight));
+    }
+    facts
+}
+
+/// The provider versions that the last applied run did not have.
+fn new_versions(run: &Run) -> Option<Fact> {
+    let changes = run.provider_versions.iter().filter_map(|one| {
+        let name = ["registry.opentofu.org/", "registry.terraform.io/"]
+            .iter()
+            .find_map(|usual| one.provider.strip_prefix(usual));
+        Some(inert(&format!("{} {}", name.unwrap_or(&one.provider), one.change()?)))
+    });
+    let text = Vec::from_iter(changes).join("; ");
+    (!text.is_empty()).then(|| Fact::new("providers", text, Weight::Notice))
+}
+
+/// Where an apply acts: one fact for all providers with the same account, role and region, those with another role first.
+fn accounts(run: &Run) -> Vec<Fact> {
+    if run.providers.is_empty() {
+        // Older rules did not look at providers, and older formats of records cannot store them.
+        let by_older_rules = run
+            .guardrails
+            .as_ref()
+            .is_some_and(|one| one.rule_set.version.parse().is_ok_and(|version: u32| version < providers::SINCE));
+        let is_unjudged = run.findings().iter().any(|one| one.reason == Reason::GuardrailError.code());
+        let is_open = by_older_rules
+            || is_unjudged
+            || providers::recorded(run.findings()).iter().any(|one| one.reason != Reason::ProviderVersionUnlocked);
+        let doubt = if is_open { ", unless a provider assumes a role" } else { "" };
+        return Vec::from_iter(run.account().map(|id| Fact::new("account", format!("{id}{doubt}"), Weight::Plain)));
+    }
+    let mut places = split(run.providers.iter().collect(), |&target| target.place());
+    places.sort_by_key(|same| same.iter().all(|target| target.role == Setting::Workspace));
+    let facts = places.iter().filter_map(|same| {
+        let target = same.first()?;
+        let names: Vec<String> = same.iter().map(|target| inert(&target.provider)).collect();
+        let names = if places.len() > 1 { format!(" ({})", names.join(", ")) } else { String::new() };
+        let weight = if target.role == Setting::Workspace { Weight::Plain } else { Weight::Notice };
+        Some(Fact::new("account", format!("{target}{names}"), weight))
+    });
+    let more = places.len().saturating_sub(NAMED);
+    let rest = Fact::new("account", format!("and {more} more, which `plangate show --record` lists"), Weight::Notice);
+    facts.take(NAMED).chain((more > 0).then_some(rest)).collect()
+}
+
+/// Why a person has to decide although the guardrails found nothing.
+fn why_without_findings(run: &Run) -> Option<String> {
+    run.guardrails.as_ref().filter(|outcome| outcome.eligible)?;
+    if run.status != Status::AwaitingApproval {
+        return Some("none".to_owned());
+    }
+    if run.proposer.has_unknown_author() {
+        return Some("none. Somebody without a principal is behind this change, so people decide.".to_owned());
+    }
+    if run.approvers().is_some() {
+        return Some("none. This workspace requires signed approvals, so people decide.".to_owned());
+    }
+    let is_automatic = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
+    let asked = match run.review.as_ref().and_then(|review| review.cause) {
+        Some(cause) => cause.meaning().trim(),
+        None if !is_automatic => "This workspace asks a person for every change.",
+        None if run.urgent().is_some() => "This run is urgent, so people decide.",
+        None if run.is_rollback() => "This run is a rollback, so people decide.",
+        None if run.undoes_drift() => "This run undoes drift, so people decide.",
+        None => "No review was recorded, so people decide.",
+    };
+    Some(format!("none. {asked}"))
+}

@@ -1,0 +1,198 @@
+//! The parts of an overview. All text in them is [`inert`](plangate_base::display::inert).
+
+/// What an apply does to a resource. The order is that of the overview.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Effect {
+    /// It is destroyed.
+    Destroy,
+    /// It is destroyed and created again, in either order.
+    Replace,
+    /// It leaves the state and continues to exist.
+    Forget,
+    /// The plan has actions that are not known here.
+    Unknown,
+    /// It is changed in place.
+    Update,
+    /// It is created.
+    Create,
+    /// It is only moved or imported.
+    Relocate,
+    /// It is read or opened during the apply.
+    Read,
+}
+
+impl Effect {
+    /// All effects, in their order.
+    pub const ALL: [Self; 8] = [
+        Self::Destroy,
+        Self::Replace,
+        Self::Forget,
+        Self::Unknown,
+        Self::Update,
+        Self::Create,
+        Self::Relocate,
+        Self::Read,
+    ];
+
+    /// One word for people, who filter by it.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::Destroy => "destroy",
+            Self::Replace => "replace",
+            Self::Forget => "forget",
+            Self::Unknown => "unknown",
+            Self::Update => "update",
+            Self::Create => "create",
+            Self::Relocate => "move",
+            Self::Read => "read",
+        }
+    }
+
+    /// The mark that goes without saying: all values of a new resource are added, and all of a destroyed one removed.
+    #[must_use]
+    pub const fn usual_mark(self) -> Mark {
+        match self {
+            Self::Create | Self::Read => Mark::Add,
+            Self::Destroy | Self::Forget => Mark::Remove,
+            _ => Mark::None,
+        }
+    }
+
+    /// Whether an object is gone from the infrastructure or from the state after the apply.
+    #[must_use]
+    pub const fn loses_object(self) -> bool {
+        matches!(self, Self::Destroy | Self::Replace | Self::Forget)
+    }
+}
+
+/// What happens to a part of a resource.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Mark {
+    /// It stays, or it is not known whether it changes.
+    None,
+    /// It is added.
+    Add,
+    /// It is removed.
+    Remove,
+    /// It changes.
+    Change,
+}
+
+impl Mark {
+    /// The character before the part.
+    #[must_use]
+    pub const fn sign(self) -> char {
+        match self {
+            Self::None => ' ',
+            Self::Add => '+',
+            Self::Remove => '-',
+            Self::Change => '~',
+        }
+    }
+}
+
+/// One changed path.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct Line {
+    /// What happens.
+    pub mark: Mark,
+    /// The path, such as `ingress[0].cidr`, or the name of an output or a variable.
+    pub path: String,
+    /// The change of the value.
+    pub content: Content,
+    /// A remark behind the value.
+    pub remark: Option<&'static str>,
+}
+
+/// How a value, or the change of a value, is written.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub enum Content {
+    /// One value.
+    Value(String),
+    /// The value before and after the change.
+    Change(String, String),
+    /// A long value or text, by lines.
+    Rows(Vec<Row>),
+}
+
+/// A line of a long text.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub enum Row {
+    /// A line, which is added, removed, or the same before and after.
+    Text(Mark, String),
+    /// The number of equal lines that are left out here.
+    Equal(usize),
+}
+
+/// One or more resources with the same change.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Group {
+    /// What happens to each of them.
+    pub effect: Effect,
+    /// The marks before it, such as `-/+`.
+    pub mark: &'static str,
+    /// The resource type.
+    pub kind: String,
+    /// What happens, after the address: `will be created`.
+    pub phrase: String,
+    /// Why.
+    pub reason: Option<String>,
+    /// The resources, in the order of the plan. Never empty.
+    pub members: Vec<Member>,
+    /// The changes that all of them have.
+    pub lines: Vec<Line>,
+    /// The number of attributes without a line, because they do not change or have no value.
+    pub unchanged: usize,
+}
+
+/// A resource of a group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Member {
+    /// The address.
+    pub address: String,
+    /// Where it comes from, if it is moved or imported: `has moved from a.b`.
+    pub origin: Option<String>,
+    /// The attributes that identify the object, such as its id and its name, if they stay.
+    pub identity: Vec<Line>,
+    /// Changes that only this one has.
+    pub lines: Vec<Line>,
+}
+
+/// An action of a provider that the apply runs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Invocation {
+    /// The address, and the event that starts the action.
+    pub title: String,
+    /// Its configuration.
+    pub lines: Vec<Line>,
+}
+
+/// A change as people read it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Overview {
+    /// The number of changes: `Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.`
+    pub summary: String,
+    /// What a reader must know before the changes, one sentence or two each.
+    pub notes: Vec<String>,
+    /// Actions of providers.
+    pub invocations: Vec<Invocation>,
+    /// The resources.
+    pub groups: Vec<Group>,
+    /// The outputs.
+    pub outputs: Vec<Line>,
+    /// What was changed outside the configuration.
+    pub drift: Vec<Group>,
+    /// What the apply leaves to a later one.
+    pub deferred: Vec<String>,
+    /// The variables that got a value.
+    pub variables: Vec<Line>,
+}
+
+impl Overview {
+    /// The resources that an apply destroys, replaces or forgets, by effect.
+    pub fn losses(&self) -> impl Iterator<Item = (Effect, &Member)> {
+        let lost = self.groups.iter().filter(|group| group.effect.loses_object());
+        lost.flat_map(|group| group.members.iter().map(|member| (group.effect, member)))
+    }
+}

@@ -1,0 +1,55 @@
+//! What concerns the plan as a whole.
+
+use std::fmt::Write as _;
+
+use plangate_base::display::inert;
+use plangate_base::types::VariableSource;
+use plangate_plan::projection::{ActionInvocation, DeferredChange, PlanWide, Shown, VariableValue};
+use plangate_plan::value::Value;
+
+use crate::compare::shown;
+use crate::heading::because;
+use crate::model::{Invocation, Line, Mark};
+
+/// What a reader must know before the changes.
+pub(super) fn before(plan: &PlanWide<'_, Value<'_>>) -> Vec<String> {
+    let mut notes = Vec::new();
+    let mut add = |applies: bool, note: &str| notes.extend(applies.then(|| note.to_owned()));
+    add(plan.errored, "This plan failed. It contains only what was planned before the error.");
+    add(plan.incomplete || !plan.deferred.is_empty(), "This plan is incomplete. Another run is necessary afterwards.");
+    add(plan.options.destroy, "This run destroys everything in the workspace.");
+    add(plan.options.refresh_only, "This run changes only the state, so that it matches the infrastructure.");
+    if !plan.options.replace.is_empty() {
+        let addresses: Vec<String> = plan.options.replace.iter().map(|address| inert(address)).collect();
+        notes.push(format!("This run replaces on request: {}", addresses.join(", ")));
+    }
+    notes
+}
+
+/// An action of a provider.
+pub(super) fn invocation(invocation: &ActionInvocation<'_, Value<'_>>) -> Invocation {
+    let address = if invocation.address.is_empty() { "(without an address)" } else { &invocation.address };
+    let mut title = inert(address);
+    if let (Some(event), Some(resource)) = (&invocation.event, &invocation.resource) {
+        let _ = write!(title, " ({} of {})", inert(&event.replace('_', " ")), inert(resource));
+    }
+    let config = invocation.config.iter().filter_map(|one| Some((&one.path, one.after.as_ref()?)));
+    let lines = config.map(|(path, value)| Line::value(Mark::None, path, shown(value))).collect();
+    Invocation { title, lines }
+}
+
+/// A change that the apply leaves to a later one.
+pub(super) fn deferred(change: &DeferredChange<'_>) -> String {
+    let reason = change.reason.as_ref().map_or(String::new(), |reason| format!(", {}", because(reason, &[])));
+    format!("{}{reason}", inert(&change.address))
+}
+
+/// A variable with its value and the source of the value.
+pub(super) fn variable(variable: &VariableValue<'_, Value<'_>>) -> Line {
+    let value = match variable.value {
+        Shown::Sensitive if variable.source != VariableSource::Secret => "(not shown)".to_owned(),
+        _ => shown(&variable.value),
+    };
+    let line = Line::value(Mark::None, &variable.name, value);
+    Line { remark: Some(variable.source.as_str()), ..line }
+}

@@ -1,0 +1,200 @@
+//! The change of one resource.
+
+use std::collections::HashSet;
+
+use plangate_base::display::inert;
+use plangate_plan::display::inline;
+use plangate_plan::projection::{Attribute, ResourceChange, Shown};
+use plangate_plan::value::Value;
+
+use crate::compare::{self, MAY_CHANGE, ONLY_MOVES, UNKNOWN, borrow};
+use crate::heading::{action, because, origin};
+use crate::hidden;
+use crate::model::{Content, Effect, Line, Mark, Member};
+
+/// The attributes that identify an object to people.
+const IDENTIFYING: [&str; 4] = ["arn", "id", "name", "tags.Name"];
+
+/// What resources of one group have in common, besides their lines.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) struct Heading {
+    pub(super) effect: Effect,
+    pub(super) mark: &'static str,
+    pub(super) kind: String,
+    pub(super) phrase: String,
+    pub(super) reason: Option<String>,
+}
+
+/// A resource with its lines.
+#[derive(Debug, Clone)]
+pub(super) struct Resource {
+    pub(super) heading: Heading,
+    pub(super) member: Member,
+    pub(super) lines: Vec<Line>,
+    pub(super) unchanged: usize,
+}
+
+/// Adds the lines of attributes, and returns how many of them have none.
+type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
+
+/// A resource that the plan changes.
+pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
+    read(resource, by_element)
+}
+
+/// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.
+pub(super) fn drifted(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
+    read(resource, by_path)
+}
+
+fn read(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> Resource {
+    let details = &resource.details;
+    let (effect, mark, mut phrase) = action(&resource.actions);
+    if let Some(key) = &details.deposed {
+        // The address is that of the object in use, which stays.
+        phrase = format!("(leftover {} of an interrupted replacement, not the object in use) {phrase}", inert(key));
+    }
+    let (mut lines, unchanged) = lines(resource, comparison);
+    let mut identity = unchanged_identity(resource);
+    if matches!(effect, Effect::Destroy | Effect::Forget) {
+        let (names, others) = lines.into_iter().partition(|line| IDENTIFYING.contains(&line.path.as_str()));
+        identity.extend::<Vec<Line>>(names);
+        lines = others;
+    }
+    if effect == Effect::Create {
+        lines = with_unknown_together(lines);
+    }
+    let reason = details.reason.as_deref().map(|reason| because(reason, &details.replaced_by));
+    Resource {
+        heading: Heading { effect, mark, kind: inert(&resource.kind), phrase, reason },
+        member: Member { address: inert(&resource.address), origin: origin(details), identity, lines: Vec::new() },
+        lines,
+        unchanged,
+    }
+}
+
+/// The lines of a resource, and the number of attributes without a line.
+fn lines(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> (Vec<Line>, usize) {
+    if resource.actions.is_no_op() {
+        return (Vec::new(), 0);
+    }
+    let mut lines = Vec::new();
+    let unchanged = comparison(&resource.attributes, &mut lines);
+    drop_repeated_tags(&mut lines);
+    for line in &mut lines {
+        let caused = |cause: &String| line.path.strip_prefix(&inert(cause)).is_some_and(is_below);
+        let may_differ = line.mark != Mark::None || matches!(&line.content, Content::Value(text) if text == MAY_CHANGE);
+        if may_differ && resource.details.replaced_by.iter().any(caused) {
+            line.remark = Some(match line.remark {
+                Some(ONLY_MOVES) => "only its position changes, which causes the replacement",
+                _ => "causes the replacement",
+            });
+        }
+    }
+    (lines, unchanged)
+}
+
+/// Compares the parts of a split attribute as one value if its elements move, and everything else path by path.
+fn by_element(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
+    fn top<'a>(attribute: &'a Attribute<Value<'_>>) -> Option<&'a str> {
+        attribute.path.split(['.', '[']).next()
+    }
+    let mut unchanged = 0;
+    for parts in attributes.chunk_by(|one, next| top(one) == top(next)) {
+        // An outline belongs to its path, and a joined value would lose what can be read of it.
+        let has_text =
+            parts.iter().filter_map(|part| part.outline.as_ref()).any(|outline| outline.is_partly_readable());
+        let whole = if parts.len() > 1 && !has_text { compare::joined(parts) } else { None };
+        match whole.filter(|(before, after)| !compare::keeps_positions(before, after)) {
+            Some((before, after)) => compare::change("", &before, &after, lines),
+            None => unchanged += by_path(parts, lines),
+        }
+    }
+    unchanged
+}
+
+fn by_path(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
+    let mut unchanged = 0;
+    let mut attributes = attributes.iter().peekable();
+    while let Some(attribute) = attributes.next() {
+        let path = if attribute.path.is_empty() { "(the whole resource)" } else { &attribute.path };
+        let before = attribute.before.as_ref().map(borrow);
+        let after = attribute.after.as_ref().map(borrow);
+        let count = lines.len();
+        if before.is_none() && after == Some(Shown::Unknown) {
+            // The parts of the value before have paths of their own, because some of them are hidden.
+            let mut parts = 0;
+            while attributes.next_if(|part| is_former_part(part, &attribute.path)).is_some() {
+                parts += 1;
+            }
+            if parts > 0 {
+                let change = Content::Change("(partly sensitive)".to_owned(), UNKNOWN.to_owned());
+                lines.push(Line::new(Mark::Change, path, change));
+            }
+        }
+        if lines.len() == count {
+            match &attribute.outline {
+                Some(outline) => hidden::attribute(path, outline, lines),
+                None => compare::attribute(path, before, after, lines),
+            }
+        }
+        unchanged += usize::from(lines.len() == count);
+    }
+    unchanged
+}
+
+/// Leaves out the lines of `tags_all` that `tags` has, too. What remains comes from the provider's `default_tags`.
+fn drop_repeated_tags(lines: &mut Vec<Line>) {
+    if !lines.iter().any(|line| line.path.contains("tags_all")) {
+        return;
+    }
+    let tags: HashSet<Line> = lines.iter().filter(|line| line.path.contains("tags")).cloned().collect();
+    lines.retain(|line| {
+        let Some((owner, key)) = line.path.split_once("tags_all") else { return true };
+        // A map of the user's, such as the variables of a function, can have both keys.
+        let is_attribute = (owner.is_empty() || owner.ends_with("].")) && is_below(key);
+        !(is_attribute && tags.contains(&Line { path: format!("{owner}tags{key}"), ..line.clone() }))
+    });
+}
+
+/// Whether an attribute is a part of the value that `path` had before the change, and is gone.
+fn is_former_part(attribute: &Attribute<Value<'_>>, path: &str) -> bool {
+    let below = attribute.path.strip_prefix(path).is_some_and(|rest| !rest.is_empty() && is_below(rest));
+    below && attribute.after.is_none()
+}
+
+/// Whether `rest` continues a path, or is its end.
+fn is_below(rest: &str) -> bool {
+    rest.is_empty() || rest.starts_with(['.', '['])
+}
+
+/// The attributes that identify an object and stay as they are.
+fn unchanged_identity(resource: &ResourceChange<'_, Value<'_>>) -> Vec<Line> {
+    let mut lines = Vec::new();
+    for attribute in &resource.attributes {
+        let (before, after) = (attribute.before.as_ref().map(borrow), attribute.after.as_ref().map(borrow));
+        // An import has no value before.
+        let stays = before == after || (before.is_none() && resource.actions.is_no_op());
+        let Some(Shown::Known(value)) = after.filter(|_| stays) else { continue };
+        let named = match attribute.path.as_str() {
+            "tags" => value.field("Name").map(|name| ("tags.Name", name)),
+            path => IDENTIFYING.iter().find(|name| **name == path).map(|name| (*name, value)),
+        };
+        if let Some((name, value)) = named.filter(|(_, value)| **value != Value::Null) {
+            lines.push(Line::value(Mark::None, name, inline(value)));
+        }
+    }
+    lines
+}
+
+/// A new resource has many attributes that the provider sets. They take one line together.
+fn with_unknown_together(lines: Vec<Line>) -> Vec<Line> {
+    let is_unknown = |line: &Line| line.content == Content::Value(UNKNOWN.to_owned());
+    let (unknown, mut known): (Vec<Line>, Vec<Line>) = lines.into_iter().partition(is_unknown);
+    if !unknown.is_empty() {
+        let paths: Vec<String> = unknown.into_iter().map(|line| line.path).collect();
+        let content = Content::Value(UNKNOWN.to_owned());
+        known.push(Line { mark: Mark::Add, path: paths.join(", "), content, remark: None });
+    }
+    known
+}

@@ -1,0 +1,91 @@
+//! What the guardrails say about single changes. Each case that passes stands beside a similar one that must not.
+
+mod drift;
+mod grades;
+mod harm;
+mod no_new_access;
+mod unset;
+
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_overview::{Judged, explain};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, ProjectionView};
+use serde_json::{Value, json};
+
+const ACCOUNT: &str = "111122223333";
+
+/// An entry for `aws_KIND.x`. Its sides tell the action, and an attribute `"?"` is unknown.
+fn row(kind: &str, before: Value, mut after: Value) -> Value {
+    let action = match (&before, &after) {
+        (Value::Null, _) => "create",
+        (_, Value::Null) => "delete",
+        _ if before == after => "no-op",
+        _ => "update",
+    };
+    let mut unknown = json!({});
+    if let Some(fields) = after.as_object_mut() {
+        fields.iter().filter(|(_, value)| *value == "?").for_each(|(name, _)| unknown[name] = true.into());
+        fields.retain(|_, value| value != "?");
+    }
+    let change = json!({ "actions": [action], "before": before, "after": after, "after_unknown": unknown });
+    json!({ "address": format!("aws_{kind}.x"), "type": format!("aws_{kind}"), "change": change })
+}
+
+fn plan(rows: impl IntoIterator<Item = Value>) -> Value {
+    json!({ "format_version": "1.2", "resource_changes": Vec::from_iter(rows) })
+}
+
+fn iam(statements: Value) -> Value {
+    json!({ "Version": "2012-10-17", "Statement": statements }).to_string().into()
+}
+
+struct Judgement {
+    outcome: Outcome,
+    /// Reason, address and path.
+    findings: Vec<String>,
+    /// What people read.
+    texts: Vec<String>,
+    projection: Value,
+}
+
+fn judge(plan: &Value) -> Judgement {
+    judge_by(plan, json!({}), GuardContext::default())
+}
+
+fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement {
+    policy["schema"] = "plangate.policy.v1".into();
+    let policy = Policy::parse_untrusted(policy.to_string().as_bytes()).unwrap();
+    let text = plan.to_string();
+    let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+    let projection = Projection::of(&document, &policy.withhold().unwrap());
+    let context = GuardContext { account: Some(ACCOUNT.to_owned()), ..context };
+    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &context);
+    let view = ProjectionView::parse(projection.bytes()).unwrap();
+    let judged = Judged { change: Some(&view), account: Some(ACCOUNT), ..Judged::default() };
+    Judgement {
+        findings: outcome.findings().iter().map(ToString::to_string).collect(),
+        texts: explain(&outcome.record(policy.digest(), None).findings, &judged)
+            .into_iter()
+            .map(|one| one.text)
+            .collect(),
+        projection: serde_json::from_slice(projection.bytes()).unwrap(),
+        outcome,
+    }
+}
+
+/// The lines of a table without its comments, each split into its columns.
+fn table<const N: usize>(text: &str) -> impl Iterator<Item = [&str; N]> {
+    text.lines().filter(|line| !line.starts_with('#')).map(|line| Vec::from_iter(line.split(" | ")).try_into().unwrap())
+}
+
+/// JSON in which `{"iam": STATEMENTS}` stands for the text of a policy.
+fn parsed(text: &str) -> Value {
+    let mut value: Value = serde_json::from_str(text).unwrap_or_else(|error| panic!("{text}: {error}"));
+    for field in value.as_object_mut().into_iter().flat_map(|fields| fields.values_mut()) {
+        if let Some(statements) = field.get("iam") {
+            *field = iam(statements.clone());
+        }
+    }
+    value
+}

@@ -1,0 +1,46 @@
+//! Safeguards, services and monitoring.
+
+use plangate_base::record_format::RecordFormat;
+
+use super::*;
+
+fn harms(row: Value, mut policy: Value) -> Vec<String> {
+    (policy["protect"], policy["access_widening"]) = (json!([]), json!("allow"));
+    let texts = judge_by(&plan([row]), policy, GuardContext::default()).texts;
+    texts.iter().map(|text| text.split(", in ").next().unwrap().to_owned()).collect()
+}
+
+#[test]
+fn harm_is_named_unless_it_is_reversed_or_allowed() {
+    for line @ [kind, before, after, text] in table(include_str!("harm.txt")) {
+        let change = row(kind, parsed(before), parsed(after));
+        assert_eq!(harms(change.clone(), json!({})).concat(), text.trim_matches('-'), "{line:?}");
+        assert_eq!(harms(change, json!({ "deny_harm": false })).concat(), "", "{line:?}");
+        assert_eq!(harms(row(kind, parsed(after), parsed(before)), json!({})).concat(), "", "reversed {line:?}");
+    }
+}
+
+#[test]
+fn a_hidden_value_does_not_tell_its_direction() {
+    for (days, expected) in [(7, "May remove"), (21, "May remove"), (14, "")] {
+        let side = |days, port| json!({ "backup_retention_period": days, "port": port });
+        let mut change = row("db_instance", side(14, 1), side(days, 2));
+        let withheld = harms(change.clone(), json!({ "withhold": [{ "types": ["*"], "paths": ["backup*"] }] }));
+        for mask in ["before_sensitive", "after_sensitive"] {
+            change["change"][mask] = json!({ "backup_retention_period": true });
+        }
+        for texts in [withheld, harms(change, json!({}))] {
+            assert_eq!(texts.concat().trim_end_matches(" a safeguard by an unknown or hidden value"), expected);
+        }
+    }
+}
+
+#[test]
+fn records_and_policies_stay_readable_for_release_0_2() {
+    let plan = plan([row("kms_key", json!({ "is_enabled": true }), json!({ "is_enabled": false }))]);
+    let found =
+        |format| judge_by(&plan, json!({}), GuardContext { format: Some(format), ..GuardContext::default() }).findings;
+    assert_eq!(found(RecordFormat::V3), ["service-stopped aws_kms_key.x is_enabled"]);
+    assert_eq!(found(RecordFormat::V2), ["protected-resource-changed aws_kms_key.x is_enabled: service-stopped"]);
+    assert!(serde_json::to_value(Policy::default()).unwrap().get("deny_harm").is_none());
+}

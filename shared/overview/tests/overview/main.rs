@@ -1,0 +1,17 @@
+//! From a plan document to what people read: findings, masking and kinds of change, against oracles and real plans.
+
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::print_stdout,
+    reason = "a test fails in the shortest way"
+)]
+
+mod corpus;
+mod findings;
+mod kinds_of_change;
+mod masking;
+mod oracle;
+mod properties;

@@ -1,0 +1,332 @@
+//! The plan document, read into types that have no field for withheld data (`R23`, `R24`).
+//!
+//! The reader keeps four separate parts. [`PlannedChanges`] has the changes of resources and outputs, and [`Additions`]
+//! what else an apply does. A projection is made of these fields only. [`GuardFacts`] has what the guardrails need in
+//! addition, and contains no attribute value. [`Sources`] only tells what else to hide. The reader skips the rest.
+
+mod additions;
+mod configuration;
+mod details;
+mod facts;
+mod origin;
+mod providers;
+mod rows;
+mod sources;
+
+use std::fmt;
+
+use plangate_base::types::{PlanExit, PlanOptions};
+use serde::Serialize;
+
+use crate::actions::Actions;
+use crate::json::{JsonKind, ReadError, ReadResult, Reader};
+use crate::provider_target::account_of;
+use crate::setup::PlanSetup;
+
+pub(crate) use additions::{Additions, Invocation};
+pub(crate) use details::{Import, RowDetails};
+pub(crate) use facts::GuardFacts;
+pub use facts::PROGRAMS_SECTION;
+pub(crate) use origin::ReadOrigin;
+pub use origin::{ORIGIN_SECTION, PlanOrigin};
+pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
+pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
+use sources::{Sources, StoredObject};
+
+/// Why a plan document has no projection or no outcome. It contains the position and no part of the text, because the
+/// text may be a secret.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum DocumentError {
+    /// The bytes are not a plan document (V12).
+    #[error("the plan document cannot be read: {problem} at byte {offset}{}", in_path(.path))]
+    Unparseable {
+        /// What is wrong.
+        problem: &'static str,
+        /// Byte offset from the start of the document.
+        offset: usize,
+        /// The path to the error, made of keys that the plan format defines and of positions. Empty at the top level.
+        path: String,
+    },
+    /// The format version is missing, or is not 1.
+    #[error("the plan document's format version is not 1")]
+    FormatUnsupported,
+    /// The engine recorded in the document that planning failed.
+    #[error("the plan document says that planning failed")]
+    Errored,
+    /// The exit code of the engine and the document disagree on whether there are changes (`R14`).
+    #[error("the engine's exit code and its plan document disagree on whether there are changes")]
+    Inconsistent,
+}
+
+fn in_path(path: &str) -> String {
+    if path.is_empty() { String::new() } else { format!(", in `{path}`") }
+}
+
+impl DocumentError {
+    /// The stable code for records, findings and responses.
+    #[must_use]
+    pub const fn reason(&self) -> &'static str {
+        match self {
+            Self::Unparseable { .. } => "plan-unparseable",
+            Self::FormatUnsupported => "plan-format-unsupported",
+            Self::Errored => "plan-errored",
+            Self::Inconsistent => "plan-inconsistent",
+        }
+    }
+}
+
+impl From<Box<ReadError>> for DocumentError {
+    fn from(error: Box<ReadError>) -> Self {
+        if error.problem == UNSUPPORTED_FORMAT {
+            return Self::FormatUnsupported;
+        }
+        Self::Unparseable { problem: error.problem, offset: error.offset, path: error.path }
+    }
+}
+
+/// A program that an apply can start.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Program {
+    /// The block that names it: `removed.aws_instance.web`, `provider.kubernetes`.
+    pub address: String,
+    /// The attribute or the block inside of it: `exec`, `local-exec`.
+    pub path: String,
+}
+
+const UNSUPPORTED_FORMAT: &str = "a format version that is not supported";
+
+/// Whether a plan changes anything, as the document and the exit code of the engine agree.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PlanOutcome {
+    /// The run succeeds here, without guardrails, review or approval.
+    NoChanges,
+    /// The run continues: the changes need a decision.
+    Changes,
+}
+
+/// A plan document. It borrows from the bytes that it was read from.
+pub struct PlanDocument<'a> {
+    planned: PlannedChanges<'a>,
+    additions: Additions<'a>,
+    /// Absent if an older runner made the plan, or none.
+    origin: Option<ReadOrigin<'a>>,
+    facts: GuardFacts<'a>,
+    sources: Sources<'a>,
+    errored: bool,
+}
+
+impl<'a> PlanDocument<'a> {
+    /// Reads the engine's machine-readable plan (`show -json`), of format version 1.
+    ///
+    /// # Errors
+    /// [`DocumentError::Unparseable`] if the bytes are not exactly one JSON object of that shape in UTF-8. Examples: a
+    /// state document, a log line before the object, text after it, a duplicate key in an object that is read, a mask
+    /// with a value that is not a boolean.
+    /// [`DocumentError::FormatUnsupported`] if the format version is missing or is not 1.
+    pub fn parse_untrusted(bytes: &'a [u8]) -> Result<Self, DocumentError> {
+        let mut reader = Reader::new(bytes)?;
+        let mut has_format = false;
+        // States, provider schemas and plans all have a format version. Only a plan has one of these sections.
+        let mut is_plan = false;
+        let mut is_state = false;
+        let mut errored = false;
+        let mut planned = PlannedChanges::default();
+        let mut additions = Additions::default();
+        let mut origin = None;
+        let mut sources = Sources::default();
+        let mut facts = GuardFacts::default();
+        reader.object(|r, key| {
+            let name = key.as_ref();
+            is_plan |= matches!(name, "resource_changes" | "output_changes" | "planned_values" | "configuration");
+            is_state |= matches!(name, "values" | "lineage");
+            match name {
+                "format_version" => {
+                    check_format_version(r)?;
+                    has_format = true;
+                    Ok(())
+                }
+                "errored" => {
+                    errored = r.bool()?;
+                    Ok(())
+                }
+                "resource_changes" => planned.read_rows(r, &mut facts),
+                "output_changes" => planned.read_outputs(r),
+                "variables" => r.source_of(Reader::skip).map(|text| sources.variables = text),
+                "prior_state" => {
+                    facts.has_state = true;
+                    sources.read_state(r)
+                }
+                "configuration" => r
+                    .source_of(|r| facts.read_configuration(r, &mut sources.declared_variables))
+                    .map(|text| sources.configuration = text),
+                ORIGIN_SECTION => {
+                    origin = Some(ReadOrigin::read(r)?);
+                    Ok(())
+                }
+                other => match ADDITIONS.into_iter().find(|section| *section == other) {
+                    Some(section) => {
+                        if !additions.read_section(section, r)? {
+                            facts.set_not_understood(section);
+                        }
+                        Ok(())
+                    }
+                    None => facts.read_section(other, r),
+                },
+            }
+            .map_err(|error| if is_section(name) { error.within(name) } else { error })
+        })?;
+        reader.end()?;
+        let not_a_plan = |problem| Err(DocumentError::Unparseable { problem, offset: 0, path: String::new() });
+        if is_state {
+            return not_a_plan("a state and not a plan");
+        }
+        if !has_format {
+            return Err(DocumentError::FormatUnsupported);
+        }
+        if !is_plan {
+            return not_a_plan("a JSON document that is not a plan");
+        }
+        Ok(Self { planned, additions, origin, facts, sources, errored })
+    }
+
+    /// The fields that a projection is made of.
+    pub const fn planned(&self) -> &PlannedChanges<'a> {
+        &self.planned
+    }
+
+    /// What else the apply does.
+    pub const fn additions(&self) -> &Additions<'a> {
+        &self.additions
+    }
+
+    /// How the runner made the plan, if it recorded that.
+    pub(crate) const fn origin(&self) -> Option<&ReadOrigin<'a>> {
+        self.origin.as_ref()
+    }
+
+    /// Where secrets come from.
+    pub const fn sources(&self) -> &Sources<'a> {
+        &self.sources
+    }
+
+    /// The ARNs under which the plan was made, as far as the configuration has asked for them.
+    pub fn callers(&self) -> Vec<String> {
+        const SOURCE: &str = "aws_caller_identity";
+        let objects = self.facts.sources.contains_key(SOURCE).then(|| self.sources.objects(|kind, _| kind == SOURCE));
+        objects.iter().flatten().filter_map(StoredObject::arn).collect()
+    }
+
+    /// The one account of the callers and the existing resources, for commands that know no workspace.
+    #[must_use]
+    pub fn account(&self) -> Option<String> {
+        let own = self.planned.rows.iter().filter_map(Row::arn);
+        let mut accounts = own.chain(self.callers()).filter_map(|arn| account_of(&arn).map(str::to_owned));
+        accounts.next().filter(|first| accounts.all(|other| other == *first))
+    }
+
+    /// Whether an apply changes an output.
+    #[must_use]
+    pub fn changes_outputs(&self) -> bool {
+        self.planned.outputs.iter().any(|output| !output.actions.is_no_op())
+    }
+
+    /// The options of the plan, if the runner recorded them.
+    pub fn options(&self) -> Option<&PlanOptions> {
+        self.origin.as_ref().map(|origin| &origin.options)
+    }
+
+    /// What the runner tells besides the changes.
+    #[must_use]
+    pub const fn setup(&self) -> Option<&PlanSetup> {
+        self.facts.setup.as_ref()
+    }
+
+    /// What the guardrails need in addition to the projected fields.
+    pub const fn facts(&self) -> &GuardFacts<'a> {
+        &self.facts
+    }
+
+    /// Whether the engine recorded that planning failed.
+    #[must_use]
+    pub const fn errored(&self) -> bool {
+        self.errored
+    }
+
+    /// Compares the document with the exit code of the engine: both must agree on whether there are changes (`R14`).
+    /// They need not agree if the apply would only read, because engines differ in what they return then, or only refresh the
+    /// state, because engines also count what no document shows, such as the private data of a provider.
+    ///
+    /// # Errors
+    /// [`DocumentError::Errored`] if planning failed, [`DocumentError::Inconsistent`] if the two disagree.
+    pub fn outcome(&self, exit: PlanExit) -> Result<PlanOutcome, DocumentError> {
+        if self.errored {
+            return Err(DocumentError::Errored);
+        }
+        let only_reads = || self.planned.rows.iter().any(|row| row.actions.only_reads());
+        match (self.has_changes(), exit) {
+            (true, PlanExit::Changes) => Ok(PlanOutcome::Changes),
+            (false, PlanExit::NoChanges) => Ok(PlanOutcome::NoChanges),
+            (false, PlanExit::Changes) if only_reads() || self.only_refreshes() => Ok(PlanOutcome::NoChanges),
+            _ => Err(DocumentError::Inconsistent),
+        }
+    }
+
+    /// Whether the apply would change a resource, an output or the state. A move or an import changes the state even if
+    /// the object stays the same. An action of a provider runs without any resource change.
+    fn has_changes(&self) -> bool {
+        let changes = |actions: &Actions| !(actions.is_no_op() || actions.only_reads());
+        let rows = self.planned.rows.iter().any(|row| changes(&row.actions) || row.is_relocated());
+        let outputs = self.planned.outputs.iter().any(|output| !output.actions.is_no_op());
+        let refreshed = self.only_refreshes() && self.additions.drift.iter().any(|row| changes(&row.actions));
+        rows || outputs || refreshed || !self.additions.invocations.is_empty()
+    }
+
+    /// Whether the apply would only write to the state what is different in the infrastructure.
+    fn only_refreshes(&self) -> bool {
+        self.options().is_some_and(|options| options.refresh_only)
+    }
+}
+
+/// Shows counts only: debug output ends in logs.
+impl fmt::Debug for PlanDocument<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("PlanDocument")
+            .field("rows", &self.planned.rows.len())
+            .field("outputs", &self.planned.outputs.len())
+            .field("errored", &self.errored)
+            .finish_non_exhaustive()
+    }
+}
+
+/// The sections of [`Additions`].
+const ADDITIONS: [&str; 5] =
+    ["resource_drift", "action_invocations", "deferred_changes", "deferred_action_invocations", "complete"];
+
+/// Whether an error may contain this top-level key. Only keys that the plan format defines are safe to show.
+fn is_section(name: &str) -> bool {
+    const SECTIONS: [&str; 8] = [
+        "format_version",
+        "errored",
+        "resource_changes",
+        "output_changes",
+        "configuration",
+        "checks",
+        ORIGIN_SECTION,
+        PROGRAMS_SECTION,
+    ];
+    SECTIONS.contains(&name) || ADDITIONS.contains(&name)
+}
+
+fn check_format_version(reader: &mut Reader<'_>) -> ReadResult<()> {
+    let unsupported = reader.error(UNSUPPORTED_FORMAT);
+    if reader.kind()? != JsonKind::String {
+        return Err(unsupported);
+    }
+    let version = reader.string()?;
+    let minor = version.strip_prefix("1.").unwrap_or_default();
+    let supported = !minor.is_empty() && minor.len() <= 6 && minor.bytes().all(|b| b.is_ascii_digit());
+    if supported { Ok(()) } else { Err(unsupported) }
+}
+
+#[cfg(test)]
+mod tests;

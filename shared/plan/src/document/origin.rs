@@ -1,0 +1,85 @@
+//! How the runner made a plan. The runner adds this section to the engine's plan document.
+
+use std::borrow::Cow;
+
+use plangate_base::types::{PlanOptions, PlanVariable, VariableSource};
+use serde::Serialize;
+
+use crate::json::{ReadResult, Reader};
+use crate::value::Value;
+
+/// The section that the runner adds about the plan itself: a [`PlanOrigin`].
+pub const ORIGIN_SECTION: &str = "plangate_plan";
+
+/// The content of the section.
+#[derive(Clone, PartialEq, Serialize)]
+pub struct PlanOrigin {
+    /// The newest version of the projection's rules that the runner knows.
+    pub projection: u32,
+    /// The options of the plan.
+    #[serde(skip_serializing_if = "PlanOptions::is_default")]
+    pub options: PlanOptions,
+    /// The variables with a value, sorted by name.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub variables: Vec<PlanVariable>,
+    /// The secrets of the providers' environment of which the document has a copy.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub copies: Vec<String>,
+}
+
+/// The section as it is read: values stay as they are in the document.
+#[derive(Default)]
+pub(crate) struct ReadOrigin<'a> {
+    pub(crate) projection: u32,
+    pub(crate) options: PlanOptions,
+    pub(crate) variables: Vec<Variable<'a>>,
+    pub(crate) copies: Option<Value<'a>>,
+}
+
+/// A variable that got a value.
+pub(crate) struct Variable<'a> {
+    pub(crate) name: Cow<'a, str>,
+    pub(crate) source: VariableSource,
+    /// `None` if the value must not be shown.
+    pub(crate) value: Option<Value<'a>>,
+}
+
+impl<'a> ReadOrigin<'a> {
+    /// Reads the section.
+    pub(super) fn read(reader: &mut Reader<'a>) -> ReadResult<Self> {
+        let mut origin = Self::default();
+        reader.object(|r, key| {
+            match key.as_ref() {
+                "projection" => {
+                    origin.projection = r.number()?.parse().map_err(|_| r.error("a format that is no number"))?;
+                }
+                "options" => origin.options = r.typed("options that are not known")?,
+                "copies" => origin.copies = Some(Value::read(r)?),
+                "variables" => r.array(|r, _| {
+                    origin.variables.push(read_variable(r)?);
+                    Ok(())
+                })?,
+                _ => return Err(r.error("an unknown field")),
+            }
+            Ok(())
+        })?;
+        Ok(origin)
+    }
+}
+
+fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<Variable<'a>> {
+    let (mut name, mut source, mut value) = (None, None, None);
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "name" => name = Some(r.string()?),
+            "source" => source = Some(r.typed("a source that is not known")?),
+            "value" => value = Some(Value::read(r)?),
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    match (name, source) {
+        (Some(name), Some(source)) => Ok(Variable { name, source, value }),
+        _ => Err(reader.error("a variable without a name or a source")),
+    }
+}

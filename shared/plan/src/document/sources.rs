@@ -1,0 +1,268 @@
+//! The sections from which secrets come into a plan. They are read to hide copies and for proofs of the guardrails, and
+//! nothing of them is shown.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::actions::Actions;
+use crate::document::rows::RowChange;
+use crate::json::{JsonKind, MAX_DEPTH, ReadResult, Reader};
+use crate::mask::{CLEAR, Mask, RecentMasks};
+use crate::value::Value;
+
+/// The text of each section. It is empty if the section is missing.
+#[derive(Default)]
+pub struct Sources<'a> {
+    pub(super) variables: &'a str,
+    prior_state: &'a str,
+    pub(super) configuration: &'a str,
+    /// The part of it that declares the variables of the root module.
+    pub(super) declared_variables: &'a str,
+    /// The objects with a sensitive value in the state before the plan. Only there is what data sources have read.
+    pub(crate) masked_objects: Vec<StoredObject<'a>>,
+}
+
+/// An object in the state before the plan.
+pub(crate) struct StoredObject<'a> {
+    pub(crate) kind: Cow<'a, str>,
+    /// JSON that is not checked for duplicate keys and for its depth. With such a fault, the object has no values.
+    values: &'a str,
+    sensitive: Mask<'a>,
+}
+
+impl<'a> StoredObject<'a> {
+    /// The object as the first side of a change, with the attributes that are `wanted` or marked, and with `type`.
+    pub(crate) fn change(&self, wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
+        let wanted = |key: &str| wanted(key) || key == "type" || self.sensitive.marks_field(key);
+        RowChange {
+            actions: &Actions::NoOp,
+            before: Value::read_fields(&mut Reader::of(self.values), wanted).ok().filter(|read| *read != Value::Null),
+            after: None,
+            before_sensitive: &self.sensitive,
+            after_sensitive: &CLEAR,
+            after_unknown: &CLEAR,
+        }
+    }
+
+    /// The marked values, if the mask fits exactly.
+    pub(crate) fn marked_values(&self) -> Option<Vec<Value<'a>>> {
+        let mut found = Vec::new();
+        self.sensitive.read_marked(&mut Reader::of(self.values), 0, &mut found).ok().map(|()| found)
+    }
+
+    /// Its ARN.
+    pub(super) fn arn(&self) -> Option<String> {
+        self.change(|key| key == "arn").before?.get("arn").text().map(str::to_owned)
+    }
+}
+
+impl<'a> Sources<'a> {
+    /// Reads `prior_state`. It finds the masked objects on the way, because the section is a large part of the document.
+    pub(super) fn read_state(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
+        let read = |r: &mut Reader<'a>| read_objects(r, |_, mask| !mask.is_clear(), &mut self.masked_objects);
+        self.prior_state = reader.source_of(|r| r.skip_with(read))?;
+        Ok(())
+    }
+
+    /// The variables of the root module, with their values.
+    pub(crate) fn variables(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
+        let entries = entries(self.variables, &[]).into_iter();
+        entries.filter_map(|(name, variable)| Some((name, variable.field("value")?.clone()))).collect()
+    }
+
+    /// The names of those that are declared as sensitive.
+    pub(crate) fn sensitive_variables(&self) -> BTreeSet<Cow<'a, str>> {
+        let declared = entries(self.declared_variables, &[]).into_iter();
+        declared.filter(|(_, one)| one.field("sensitive") == Some(&Value::Bool(true))).map(|(name, _)| name).collect()
+    }
+
+    /// The names of those to which provider blocks refer. `None` if any variable may reach one, because a plan document does
+    /// not say what a local value is made of.
+    pub(crate) fn variables_of_providers(&self) -> Option<BTreeSet<String>> {
+        fn add(value: &Value<'_>, is_root: bool, names: &mut BTreeSet<String>) -> Option<()> {
+            for reference in value.field("references").map(Value::elements).unwrap_or_default() {
+                let name = reference.text()?.strip_prefix("var.").filter(|_| is_root)?;
+                names.extend(name.split(['.', '[']).next().map(str::to_owned));
+            }
+            let mut parts = value.elements().iter().chain(value.fields().iter().map(|(_, field)| field));
+            parts.try_for_each(|part| add(part, is_root, names))
+        }
+        let mut names = BTreeSet::new();
+        for (_, provider) in entries(self.configuration, &["provider_config"]) {
+            add(&provider, provider.field("module_address").is_none(), &mut names)?;
+        }
+        Some(names)
+    }
+
+    /// The names of those that are passed to a sensitive variable of a module, at any depth.
+    pub(crate) fn variables_of_sensitive_inputs(&self) -> BTreeSet<String> {
+        passed_to_sensitive(&entries(self.configuration, &["root_module", "module_calls"]))
+    }
+
+    /// The names of the `aws_ssm_parameter` blocks whose value may be made of a sensitive variable or output. Their marks do
+    /// not tell, because the provider marks every parameter.
+    pub(crate) fn parameters_of_secrets(&self) -> BTreeSet<String> {
+        let mut names = BTreeSet::new();
+        visit(self.configuration, &["root_module"], |reader| {
+            Value::read(reader).map(|module| find_parameters(&module, BTreeSet::new(), &mut names))
+        });
+        names
+    }
+
+    /// The objects in the state before the plan that are wanted for their type and their mask.
+    pub(super) fn objects(&self, is_wanted: Wanted) -> Vec<StoredObject<'a>> {
+        let mut objects = Vec::new();
+        visit(self.prior_state, &[], |reader| read_objects(reader, is_wanted, &mut objects));
+        objects
+    }
+
+    /// The JSON of the expressions of each resource block, by its address. `dynamic` blocks are missing.
+    pub fn arguments(&self) -> BTreeMap<String, &'a str> {
+        let mut blocks = BTreeMap::new();
+        visit(self.configuration, &["root_module"], |reader| read_arguments(reader, "", 0, &mut blocks));
+        blocks
+    }
+}
+
+type Wanted = fn(&str, &Mask<'_>) -> bool;
+
+fn read_arguments<'a>(
+    reader: &mut Reader<'a>,
+    prefix: &str,
+    depth: usize,
+    blocks: &mut BTreeMap<String, &'a str>,
+) -> ReadResult<()> {
+    reader.object(|r, key| match key.as_ref() {
+        "resources" => r.array(|r, _| {
+            let (mut address, mut expressions) = (Cow::Borrowed(""), "{}");
+            r.object(|r, key| match key.as_ref() {
+                "address" => r.string().map(|text| address = text),
+                "expressions" => r.source_of(Reader::skip).map(|text| expressions = text),
+                _ => r.skip(),
+            })?;
+            blocks.insert(format!("{prefix}{address}"), expressions);
+            Ok(())
+        }),
+        "module_calls" if depth < MAX_DEPTH => r.object(|r, name| {
+            let below = format!("{prefix}module.{name}.");
+            r.object(|r, key| if key == "module" { read_arguments(r, &below, depth + 1, blocks) } else { r.skip() })
+        }),
+        _ => r.skip(),
+    })
+}
+
+fn at<'v, 'd>(value: &'v Value<'d>, path: &[&str]) -> &'v Value<'d> {
+    path.iter().try_fold(value, |value, key| value.field(key)).unwrap_or(&Value::Null)
+}
+
+/// The variables of a module that its `calls` pass to a sensitive variable.
+fn passed_to_sensitive(calls: &[(Cow<'_, str>, Value<'_>)]) -> BTreeSet<String> {
+    let mut names = BTreeSet::new();
+    for (_, call) in calls {
+        let below = passed_to_sensitive(at(call, &["module", "module_calls"]).fields());
+        for (input, argument) in at(call, &["expressions"]).fields() {
+            if below.contains(input.as_ref())
+                || *at(call, &["module", "variables", input, "sensitive"]) == Value::Bool(true)
+            {
+                let references = at(argument, &["references"]).elements().iter();
+                let variables = references.filter_map(|one| one.text()?.strip_prefix("var.")?.split(['.', '[']).next());
+                names.extend(variables.map(str::to_owned));
+            }
+        }
+    }
+    names
+}
+
+/// `secrets` are the variables of `module` to which its caller may give a sensitive value.
+fn find_parameters(module: &Value<'_>, mut secrets: BTreeSet<String>, names: &mut BTreeSet<String>) {
+    let mut declare = |prefix: &str, blocks: &Value<'_>| {
+        let sensitive = blocks.fields().iter().filter(|(_, block)| *at(block, &["sensitive"]) == Value::Bool(true));
+        secrets.extend(sensitive.map(|(name, _)| format!("{prefix}.{name}")));
+    };
+    let calls = at(module, &["module_calls"]).fields();
+    declare("var", at(module, &["variables"]));
+    for (name, call) in calls {
+        declare(&format!("module.{name}"), at(call, &["module", "outputs"]));
+    }
+    // A plan document does not say what a local value is made of.
+    let is_opaque = |name: &str| {
+        name.starts_with("local.") || name.starts_with("each.") || (name.starts_with("module.") && name.contains('['))
+    };
+    let is_secret = |expression: &Value<'_>| {
+        let mut references = at(expression, &["references"]).elements().iter().filter_map(Value::text);
+        !secrets.is_empty() && references.any(|name| secrets.contains(name) || is_opaque(name))
+    };
+    for block in at(module, &["resources"]).elements() {
+        if at(block, &["type"]).text() == Some("aws_ssm_parameter") && is_secret(at(block, &["expressions", "value"])) {
+            names.extend(at(block, &["name"]).text().map(str::to_owned));
+        }
+    }
+    for (_, call) in calls {
+        let given = at(call, &["expressions"]).fields().iter().filter(|(_, argument)| is_secret(argument));
+        find_parameters(at(call, &["module"]), given.map(|(name, _)| format!("var.{name}")).collect(), names);
+    }
+}
+
+/// Calls `read` at `path` of a section. A shape that no engine writes ends the reading and does not prevent a projection.
+fn visit<'a>(section: &'a str, path: &[&str], mut read: impl FnMut(&mut Reader<'a>) -> ReadResult<()>) {
+    drop(descend(&mut Reader::of_checked(section), path, &mut read));
+}
+
+fn descend<'a>(
+    reader: &mut Reader<'a>,
+    path: &[&str],
+    read: &mut impl FnMut(&mut Reader<'a>) -> ReadResult<()>,
+) -> ReadResult<()> {
+    let Some((step, rest)) = path.split_first() else { return read(reader) };
+    reader.object(|r, key| if key == *step { descend(r, rest, read) } else { r.skip() })
+}
+
+/// The fields of the object at `path` of a section.
+fn entries<'a>(section: &'a str, path: &[&str]) -> Vec<(Cow<'a, str>, Value<'a>)> {
+    let mut entries = Vec::new();
+    visit(section, path, |reader| {
+        reader.object(|r, name| {
+            // One value that is too deep must not end the search for the others.
+            let source = r.source_of(Reader::skip)?;
+            entries.extend(Value::read(&mut Reader::of(source)).ok().map(|value| (name, value)));
+            Ok(())
+        })
+    });
+    entries
+}
+
+fn read_objects<'a>(reader: &mut Reader<'a>, is_wanted: Wanted, objects: &mut Vec<StoredObject<'a>>) -> ReadResult<()> {
+    let mut recent = RecentMasks::default();
+    descend(reader, &["values", "root_module"], &mut |r| read_module(r, 0, is_wanted, &mut recent, objects))
+}
+
+fn read_module<'a>(
+    reader: &mut Reader<'a>,
+    depth: usize,
+    is_wanted: Wanted,
+    recent: &mut RecentMasks<'a>,
+    objects: &mut Vec<StoredObject<'a>>,
+) -> ReadResult<()> {
+    reader.object(|r, key| match (key.as_ref(), r.kind()?) {
+        ("child_modules", JsonKind::Array) if depth < MAX_DEPTH => {
+            r.array(|r, _| read_module(r, depth + 1, is_wanted, recent, objects))
+        }
+        ("resources", JsonKind::Array) => r.array(|r, _| {
+            let (mut kind, mut values, mut mask) = (Cow::Borrowed(""), "", Mask::Clear);
+            r.object(|r, key| {
+                match key.as_ref() {
+                    "type" => kind = r.string()?,
+                    "values" => values = r.source_of(Reader::skip)?,
+                    "sensitive_values" => mask = recent.read(r)?,
+                    _ => r.skip()?,
+                }
+                Ok(())
+            })?;
+            if is_wanted(&kind, &mask) {
+                objects.push(StoredObject { kind, values, sensitive: mask });
+            }
+            Ok(())
+        }),
+        _ => r.skip(),
+    })
+}

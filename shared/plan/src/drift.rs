@@ -1,0 +1,67 @@
+//! Which entries of `resource_drift` are changes that somebody made outside the configuration.
+//!
+//! Engines list every difference between the state and a new reading. Most are none: a provider writes an unset value in
+//! another way, or repeats in one resource what another one manages.
+//!
+//! Projections depend on the result from rules 3 on, so a change after their release needs a new version of those.
+
+mod notation;
+mod siblings;
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use crate::actions::Actions;
+use crate::document::{PlanDocument, Row};
+use crate::drift::notation::normalized;
+use crate::drift::siblings::Siblings;
+use crate::value::Value;
+
+/// Attributes that nobody can set: AWS measures them, or derives them from others that are compared.
+const READINGS: [(&str, &str); 8] = [
+    ("aws_backup_vault", "recovery_points"),
+    ("aws_db_instance", "latest_restorable_time"),
+    ("aws_ec2_managed_prefix_list", "version"),
+    ("aws_efs_file_system", "size_in_bytes"),
+    ("aws_eip", "private_dns"),
+    ("aws_iam_role", "role_last_used"),
+    ("aws_instance", "public_dns"),
+    ("aws_kinesis_firehose_delivery_stream", "version_id"),
+];
+
+/// An object that was changed outside the configuration.
+pub struct Drifted<'m, 'd> {
+    pub row: &'m Row<'d>,
+    /// Its attributes that differ without being drift.
+    pub(crate) explained: BTreeSet<String>,
+}
+
+/// The drift of a plan, in the order of its document.
+pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
+    let siblings = LazyCell::new(|| Siblings::of(&document.planned().rows));
+    let drifted = |row: &'m Row<'d>| {
+        let change = row.change();
+        let (Actions::Update, Some(before @ Value::Object(_)), Some(after @ Value::Object(_))) =
+            (change.actions, &change.before, &change.after)
+        else {
+            return Some(Drifted { row, explained: BTreeSet::new() });
+        };
+        let is_explained = |name: &&str| {
+            normalized(before.get(name)) == normalized(after.get(name))
+                || READINGS.contains(&(&*row.kind, *name))
+                || *name == "tags" && only_default_tags_differ(before, after)
+                || siblings.explain(&row.kind, name, before, after)
+        };
+        let (explained, real): (Vec<&str>, Vec<&str>) = before.differing(after).into_iter().partition(is_explained);
+        (!real.is_empty() || after.is_empty() || !change.after_unknown.is_clear())
+            .then(|| Drifted { row, explained: explained.into_iter().map(str::to_owned).collect() })
+    };
+    document.additions().drift.iter().filter(|row| !row.actions.is_no_op()).filter_map(drifted).collect()
+}
+
+/// The AWS provider reads `tags_all`, and takes away the `default_tags` of today's configuration to get `tags`.
+fn only_default_tags_differ(before: &Value<'_>, after: &Value<'_>) -> bool {
+    let all = after.get("tags_all");
+    let mut own = before.get("tags").fields().iter().chain(after.get("tags").fields());
+    !all.is_empty() && all == before.get("tags_all") && own.all(|(key, value)| all.get(key) == value)
+}

@@ -1,0 +1,119 @@
+//! The parts of a resource's address, which a plan document lists separately.
+
+use crate::canonical::write_string;
+use crate::json::Reader;
+
+/// The type in the address of a resource, of a provider's action or of a `removed` block, if it has one.
+#[must_use]
+pub fn type_of_address(address: &str) -> Option<&str> {
+    let parts = AddressParts::of(address)?;
+    let kind = if matches!(parts.kind, "action" | "removed") { parts.name } else { parts.kind };
+    Some(kind).filter(|kind| !kind.is_empty())
+}
+
+/// The address of the block that declares a resource: its own without instance keys.
+pub fn block_of_address(address: &str) -> String {
+    let steps = std::iter::successors(Some(split_step(address)), |(_, rest)| rest.strip_prefix('.').map(split_step));
+    Vec::from_iter(steps.filter_map(|(step, _)| step.split('[').next())).join(".")
+}
+
+/// The parts of `module.m["a"].data.aws_ami.web[0]`.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct AddressParts<'a> {
+    /// The address of the module, with its instance keys. `None` in the root module.
+    pub(super) module: Option<&'a str>,
+    /// `managed`, `data` or `ephemeral`.
+    pub(super) mode: &'static str,
+    /// The type.
+    pub(super) kind: &'a str,
+    /// The name, without the type and the instance key.
+    pub(super) name: &'a str,
+    /// The instance key.
+    pub(super) index: Option<InstanceKey<'a>>,
+}
+
+/// An instance key, as it is written between brackets.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct InstanceKey<'a>(&'a str);
+
+impl InstanceKey<'_> {
+    /// Writes the key as JSON. A key without a closing quote is written as it is.
+    pub(super) fn write(&self, out: &mut Vec<u8>) {
+        if !self.0.is_empty() && self.0.len() < 10 && self.0.bytes().all(|byte| byte.is_ascii_digit()) {
+            return out.extend_from_slice(self.0.as_bytes());
+        }
+        match Reader::of(self.0).string() {
+            // The engine escapes the start of a template by doubling its first character.
+            Ok(key) => write_string(out, &key.replace("$${", "${").replace("%%{", "%{")),
+            Err(_) => write_string(out, self.0),
+        }
+    }
+}
+
+impl<'a> AddressParts<'a> {
+    /// `None` if the text has no type and name.
+    pub(super) fn of(address: &'a str) -> Option<Self> {
+        let mut module = None;
+        let mut rest = address;
+        while let Some(path) = rest.strip_prefix("module.") {
+            let (_, after) = split_step(path);
+            rest = after.strip_prefix('.')?;
+            module = address.get(..address.len() - after.len());
+        }
+        let modes = [("data.", "data"), ("ephemeral.", "ephemeral")];
+        let other = modes.into_iter().find_map(|(prefix, mode)| Some((mode, rest.strip_prefix(prefix)?)));
+        let (mode, rest) = other.unwrap_or(("managed", rest));
+        let (kind, path) = rest.split_once('.')?;
+        let (step, _) = split_step(path);
+        let (name, key) = step.split_once('[').map_or((step, None), |(name, key)| (name, Some(key)));
+        let index = key.map(|key| InstanceKey(key.strip_suffix(']').unwrap_or(key)));
+        Some(Self { module, mode, kind, name, index })
+    }
+}
+
+/// Splits a path before the first point that is not part of an instance key.
+fn split_step(path: &str) -> (&str, &str) {
+    let (mut quoted, mut escaped) = (false, false);
+    for (at, byte) in path.bytes().enumerate() {
+        match byte {
+            _ if escaped => escaped = false,
+            b'\\' if quoted => escaped = true,
+            b'"' => quoted = !quoted,
+            b'.' if !quoted => return path.split_at(at),
+            _ => {}
+        }
+    }
+    (path, "")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_has_a_module_a_mode_a_name_and_an_instance_key() {
+        for (address, module, mode, name, index) in [
+            ("aws_instance.web", None, "managed", "web", ""),
+            ("aws_instance.web[12]", None, "managed", "web", "12"),
+            ("data.aws_ami.web", None, "data", "web", ""),
+            ("ephemeral.random_password.p", None, "ephemeral", "p", ""),
+            (r#"module.m.aws_instance.web["a.b"]"#, Some("module.m"), "managed", "web", r#""a.b""#),
+            (
+                r#"module.m["x].\""].module.n[0].data.a.b["$${c}"]"#,
+                Some(r#"module.m["x].\""].module.n[0]"#),
+                "data",
+                "b",
+                r#""${c}""#,
+            ),
+            (r#"a.b["open"#, None, "managed", "b", r#""\"open""#),
+        ] {
+            let parts = AddressParts::of(address).unwrap();
+            let mut key = Vec::new();
+            parts.index.iter().for_each(|index| index.write(&mut key));
+            let found = (parts.module, parts.mode, parts.name, std::str::from_utf8(&key).unwrap());
+            assert_eq!(found, (module, mode, name, index), "{address}");
+        }
+        assert_eq!(AddressParts::of("web"), None);
+        assert_eq!(AddressParts::of("module.m"), None);
+    }
+}

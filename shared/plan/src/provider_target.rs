@@ -1,0 +1,68 @@
+//! Where a configuration of an AWS provider acts: its account, role and region.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// An account, a role or a region.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Setting {
+    /// The configuration sets none, so the provider has that of the workspace.
+    Workspace,
+    /// It cannot be read from the configuration, or it comes from a secret.
+    Unknown,
+    /// The id, the ARN or the name.
+    #[serde(untagged)]
+    Known(String),
+}
+
+/// Where one configuration of a provider acts during the apply.
+/// A value is `workspace` if the configuration sets none, and `unknown` if it cannot be read or is a secret.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ProviderTarget {
+    /// The configuration as the engine names it: `aws`, `aws.replica`, `module.dns:aws`.
+    pub provider: String,
+    #[schemars(with = "String")]
+    pub account: Setting,
+    /// The last role that it assumes.
+    #[schemars(with = "String")]
+    pub role: Setting,
+    #[schemars(with = "String")]
+    pub region: Setting,
+}
+
+impl ProviderTarget {
+    /// Everything but the name.
+    pub const fn place(&self) -> [&Setting; 3] {
+        [&self.account, &self.role, &self.region]
+    }
+}
+
+/// The account in an ARN.
+#[must_use]
+pub fn account_of(arn: &str) -> Option<&str> {
+    arn.split(':').nth(4).filter(|id| id.len() == 12 && id.bytes().all(|byte| byte.is_ascii_digit()))
+}
+
+/// Whether a text has the form of a role's ARN.
+#[must_use]
+pub fn is_role(text: &str) -> bool {
+    let is_plain =
+        text.len() <= 256 && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b":/+=,.@_-".contains(&byte));
+    let parts: Vec<&str> = text.splitn(7, ':').collect();
+    is_plain
+        && account_of(text).is_some()
+        && matches!(parts.as_slice(), ["arn", _, "iam", "", _, name] if name.starts_with("role/"))
+}
+
+/// The account in which all `targets` act, or that of the workspace without any. Empty if there are several or it is not
+/// known: then every account counts as another one.
+#[must_use]
+pub fn common_account<'t>(targets: &'t [ProviderTarget], workspace: Option<&'t str>) -> &'t str {
+    match targets.first().map(|first| &first.account) {
+        None => workspace.unwrap_or_default(),
+        Some(first @ Setting::Known(id)) if targets.iter().all(|one| one.account == *first) => id,
+        Some(_) => "",
+    }
+}

@@ -1,0 +1,34 @@
+//! Compares the projections of rules 1 and 2 with those of releases 0.1 and 0.2, whose runners confirm their digests.
+
+use std::fs;
+
+use plangate_base::types::RedactionRule;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions, Rules};
+
+#[test]
+fn rules_1_give_the_bytes_of_release_0_1() {
+    compare(Rules::V1, 1, include_str!("rules_1.txt"));
+}
+
+#[test]
+fn rules_2_give_the_bytes_of_release_0_2() {
+    compare(Rules::V2, 2, include_str!("rules_2.txt"));
+}
+
+/// Each line of `digests` has the name of a case of `vectors/`, and the digest that the release computed.
+fn compare(rules: Rules, format: u32, digests: &str) {
+    let cases = plangate_test_inputs::files::cases();
+    for line in digests.lines() {
+        let (name, digest) = line.split_once(' ').unwrap();
+        let folder = cases.iter().find(|path| path.ends_with(name)).unwrap();
+        let read = |file: &str| fs::read(folder.join(file)).unwrap();
+        let case: serde_json::Value = serde_json::from_slice(&read("case.json")).unwrap();
+        let withheld: Vec<RedactionRule> =
+            case.get("withhold").map_or_else(Vec::new, |rules| serde_json::from_value(rules.clone()).unwrap());
+        let bytes = read("document.json");
+        let document = PlanDocument::parse_untrusted(&bytes).unwrap();
+        let projection = Projection::by(rules, format, &document, &Redactions::of(&withheld).unwrap());
+        assert_eq!(projection.digest().to_string(), digest, "{name}");
+    }
+}

@@ -1,0 +1,279 @@
+//! Metrics: their names, units and dimensions, and the measurements that follow from an event.
+//!
+//! Each combination of dimensions is a metric that costs money. So a metric has the dimension of the control plane and
+//! at most one more, with few values. Runs and workspaces are properties for searches, never dimensions.
+
+mod events;
+mod words;
+
+use std::borrow::Cow;
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use serde::{Deserialize, Serialize};
+
+use crate::run::lifecycle::Status;
+use crate::run::{Choice, Run};
+
+pub use events::measured;
+pub use words::{Class, Doubt, Outcome, Phase};
+
+/// The namespace of the metrics of all control planes in an account.
+pub const NAMESPACE: &str = "plangate";
+/// The dimension that every metric has: the name of the control plane.
+pub const GATE: &str = "Gate";
+
+macro_rules! metrics {
+    ($($(#[doc = $doc:literal])+ $name:ident, $unit:ident, $by:expr, $total:literal;)*) => {
+        /// The metrics. Their names are stable, because alarms and dashboards outside plangate may use them.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+        pub enum Metric {
+            $($(#[doc = $doc])+ $name,)*
+        }
+
+        impl Metric {
+            /// All metrics.
+            pub const ALL: &'static [Self] = &[$(Self::$name,)*];
+
+            /// The name.
+            #[must_use]
+            pub const fn name(self) -> &'static str {
+                match self { $(Self::$name => stringify!($name),)* }
+            }
+
+            /// The unit.
+            #[must_use]
+            pub const fn unit(self) -> Unit {
+                match self { $(Self::$name => Unit::$unit,)* }
+            }
+
+            /// The second dimension, if there is one.
+            #[must_use]
+            pub const fn by(self) -> Option<By> {
+                match self { $(Self::$name => $by,)* }
+            }
+
+            /// Whether the metric also exists without the second dimension.
+            #[must_use]
+            pub const fn total(self) -> bool {
+                match self { $(Self::$name => $total,)* }
+            }
+
+            /// The meaning, in words for people.
+            #[must_use]
+            pub const fn meaning(self) -> &'static str {
+                match self { $(Self::$name => concat!($($doc),+),)* }
+            }
+        }
+    };
+}
+
+metrics! {
+    /// Runs that were proposed.
+    RunsProposed, Count, None, true;
+    /// Runs that ended, each counted once.
+    RunsEnded, Count, Some(By::Status), true;
+    /// Runs that failed. The log line has the failure's reason in `code`.
+    RunsFailed, Count, Some(By::Class), false;
+    /// Runs that the sweeper ended.
+    RunsReaped, Count, None, true;
+    /// The time from the proposal to the end.
+    TimeOfRun, Seconds, Some(By::Status), false;
+    /// The time that a run spent in a phase.
+    TimeInPhase, Seconds, Some(By::Phase), false;
+    /// The time in the queue (`line`), or before a person's decision (`decision`).
+    TimeWaiting, Seconds, Some(By::Wait), false;
+    /// Runs that the guardrails evaluated.
+    GuardrailOutcomes, Count, Some(By::Eligibility), false;
+    /// Results of reviews. The log line has in `code` why a person has to decide.
+    Reviews, Count, Some(By::Outcome), false;
+    /// Effective decisions, including automatic approvals.
+    Decisions, Count, Some(By::Choice), false;
+    /// Refused API requests. See docs/reference/reasons.md#refusals.
+    Refusals, Count, Some(By::Reason), true;
+    /// Refused requests of Slack, GitHub and GitLab.
+    CallbacksRefused, Count, Some(By::Doubt), true;
+    /// Messages that Slack, GitHub or GitLab did not accept.
+    NotificationsFailed, Count, None, true;
+    /// Workspaces that were quarantined.
+    LocksClosed, Count, None, true;
+    /// Applies after which the state was still locked.
+    StatesLeftLocked, Count, None, true;
+    /// Calls that ended with an expected wait of the workflow (`Frozen`, `StillRunning`), which are no failures.
+    StepsPutOff, Count, Some(By::Function), false;
+    /// Failed calls, without crashes, which Lambda counts.
+    FunctionFailures, Count, Some(By::Function), false;
+    /// Finished sweeps.
+    Sweeps, Count, None, true;
+    /// Runs that a sweep could not process.
+    RunsNotSeenTo, Count, None, true;
+    /// Runs that a sweep could not process because of a corrupt item.
+    ItemsUnreadable, Count, None, true;
+    /// Runs that have not ended.
+    RunsOpen, Count, None, true;
+    /// Queued runs.
+    RunsInLine, Count, None, true;
+    /// The longest queue of a workspace.
+    LongestLine, Count, None, true;
+    /// The longest time for which a lock has been held.
+    LockHeldLongest, Seconds, None, true;
+    /// The longest time by which a run that holds a lock has exceeded its limit.
+    LockOverdue, Seconds, None, true;
+    /// Changes of the configuration that wait for a second person, counted every 15 minutes.
+    ChangesWaiting, Count, None, true;
+    /// The age of the events that reach the archive.
+    ArchiveLag, Seconds, None, true;
+    /// Events that the stream did not deliver.
+    AuditGaps, Count, None, true;
+    /// Events that were changed, replaced or removed.
+    AuditTampering, Count, None, true;
+}
+
+/// A unit, with the name that CloudWatch uses.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Unit {
+    /// A number of things.
+    Count,
+    /// A duration.
+    Seconds,
+}
+
+/// The second dimension of a metric.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum By {
+    /// The final status of a run.
+    Status,
+    /// The class of a failure.
+    Class,
+    /// A phase of a run.
+    Phase,
+    /// The reason for which a run waited.
+    Wait,
+    /// The result of the guardrails.
+    Eligibility,
+    /// The result of a review.
+    Outcome,
+    /// The decision.
+    Choice,
+    /// The stable code of a refusal.
+    Reason,
+    /// The reason for which a request to the Slack endpoint was refused.
+    Doubt,
+    /// A function.
+    Function,
+}
+
+impl By {
+    /// The name of the dimension.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Status => "Status",
+            Self::Class => "Class",
+            Self::Phase => "Phase",
+            Self::Wait => "For",
+            Self::Eligibility | Self::Outcome => "Outcome",
+            Self::Choice => "Choice",
+            Self::Reason | Self::Doubt => "Reason",
+            Self::Function => "Function",
+        }
+    }
+
+    /// The values of the dimension. `None` if another crate defines them.
+    #[must_use]
+    pub fn values(self) -> Option<Vec<&'static str>> {
+        Some(match self {
+            Self::Status => Status::ALL.iter().filter(|s| s.is_terminal()).map(|s| s.as_str()).collect(),
+            Self::Class => Class::ALL.iter().map(|class| class.code()).collect(),
+            Self::Phase => Phase::ALL.iter().map(|phase| phase.code()).collect(),
+            Self::Wait => vec![LINE, DECISION],
+            Self::Eligibility => vec![ELIGIBLE, INELIGIBLE],
+            Self::Outcome => Outcome::ALL.iter().map(|outcome| outcome.code()).collect(),
+            Self::Choice => vec![choice(Choice::Approve), choice(Choice::Reject)],
+            Self::Doubt => Doubt::ALL.iter().map(|doubt| doubt.code()).collect(),
+            Self::Reason | Self::Function => return None,
+        })
+    }
+}
+
+const LINE: &str = "line";
+const DECISION: &str = "decision";
+const ELIGIBLE: &str = "eligible";
+const INELIGIBLE: &str = "ineligible";
+
+const fn choice(choice: Choice) -> &'static str {
+    match choice {
+        Choice::Approve => "approve",
+        Choice::Reject => "reject",
+    }
+}
+
+/// A measurement. It contains ids and stable codes, never a value of the managed infrastructure.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Measurement {
+    /// The metric.
+    pub metric: Metric,
+    /// The value, in the unit of the metric.
+    pub value: f64,
+    /// The value of the dimension that [`Metric::by`] names.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub by: Option<Cow<'static, str>>,
+    /// The run, if the measurement is about one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub run: Option<RunId>,
+    /// The workspace, if the measurement is about one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub workspace: Option<WorkspaceId>,
+    /// The stable code behind the measurement, if it is more precise than the dimension.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub code: Option<Cow<'static, str>>,
+}
+
+impl Measurement {
+    /// A measurement without a second dimension.
+    #[must_use]
+    pub const fn of(metric: Metric, value: f64) -> Self {
+        Self { metric, value, by: None, run: None, workspace: None, code: None }
+    }
+
+    /// A measurement with a value of the second dimension.
+    #[must_use]
+    pub const fn by(metric: Metric, value: f64, by: &'static str) -> Self {
+        Self { metric, value, by: Some(Cow::Borrowed(by)), run: None, workspace: None, code: None }
+    }
+
+    /// A refused request.
+    #[must_use]
+    pub const fn refusal(reason: &'static str) -> Self {
+        Self::by(Metric::Refusals, 1.0, reason)
+    }
+
+    /// A refused request to the Slack endpoint.
+    #[must_use]
+    pub const fn doubt(doubt: Doubt) -> Self {
+        Self::by(Metric::CallbacksRefused, 1.0, doubt.code())
+    }
+
+    /// A function call that ended with the error `error`. If `is_expected_wait` is set, the workflow waits and retries,
+    /// so it is no failure.
+    #[must_use]
+    pub fn of_call(function: String, error: &'static str, is_expected_wait: bool) -> Self {
+        let metric = if is_expected_wait { Metric::StepsPutOff } else { Metric::FunctionFailures };
+        let (by, code) = (Some(Cow::Owned(function)), Some(Cow::Borrowed(error)));
+        Self { metric, value: 1.0, by, run: None, workspace: None, code }
+    }
+
+    fn about(mut self, run: &Run) -> Self {
+        self.run = Some(run.id.clone());
+        self.workspace = Some(run.workspace.clone());
+        self
+    }
+
+    fn with_code(mut self, code: &'static str) -> Self {
+        self.code = Some(Cow::Borrowed(code));
+        self
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,27 @@
+//! Groups: people that a grant or a policy can name.
+
+use plangate_base::ids::Person;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::config::{SpecError, require};
+
+/// The `spec` of a group document: people that a grant or a policy can name; at most 65536 bytes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "group.v1", title = "A group")]
+pub struct GroupSpec {
+    /// The people.
+    #[schemars(length(max = 1000))]
+    pub members: Vec<Person>,
+}
+
+impl GroupSpec {
+    /// Checks the spec.
+    ///
+    /// # Errors
+    /// The list is too long.
+    pub fn validate(&self) -> Result<(), SpecError> {
+        require("members", self.members.len() <= 1000, "has at most 1000 entries")
+    }
+}

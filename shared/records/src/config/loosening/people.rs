@@ -1,0 +1,95 @@
+//! Identities of people and bots, and members of groups: new ones, and those that end.
+
+use plangate_base::ids::Person;
+
+use crate::config::effect::{Effect, EffectKind};
+use crate::config::group::GroupSpec;
+use crate::config::loosening::listed;
+use crate::config::principal::{ForgeMatch, IamMatch, PrincipalSpec, SlackMatch};
+
+/// The identities that can act as the person of `after`, and could not before.
+///
+/// An identity of a person without rights counts too: what this person proposes can then be approved by somebody who may be the same human.
+/// For the same reason, a bot that becomes a person counts, and a person who becomes a bot, which names the people for whom it proposes.
+#[must_use]
+pub fn new_identities(before: Option<&PrincipalSpec>, after: &PrincipalSpec) -> Vec<Effect> {
+    let PrincipalSpec { person, bot, iam, slack, forge } = after;
+    let same = before.filter(|before| before.person == *person && before.bot == *bot);
+    let had_iam = |identity: &&IamMatch| same.is_some_and(|same| same.iam.iter().any(|old| includes(old, identity)));
+    let had_slack = |identity: &&SlackMatch| same.is_some_and(|same| same.slack.contains(identity));
+    let had_forge = |identity: &&ForgeMatch| same.is_some_and(|same| same.forge.contains(identity));
+    let mut new = Vec::new();
+    new.extend(iam.iter().filter(|identity| !had_iam(identity)).map(role));
+    let slack = slack.iter().filter(|identity| !had_slack(identity));
+    new.extend(slack.map(|SlackMatch { team, user }| format!("the Slack user `{user}` of the team `{team}`")));
+    let forge = forge.iter().filter(|identity| !had_forge(identity));
+    new.extend(forge.map(|ForgeMatch { host, user }| format!("the account {user} on `{host}`")));
+    let whom = if *bot { "the bot " } else { "" };
+    let effect = |identity| Effect {
+        kind: EffectKind::NewIdentity,
+        workspace: None,
+        text: format!("{identity} can act as {whom}`{person}`"),
+    };
+    new.into_iter().map(effect).collect()
+}
+
+/// The identities that could act as the person of `before`, and no longer can.
+#[must_use]
+pub fn ended_identities(before: &PrincipalSpec, after: Option<&PrincipalSpec>) -> Vec<Effect> {
+    ended(new_identities(after, before))
+}
+
+/// The identities of roles that a principal loses. Their callers can then be somebody else: whoever has all sessions of the role.
+#[must_use]
+pub fn lost_roles<'a>(before: &'a PrincipalSpec, after: Option<&PrincipalSpec>) -> Vec<&'a IamMatch> {
+    let keeps = |identity: &&IamMatch| after.is_some_and(|after| after.iam.contains(identity));
+    before.iam.iter().filter(|identity| !keeps(identity)).collect()
+}
+
+/// The effect if the callers of a lost identity act as `heir` from now on.
+#[must_use]
+pub fn takes_over(heir: &Person, lost: &IamMatch) -> Effect {
+    let text = format!("{} acts as `{heir}`, because it belongs to nobody else any more", role(lost));
+    Effect { kind: EffectKind::NewIdentity, workspace: None, text }
+}
+
+fn role(IamMatch { account, role, role_id: _, session }: &IamMatch) -> String {
+    let session = session.as_ref().map(|session| format!("the session `{session}` of ")).unwrap_or_default();
+    format!("{session}the role `{role}` in the account {account}")
+}
+
+/// Whether `wider` matches every caller that `identity` matches.
+fn includes(wider: &IamMatch, identity: &IamMatch) -> bool {
+    let IamMatch { account, role, role_id, session } = wider;
+    let same = (account, role, session) == (&identity.account, &identity.role, &identity.session);
+    same && (role_id.is_none() || *role_id == identity.role_id)
+}
+
+/// The people who count as members of the group `id`, and did not before.
+#[must_use]
+pub fn new_members(id: &str, before: Option<&GroupSpec>, after: &GroupSpec) -> Vec<Effect> {
+    let GroupSpec { members } = after;
+    let is_new = |member: &&_| !before.is_some_and(|before| before.members.contains(member));
+    let new: Vec<String> = members.iter().filter(is_new).map(|member| format!("`{member}`")).collect();
+    if new.is_empty() {
+        return Vec::new();
+    }
+    let text = format!("{} can use the grants and give the approvals of the group `{id}`", listed(&new));
+    vec![Effect { kind: EffectKind::WeakerPolicy, workspace: None, text }]
+}
+
+/// The people who were members of the group `id`, and no longer are.
+#[must_use]
+pub fn ended_members(id: &str, before: &GroupSpec, after: &GroupSpec) -> Vec<Effect> {
+    ended(new_members(id, Some(after), before))
+}
+
+/// What ends if a change is the reverse of one with these effects.
+fn ended(effects: Vec<Effect>) -> Vec<Effect> {
+    let ended = |effect: Effect| Effect {
+        kind: EffectKind::EndedRight,
+        text: effect.text.replacen(" can ", " can no longer ", 1),
+        ..effect
+    };
+    effects.into_iter().map(ended).collect()
+}

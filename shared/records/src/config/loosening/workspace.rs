@@ -1,0 +1,274 @@
+//! Weaker rules of workspaces.
+
+use plangate_base::ids::WorkspaceId;
+use plangate_guardrails::policy::Policy;
+
+use crate::config::approval_budget::ApprovalBudget;
+use crate::config::effect::{Effect, EffectKind};
+use crate::config::loosening::policy::weaker_policy;
+use crate::config::loosening::{in_code, listed};
+use crate::config::pull_requests::{ApplyTime, PullRequestRules};
+use crate::config::workspace::WorkspaceSpec;
+
+/// A live workspace, and what its document refers to.
+#[derive(Debug, Clone, Copy)]
+pub struct Governed<'a> {
+    /// The spec.
+    pub spec: &'a WorkspaceSpec,
+    /// The namespace.
+    pub namespace: &'a str,
+    /// The policy. `None` if it cannot be read.
+    pub policy: Option<&'a Policy>,
+}
+
+/// The effects that loosen control when the workspace `id` changes from `before` to `after`.
+///
+/// Without `before`, it becomes live: it was deleted and comes back, or it gets the infrastructure of another one. Then each of its rules that
+/// lets one person decide alone is an effect.
+#[must_use]
+pub fn weaker_workspace(id: &WorkspaceId, before: Option<Governed<'_>>, after: Governed<'_>) -> Vec<Effect> {
+    // Who has renamed it a moment ago must not decide how others read this.
+    let name = &before.unwrap_or(after).spec.name;
+    let version = after.policy.map_or_else(|| "unknown".to_owned(), version);
+    let effects = match before {
+        Some(before) => {
+            let mut effects = weaker_spec(before.spec, after.spec);
+            if before.namespace != after.namespace {
+                let text =
+                    format!("people with rights in the namespace `{}` get them in this workspace", after.namespace);
+                effects.push((EffectKind::NewRight, text));
+            }
+            let (old, new) = (&before.spec.policy, &after.spec.policy);
+            let weaker_policy = weaker_policy_of(before, after);
+            if !effects.is_empty() && weaker_policy.is_none() && old != new {
+                // People accept the other effects because of the new policy.
+                let text = format!("the policy `{new}` replaces `{old}`, version {version}");
+                effects.push((EffectKind::WeakerWorkspace, text));
+            }
+            effects.extend(weaker_policy);
+            effects
+        }
+        None => {
+            let text = format!(
+                "everybody with rights in it or in the namespace `{}` can change its infrastructure again, under the policy `{}`, version {version}",
+                after.namespace, after.spec.policy
+            );
+            let mut effects = vec![(EffectKind::WeakerWorkspace, text)];
+            effects.extend(weaker_spec(&strictest(after.spec), after.spec));
+            effects
+        }
+    };
+    effects_in(id, name, effects)
+}
+
+/// The rules of a new workspace that let one person decide alone.
+#[must_use]
+pub fn rules_for_one_person(id: &WorkspaceId, spec: &WorkspaceSpec) -> Vec<Effect> {
+    effects_in(id, &spec.name, weaker_spec(&strictest(spec), spec))
+}
+
+fn effects_in(id: &WorkspaceId, name: &str, effects: Vec<(EffectKind, String)>) -> Vec<Effect> {
+    let effect = |(kind, text)| Effect { kind, workspace: Some(id.clone()), text: format!("`{name}`: {text}") };
+    effects.into_iter().map(effect).collect()
+}
+
+/// A spec that is nowhere looser than `spec`.
+fn strictest(spec: &WorkspaceSpec) -> WorkspaceSpec {
+    WorkspaceSpec { automatic_approval: false, distinct_approver: true, pull_requests: None, ..spec.clone() }
+}
+
+fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind, String)> {
+    let WorkspaceSpec {
+        name,
+        state,
+        plan_role,
+        apply_role,
+        estate,
+        aws_roles,
+        environment,
+        sealed_bucket,
+        sealed_key,
+        providers,
+        reads,
+        output_readers,
+        plan_expiry_seconds,
+        automatic_approval,
+        automatic_approval_budget,
+        reviewer,
+        review_policy,
+        manages_gate,
+        distinct_approver,
+        known_proposer,
+        confirm_applies,
+        pull_requests,
+        // Compared with its content.
+        policy: _,
+        // What these change is in the plan that people approve.
+        secrets: _,
+        engine_workspace: _,
+        top_folder: _,
+        variables: _,
+        var_files: _,
+        // These decide nothing about a run.
+        engine: _,
+        plan_minutes: _,
+        apply_minutes: _,
+        apply_ahead_minutes: _,
+        task_size: _,
+        shadow_review: _,
+        slack: _,
+        drift_hours: _,
+        variants: _,
+    } = before;
+    let mut effects = Vec::new();
+    if pull_requests.as_ref().is_some_and(|rules| rules.only) && after.pull_requests.is_none() {
+        effects.push((EffectKind::WeakerWorkspace, "pull requests can be bypassed".to_owned()));
+    }
+    // People decide on runs and on changes by the name.
+    if after.name != *name {
+        effects.push((EffectKind::WeakerWorkspace, format!("it is called `{}` from now on", after.name)));
+    }
+    // The engine runs the programs that a mirror returns, so it can do whatever the roles may do.
+    let mirror = |spec: &WorkspaceSpec| spec.providers.as_ref().and_then(|providers| providers.network_mirror.clone());
+    let before_mirror = providers.as_ref().and_then(|providers| providers.network_mirror.clone());
+    let replaced = [
+        ("state", after.state != *state),
+        ("plan_role", after.plan_role != *plan_role),
+        ("apply_role", after.apply_role != *apply_role),
+        ("estate", after.estate != *estate),
+        // Without an entry, a provider acts as what the configuration names. So a removal counts, too.
+        ("aws_roles", after.aws_roles != *aws_roles),
+        ("environment", after.environment != *environment),
+        ("sealed_bucket", after.sealed_bucket != *sealed_bucket),
+        ("sealed_key", after.sealed_key != *sealed_key),
+        ("providers.network_mirror", mirror(after) != before_mirror),
+    ];
+    let replaced: Vec<&str> =
+        replaced.iter().filter(|(_, is_replaced)| *is_replaced).map(|(field, _)| *field).collect();
+    if !replaced.is_empty() {
+        effects.push((EffectKind::WeakerWorkspace, format!("{} changes", in_code(&replaced))));
+    }
+    let readers = after.output_readers.iter().filter(|reader| !output_readers.contains(reader));
+    let readers: Vec<&str> = readers.map(WorkspaceId::as_str).collect();
+    if !readers.is_empty() {
+        effects.push((EffectKind::NewRight, format!("{} can read its outputs", in_code(&readers))));
+    }
+    // Their values reach plans that may be approved automatically.
+    let sources = after.reads.iter().filter(|read| !reads.contains(read));
+    let sources: Vec<&str> = sources.map(|read| read.workspace.as_str()).collect();
+    if !sources.is_empty() {
+        effects.push((EffectKind::WeakerWorkspace, format!("it takes values from {}", in_code(&sources))));
+    }
+    if after.plan_expiry_seconds > *plan_expiry_seconds {
+        let text = format!(
+            "a plan can be approved for {} seconds instead of {plan_expiry_seconds}",
+            after.plan_expiry_seconds
+        );
+        effects.push((EffectKind::LongerPlans, text));
+    }
+    if after.automatic_approval {
+        let same_reviewer = (&after.reviewer, &after.review_policy) == (reviewer, review_policy);
+        if !automatic_approval {
+            effects.push((EffectKind::AutomaticApproval, "runs can be approved without a person".to_owned()));
+        } else if !same_reviewer {
+            let text = "another reviewer, or one with other instructions, approves runs without a person".to_owned();
+            effects.push((EffectKind::AutomaticApproval, text));
+        }
+        if *automatic_approval
+            && !keeps_budget(automatic_approval_budget.as_ref(), after.automatic_approval_budget.as_ref())
+        {
+            effects.push((EffectKind::AutomaticApproval, "more runs can be approved without a person".to_owned()));
+        }
+    }
+    if *manages_gate && !after.manages_gate {
+        effects.push((EffectKind::WeakerWorkspace, "it no longer counts as one that manages plangate".to_owned()));
+    }
+    if *distinct_approver && !after.distinct_approver {
+        effects.push((EffectKind::NoSecondPerson, "one person alone can propose and approve a run".to_owned()));
+    }
+    if *known_proposer && !after.known_proposer {
+        effects.push((
+            EffectKind::WeakerWorkspace,
+            "a bot can propose for somebody whom plangate does not know".to_owned(),
+        ));
+    }
+    if *confirm_applies && !after.confirm_applies {
+        effects.push((EffectKind::WeakerWorkspace, "no plan confirms its applies any more".to_owned()));
+    }
+    if let Some(text) =
+        after.pull_requests.as_ref().and_then(|after| weaker_pull_requests(pull_requests.as_ref(), after))
+    {
+        effects.push((EffectKind::WeakerWorkspace, text));
+    }
+    effects
+}
+
+/// Whether the new budget permits no more than the old one.
+fn keeps_budget(before: Option<&ApprovalBudget>, after: Option<&ApprovalBudget>) -> bool {
+    let Some(ApprovalBudget { runs, changes }) = before else { return true };
+    let keeps =
+        |before: &Option<u32>, after: Option<u32>| before.is_none_or(|most| after.is_some_and(|after| after <= most));
+    after.is_some_and(|after| keeps(runs, after.runs) && keeps(changes, after.changes))
+}
+
+/// What pull requests can do more, if anything.
+fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRules) -> Option<String> {
+    let Some(PullRequestRules {
+        repository,
+        apply,
+        require,
+        decide,
+        branch,
+        only,
+        propose_on_merge,
+        reserve,
+        always_status: _,
+    }) = before
+    else {
+        return Some(format!("pull requests of `{}` can be applied", after.repository));
+    };
+    if after.repository != *repository {
+        return Some(format!("pull requests of `{}` instead of `{repository}` can be applied", after.repository));
+    }
+    let earlier = after.apply == ApplyTime::BeforeMerge && *apply == ApplyTime::AfterMerge;
+    let fewer = !require.iter().all(|one| after.require.contains(one));
+    let decides = after.decide && !decide;
+    let parts = [
+        (earlier, "be applied before their merge"),
+        (fewer, "be applied with fewer requirements"),
+        (decides, "be approved in comments"),
+        (after.branch != *branch, "be applied with another target branch"),
+        (
+            matches!((reserve, after.reserve), (Some(true), None) | (Some(true) | None, Some(false))),
+            "replace each other before their merge",
+        ),
+        (*only && !after.only, "be bypassed"),
+        (after.propose_on_merge && !propose_on_merge, "be applied without a command"),
+    ];
+    let parts: Vec<&str> = parts.iter().filter(|(holds, _)| *holds).map(|(_, text)| *text).collect();
+    (!parts.is_empty()).then(|| format!("pull requests can {}", listed(&parts)))
+}
+
+fn weaker_policy_of(before: Governed<'_>, after: Governed<'_>) -> Option<(EffectKind, String)> {
+    let (old, new) = (&before.spec.policy, &after.spec.policy);
+    if old == new {
+        return None;
+    }
+    let text = match (before.policy, after.policy) {
+        (Some(before), Some(after)) => {
+            let fields = weaker_policy(before, after);
+            if fields.is_empty() {
+                return None;
+            }
+            format!("the policy `{new}` is weaker than `{old}` in {}, version {}", in_code(&fields), version(after))
+        }
+        _ => format!("the policy `{new}` replaces `{old}`, and one of them cannot be read"),
+    };
+    Some((EffectKind::WeakerPolicy, text))
+}
+
+/// The version of a policy to which a workspace changes. One person can edit the policy until that change takes effect, and then its effect is
+/// no longer the accepted one. The version is long enough that nobody finds two policies with the same one.
+fn version(policy: &Policy) -> String {
+    policy.digest().hex().chars().take(32).collect()
+}

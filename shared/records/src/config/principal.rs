@@ -1,0 +1,203 @@
+//! Principals: the IAM identities, Slack users and accounts on GitHub and GitLab of a person or a bot (`R50`).
+
+use plangate_base::ids::Person;
+use plangate_base::schema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::config::{SpecError, require, slack_id};
+
+/// How the names of roles of IAM Identity Center begin. It sets the names of their sessions.
+pub const SINGLE_SIGN_ON: &str = "AWSReservedSSO_";
+
+/// An IAM identity, as it appears in a request.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "principal.v1.iam")]
+#[schemars(extend("if" = { "required": ["session"], "properties": { "session": { "type": "string" } } }))]
+#[schemars(extend("then" = { "properties": { "role": { "pattern": "^AWSReservedSSO_" } } }))]
+pub struct IamMatch {
+    /// The account, twelve digits.
+    #[schemars(pattern("^[0-9]{12}$"))]
+    pub account: String,
+    /// The name of the role, without its path, because a request does not contain the path.
+    #[schemars(pattern("^[A-Za-z0-9_+=,.@-]{1,64}$"))]
+    pub role: String,
+    /// The unique id of the role (`AROA...`). With it, a new role with the same name does not match.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(pattern("^[A-Za-z0-9]{16,64}$"))]
+    pub role_id: Option<String>,
+    /// The session name. Allowed only for roles of IAM Identity Center (`AWSReservedSSO_...`), which sets the name. For
+    /// any other role the caller chooses the session name, and could choose the name of another person.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(pattern("^[A-Za-z0-9_+=,.@-]{1,64}$"))]
+    pub session: Option<String>,
+}
+
+/// A Slack user, as they appear in a signed request from Slack.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SlackMatch {
+    /// The id of the user's team, such as `T024BE7LD`.
+    #[schemars(pattern("^[TE][A-Z0-9]{2,31}$"))]
+    pub team: String,
+    /// The id of the user, such as `U024BE7LH`. User names and display names are ignored.
+    #[schemars(pattern("^[UW][A-Z0-9]{2,31}$"))]
+    pub user: String,
+}
+
+/// An account of GitHub or GitLab.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ForgeMatch {
+    /// The host, such as `github.com`, without a port.
+    #[schemars(length(max = 253), pattern("^[A-Za-z0-9][A-Za-z0-9.-]*$"))]
+    pub host: String,
+    /// The number of the account. Its login is ignored, because it can be changed and then taken by another person.
+    #[schemars(range(min = 1))]
+    pub user: u64,
+}
+
+/// The `spec` of a principal document: which IAM identities, users of Slack and accounts of GitHub and GitLab are one
+/// person or bot; at most 65536 bytes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "principal.v1", title = "A principal")]
+#[schemars(extend("anyOf" = [
+    schema::has_items("iam"),
+    schema::has_items("slack"),
+    schema::has_items("forge"),
+]))]
+#[schemars(extend("if" = schema::all_true(&["bot"])))]
+#[schemars(extend("then" = { "properties": { "slack": { "maxItems": 0 } } }))]
+pub struct PrincipalSpec {
+    /// The name that grants and records use.
+    pub person: Person,
+    /// Whether this is a bot. A bot may name the person on whose behalf it proposes.
+    #[serde(default)]
+    pub bot: bool,
+    /// The IAM identities. For Slack or pull requests alone, a person needs none.
+    #[serde(default)]
+    #[schemars(length(max = 20))]
+    pub iam: Vec<IamMatch>,
+    /// The Slack users. A bot has none.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 20))]
+    pub slack: Vec<SlackMatch>,
+    /// The accounts of GitHub and GitLab.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 20))]
+    pub forge: Vec<ForgeMatch>,
+}
+
+impl PrincipalSpec {
+    /// Checks the spec.
+    ///
+    /// # Errors
+    /// A list is empty or too long, or an identity is invalid.
+    pub fn validate(&self) -> Result<(), SpecError> {
+        require("person", self.person != Person::gate(), "is not `plangate`, which is the gate itself")?;
+        require("iam", self.iam.len() <= 20, "has at most 20 entries")?;
+        let is_empty = self.iam.is_empty() && self.slack.is_empty() && self.forge.is_empty();
+        require("iam", !is_empty, "has 1 to 20 entries, or `slack` or `forge` has one")?;
+        for each in &self.iam {
+            let account = each.account.len() == 12 && each.account.bytes().all(|b| b.is_ascii_digit());
+            require("iam.account", account, "has twelve digits")?;
+            let name = |text: &str| {
+                (1..=64).contains(&text.len())
+                    && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_+=,.@-".contains(&b))
+            };
+            require("iam.role", name(&each.role), "is a role's name without its path")?;
+            require(
+                "iam.session",
+                each.session.as_deref().is_none_or(name),
+                "is a user name of at most 64 ASCII letters, digits and `_+=,.@-`",
+            )?;
+            let pinned = each.session.is_none() || each.role.starts_with(SINGLE_SIGN_ON);
+            require("iam.session", pinned, "is only for roles of IAM Identity Center, `AWSReservedSSO_...`")?;
+            let id = |text: &str| (16..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric());
+            require("iam.role_id", each.role_id.as_deref().is_none_or(id), "is a role's unique id")?;
+        }
+        require("slack", self.slack.len() <= 20, "has at most 20 entries")?;
+        require("slack", !self.bot || self.slack.is_empty(), "is for people: a bot decides nothing in Slack")?;
+        for each in &self.slack {
+            require("slack.team", slack_id(&each.team, "TE"), "is a team's id such as `T024BE7LD`, not its name")?;
+            require("slack.user", slack_id(&each.user, "UW"), "is a user's id such as `U024BE7LH`, not a name")?;
+        }
+        require("forge", self.forge.len() <= 20, "has at most 20 entries")?;
+        for each in &self.forge {
+            let host = (1..=253).contains(&each.host.len())
+                && each.host.starts_with(|first: char| first.is_ascii_alphanumeric())
+                && each.host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'.' || b == b'-');
+            require("forge.host", host, "is a host such as `github.com`, without a port")?;
+            require("forge.user", each.user > 0, "is the number of an account, not its login")?;
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ana(role: &str, session: Option<&str>) -> PrincipalSpec {
+        let (account, role, session) = ("123456789012".into(), role.into(), session.map(Into::into));
+        PrincipalSpec {
+            person: "ana".parse().unwrap(),
+            bot: false,
+            iam: vec![IamMatch { account, role, role_id: None, session }],
+            slack: Vec::new(),
+            forge: Vec::new(),
+        }
+    }
+
+    #[test]
+    fn the_name_plangate_is_reserved() {
+        let principal = |person| PrincipalSpec { person, ..ana("ana", None) };
+        principal("plangate-admin".parse().unwrap()).validate().unwrap();
+        assert_eq!(principal(Person::gate()).validate().unwrap_err().field, "person");
+    }
+
+    #[test]
+    fn a_slack_user_is_given_by_ids_and_only_for_a_person() {
+        let principal = |team: &str, user: &str, bot: bool| {
+            let slack = vec![SlackMatch { team: team.into(), user: user.into() }];
+            PrincipalSpec { bot, slack, ..ana("ana", None) }
+        };
+        principal("T024BE7LD", "U024BE7LH", false).validate().unwrap();
+        PrincipalSpec { iam: Vec::new(), ..principal("E024BE7LD", "W024BE7LH", false) }.validate().unwrap();
+        assert_eq!(principal("T024BE7LD", "U024BE7LH", true).validate().unwrap_err().field, "slack");
+        for (team, user, field) in [
+            ("acme", "U024BE7LH", "slack.team"),
+            ("T024BE7LD", "ana", "slack.user"),
+            ("T024BE7LD", "U1/2#3", "slack.user"),
+        ] {
+            assert_eq!(principal(team, user, false).validate().unwrap_err().field, field, "{team} {user}");
+        }
+    }
+
+    #[test]
+    fn an_account_of_a_forge_is_given_by_host_and_number() {
+        let principal = |host: &str, user: u64| {
+            let forge = vec![ForgeMatch { host: host.into(), user }];
+            PrincipalSpec { forge, iam: Vec::new(), ..ana("ana", None) }
+        };
+        principal("github.com", 583_231).validate().unwrap();
+        for (host, user, field) in [
+            ("https://github.com", 1, "forge.host"),
+            ("gitlab.example.com:8443", 1, "forge.host"),
+            ("", 1, "forge.host"),
+            ("github.com", 0, "forge.user"),
+        ] {
+            assert_eq!(principal(host, user).validate().unwrap_err().field, field, "{host} {user}");
+        }
+        let nobody = PrincipalSpec { iam: Vec::new(), ..ana("ana", None) };
+        assert_eq!(nobody.validate().unwrap_err().field, "iam");
+    }
+
+    #[test]
+    fn a_session_name_is_allowed_only_for_roles_of_identity_center() {
+        assert_eq!(ana("Deployers", Some("ana")).validate().unwrap_err().field, "iam.session");
+        ana("AWSReservedSSO_Deployers_0123456789abcdef", Some("ana")).validate().unwrap();
+    }
+}

@@ -1,0 +1,349 @@
+//! The settings of a repository, `plangate.yaml`: the workspaces of its folders, and the files that every bundle contains.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use plangate_base::schema_type;
+use schemars::{JsonSchema, json_schema};
+use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
+use serde::de::{Error, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_json::Value;
+
+/// `plangate.yaml` or `plangate.yml` at the top of a repository. All paths are relative to the top.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "repository.v1", title = "Settings of a repository", extend("type" = ["object", "null"]))]
+pub struct RepositorySettings {
+    /// Files and folders that every bundle of this repository contains. Local modules and files that the configuration
+    /// names are in the bundle without this.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub include: Vec<String>,
+    /// The workspaces of each folder. In a folder, `*` is any name or part of a name, and the same text replaces a `*`
+    /// in the workspace, its `var_files`, `after` and `backend_config`. A folder that is named itself wins over patterns, and of these the one
+    /// with the fewest `*`.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<BTreeMap<String, Workspaces>>")]
+    pub folders: BTreeMap<String, Workspaces>,
+    /// What Terragrunt units may put into their bundles.
+    #[serde(default, deserialize_with = "or_empty", skip_serializing_if = "TerragruntSettings::is_empty")]
+    #[schemars(with = "Option<TerragruntSettings>")]
+    pub terragrunt: TerragruntSettings,
+}
+
+/// Terragrunt marks nothing as sensitive, so each value from outside of the repository counts as a secret. These are none.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "repository.v1.terragrunt")]
+pub struct TerragruntSettings {
+    /// Environment variables, for `get_env` and as `TF_VAR_NAME`.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_env: Vec<String>,
+    /// Commands of `run_cmd`, by their first words. Write an absolute path in the repository relative to its top.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_commands: Vec<String>,
+    /// Files that sops decrypts, that git ignores, or that are outside of the repository. A folder counts for all in it.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_files: Vec<String>,
+    /// Hooks that run before the plan and write no secret, by their names.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_hooks: Vec<String>,
+    /// Inputs, wherever their values come from. One for a sensitive variable never enters a bundle.
+    #[serde(default, deserialize_with = "or_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_inputs: Vec<String>,
+}
+
+impl TerragruntSettings {
+    fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// Reads a list whose entries people have removed or commented out. YAML reads that as null.
+fn or_empty<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(deserializer: D) -> Result<T, D::Error> {
+    Ok(Option::deserialize(deserializer)?.unwrap_or_default())
+}
+
+/// The workspaces of a folder: one by id or name, or several with their values.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(untagged)]
+pub enum Workspaces {
+    /// One workspace, by id or name.
+    Name(String),
+    /// One workspace with values.
+    One(Assignment),
+    /// Several workspaces with the same configuration. None: the folder is not planned, although a pattern fits it.
+    Several(Vec<Assignment>),
+}
+
+/// A workspace of a folder, and the values that its proposals have.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "repository.v1.assignment")]
+pub struct Assignment {
+    /// The workspace, by id or name.
+    #[serde(deserialize_with = "workspace")]
+    pub workspace: String,
+    /// Variable files, relative to the folder.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub var_files: Vec<String>,
+    /// Values of variables. They win over `var_files`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "variables")]
+    #[schemars(with = "BTreeMap<String, VariableValue>")]
+    pub variables: BTreeMap<String, Value>,
+    /// Workspaces, by id or name, that are applied before this one if a change touches both. See docs/guides/layers.md#order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_several")]
+    #[schemars(with = "Option<Names>")]
+    pub after: Vec<String>,
+    /// What the engine needs as `-backend-config` to find the state outside of plangate: files, relative to the folder, or
+    /// `NAME=VALUE`. Only `repo init` and `repo adopt` read it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub backend_config: Vec<String>,
+}
+
+// With serde's own code for untagged enums, an error would name neither the field nor its line.
+impl<'de> Deserialize<'de> for Workspaces {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Read;
+        impl<'de> Visitor<'de> for Read {
+            type Value = Workspaces;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("the name or the id of a workspace, a workspace with values, or a list of them")
+            }
+
+            fn visit_str<E: Error>(self, name: &str) -> Result<Workspaces, E> {
+                Ok(Workspaces::Name(name.to_owned()))
+            }
+
+            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Workspaces, A::Error> {
+                Assignment::deserialize(MapAccessDeserializer::new(map)).map(Workspaces::One)
+            }
+
+            fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Workspaces, A::Error> {
+                Vec::deserialize(SeqAccessDeserializer::new(list)).map(Workspaces::Several)
+            }
+        }
+        deserializer.deserialize_any(Read)
+    }
+}
+
+/// Reads the name of a workspace, which people can forget behind the colon.
+fn workspace<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
+    Option::deserialize(deserializer)?
+        .ok_or_else(|| D::Error::custom("`workspace` needs the name or the id of a workspace"))
+}
+
+/// One name, or a list of them.
+#[derive(Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "`after` needs the name or the id of a workspace, or a list of them")]
+enum Names {
+    One(String),
+    Several(Vec<String>),
+}
+
+fn one_or_several<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    Ok(match Option::deserialize(deserializer)? {
+        None => Vec::new(),
+        Some(Names::One(name)) => vec![name],
+        Some(Names::Several(names)) => names,
+    })
+}
+
+/// Reads the values of variables. YAML reads the version 1.10 as the number 1.1, so such numbers have to be texts. An engine
+/// converts a text to a number where it needs one.
+fn variables<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, Value>, D::Error> {
+    fn fraction(value: &Value) -> Option<&Value> {
+        match value {
+            Value::Number(number) => number.is_f64().then_some(value),
+            Value::Array(values) => values.iter().find_map(fraction),
+            Value::Object(values) => values.values().find_map(fraction),
+            _ => None,
+        }
+    }
+    let variables = BTreeMap::<String, Value>::deserialize(deserializer)?;
+    match variables.iter().find_map(|(name, value)| Some((name, fraction(value)?))) {
+        Some((name, value)) => Err(D::Error::custom(format!(
+            "the variable `{name}` has the number {value}: write numbers with a decimal point in quotes, because they can lose digits"
+        ))),
+        None => Ok(variables),
+    }
+}
+
+/// What the settings say about a folder.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Rule<'s> {
+    /// The folder or pattern, as it is written in the settings.
+    pub pattern: &'s str,
+    /// The workspaces of the folder.
+    pub assignments: Vec<Assignment>,
+}
+
+/// Why a folder has no clear workspace.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum FolderError {
+    /// Two patterns fit equally well.
+    #[error("`{folder}` fits `{first}` as well as `{second}`: name the folder itself")]
+    Ambiguous {
+        /// The folder.
+        folder: String,
+        /// A pattern.
+        first: String,
+        /// Another pattern.
+        second: String,
+    },
+}
+
+impl RepositorySettings {
+    /// The rule for a folder, which is relative to the top. A folder that is named itself wins over patterns, and of these the one with
+    /// the fewest `*`.
+    ///
+    /// # Errors
+    /// Two patterns fit equally well.
+    pub fn rule(&self, folder: &str) -> Result<Option<Rule<'_>>, FolderError> {
+        let mut found: Vec<(Vec<&str>, &str, &Workspaces)> = Vec::new();
+        for (pattern, workspaces) in &self.folders {
+            found.extend(captures(plain(pattern), folder).map(|captured| (captured, pattern.as_str(), workspaces)));
+        }
+        found.sort_by_key(|(captured, ..)| captured.len());
+        if let [(one, first, _), (other, second, _), ..] = found.as_slice()
+            && one.len() == other.len()
+        {
+            let (first, second) = ((*first).to_owned(), (*second).to_owned());
+            return Err(FolderError::Ambiguous { folder: folder.to_owned(), first, second });
+        }
+        let Some((captured, pattern, workspaces)) = found.into_iter().next() else { return Ok(None) };
+        let assignments = match workspaces {
+            Workspaces::Name(name) => vec![Assignment { workspace: name.clone(), ..Assignment::default() }],
+            Workspaces::One(assignment) => vec![assignment.clone()],
+            Workspaces::Several(assignments) => assignments.clone(),
+        };
+        let filled = |assignment: Assignment| Assignment {
+            workspace: fill(&assignment.workspace, &captured),
+            var_files: assignment.var_files.iter().map(|file| fill(file, &captured)).collect(),
+            variables: assignment.variables,
+            backend_config: assignment.backend_config.iter().map(|entry| fill(entry, &captured)).collect(),
+            after: assignment.after.iter().map(|name| fill(name, &captured)).collect(),
+        };
+        Ok(Some(Rule { pattern, assignments: assignments.into_iter().map(filled).collect() }))
+    }
+}
+
+/// A path as people write it, without `./`, `/` at its ends and spaces around it. The top is the empty path.
+#[must_use]
+pub fn plain(path: &str) -> &str {
+    let path = path.trim();
+    let path = path.strip_prefix("./").unwrap_or(path).trim_matches('/');
+    if path == "." { "" } else { path }
+}
+
+/// The texts that the `*` of a pattern stand for, if the folder fits it. Each name in a path can have one.
+fn captures<'a>(pattern: &str, folder: &'a str) -> Option<Vec<&'a str>> {
+    let (names, parts) = (folder.split('/'), pattern.split('/'));
+    if names.clone().count() != parts.clone().count() {
+        return None;
+    }
+    let mut captured = Vec::new();
+    for (name, part) in names.zip(parts) {
+        match part.split_once('*') {
+            None if name == part => {}
+            None => return None,
+            Some((before, after)) => {
+                let middle = name.strip_prefix(before)?.strip_suffix(after)?;
+                if middle.is_empty() {
+                    return None;
+                }
+                captured.push(middle);
+            }
+        }
+    }
+    Some(captured)
+}
+
+/// A text in which each `*` is replaced by the next captured text.
+fn fill(text: &str, captured: &[&str]) -> String {
+    let mut captured = captured.iter();
+    let mut parts = text.split('*');
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| text + captured.next().unwrap_or(&"*") + part)
+}
+
+schema_type!(struct VariableValue = "repository.v1.value", |generator| json_schema!({
+    "description": "A value. Write a number with a decimal point as a text, because YAML can change its digits.",
+    "type": ["string", "integer", "boolean", "null", "array", "object"],
+    "items": generator.subschema_for::<Self>(),
+    "additionalProperties": generator.subschema_for::<Self>(),
+}));
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn settings(folders: &Value) -> RepositorySettings {
+        serde_json::from_value(serde_json::json!({ "folders": folders })).unwrap()
+    }
+
+    fn names(settings: &RepositorySettings, folder: &str) -> Vec<String> {
+        let rule = settings.rule(folder).unwrap();
+        rule.into_iter().flat_map(|rule| rule.assignments).map(|assignment| assignment.workspace).collect()
+    }
+
+    #[test]
+    fn a_pattern_names_the_workspaces_of_many_folders() {
+        let settings = settings(&serde_json::json!({
+            "environments/*": "shop-*",
+            "environments/production/": "production",
+            "environments/sandbox": [],
+            "teams/*/network-*": {"workspace": "*-*", "var_files": ["../../values/*.tfvars"], "variables": {"origin": "*"}},
+            ".": [{"workspace": "all-test", "var_files": ["test.tfvars"]}, {"workspace": "all-live"}],
+        }));
+        assert_eq!(names(&settings, "environments/test"), ["shop-test"]);
+        assert_eq!(names(&settings, "environments/production"), ["production"]);
+        assert_eq!(names(&settings, ""), ["all-test", "all-live"]);
+        for other in ["environments", "environments/sandbox", "environments/test/modules", "teams/payments/network-"] {
+            assert!(names(&settings, other).is_empty(), "{other}");
+        }
+        let rule = settings.rule("teams/payments/network-eu").unwrap().unwrap();
+        assert_eq!(rule.pattern, "teams/*/network-*");
+        assert_eq!(rule.assignments[0].workspace, "payments-eu");
+        assert_eq!(rule.assignments[0].var_files, ["../../values/payments.tfvars"]);
+        assert_eq!(rule.assignments[0].variables["origin"], "*", "a value is the user's own text");
+    }
+
+    #[test]
+    fn two_patterns_that_fit_equally_well_are_an_error() {
+        let settings = settings(&serde_json::json!({ "a/*": "x-*", "*/b": "y-*" }));
+        let error = settings.rule("a/b").unwrap_err().to_string();
+        assert_eq!(error, "`a/b` fits `*/b` as well as `a/*`: name the folder itself");
+        assert_eq!(names(&settings, "a/c"), ["x-c"]);
+    }
+
+    #[test]
+    fn paths_are_read_as_people_write_them() {
+        for path in ["environments/test", "./environments/test/", "/environments/test", " environments/test "] {
+            assert_eq!(plain(path), "environments/test", "{path:?}");
+        }
+        for top in [".", "./", "/", ""] {
+            assert_eq!(plain(top), "", "{top:?}");
+        }
+    }
+
+    #[test]
+    fn errors_name_the_field_and_numbers_keep_their_digits() {
+        let error = |folders: Value| {
+            let settings = serde_json::json!({ "folders": folders });
+            serde_json::from_value::<RepositorySettings>(settings).unwrap_err().to_string()
+        };
+        let unknown = error(serde_json::json!({"a": [{"workspace": "x", "var_file": "a.tfvars"}]}));
+        assert!(unknown.contains("unknown field `var_file`, expected one of"), "{unknown}");
+        let number = error(serde_json::json!({"a": {"workspace": "x", "variables": {"versions": [1, 1.5]}}}));
+        assert!(number.contains("the variable `versions` has the number 1.5"), "{number}");
+        assert!(error(serde_json::json!({"a": 7})).contains("the name or the id of a workspace"));
+    }
+}

@@ -1,0 +1,674 @@
+//! Workspaces: one state, the engine and the roles that change it, and the rules for approving its runs.
+
+use std::collections::BTreeMap;
+
+use plangate_base::ids::{DocumentId, WorkspaceId};
+use plangate_base::schema;
+use plangate_base::types::Phase;
+use plangate_plan::setup::is_folder_name;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::config::approval_budget::ApprovalBudget;
+use crate::config::aws_roles::{self, AwsRole, MOST_ROLES};
+use crate::config::environment::{self, EnvironmentVariable, MOST_VARIABLES};
+use crate::config::providers::ProviderSources;
+use crate::config::pull_requests::PullRequestRules;
+use crate::config::reads::{self, MOST_READERS, MOST_READS, Read};
+use crate::config::reviewer::ReviewerBinding;
+use crate::config::task_size::TaskSize;
+use crate::config::{SpecError, plain, require, slack_id};
+
+/// The maximum lifetime of a plan, in seconds: a week. A control plane may set a lower limit (`R13`).
+pub const LONGEST_PLAN_EXPIRY: u32 = 604_800;
+/// The lifetime of a plan in seconds, unless the workspace has another.
+pub const DEFAULT_PLAN_EXPIRY: u32 = 3600;
+/// The maximum length of a workspace's instructions to the reviewer, in characters.
+pub const LONGEST_REVIEW_POLICY: usize = 8000;
+
+/// The maximum duration of a phase, in minutes.
+const LONGEST_PHASE: u16 = 720;
+/// The most minutes that a task waits for the order of its apply.
+pub const LONGEST_WAIT: u16 = 60;
+/// How long the state machine lets every task exist, in seconds.
+const SHORTEST_TASK: u32 = 3600;
+/// How much longer than its phase a task may exist, in seconds.
+const AROUND_PHASE: u32 = 600;
+
+/// The engines that plangate supports.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum EngineName {
+    /// OpenTofu.
+    Opentofu,
+    /// Terraform.
+    Terraform,
+}
+
+impl EngineName {
+    /// The name, as it is stored.
+    #[must_use]
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Opentofu => "opentofu",
+            Self::Terraform => "terraform",
+        }
+    }
+}
+
+/// An engine and its exact version (`R10`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.engine")]
+pub struct Engine {
+    /// The engine.
+    pub name: EngineName,
+    /// The exact version, as the engine prints it, without `v`.
+    #[schemars(length(max = 32), pattern(r"^[0-9][0-9A-Za-z-]*\.[0-9A-Za-z-]*\.[0-9A-Za-z-]*$"))]
+    pub version: String,
+}
+
+impl std::fmt::Display for Engine {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} {}", self.name.as_str(), self.version)
+    }
+}
+
+/// The S3 object that contains the state of a workspace (`R1`).
+#[derive(Debug, Clone, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.state_location")]
+pub struct StateLocation {
+    /// The bucket.
+    #[schemars(length(max = 63), pattern(schema::LINE))]
+    pub bucket: String,
+    /// The key.
+    #[schemars(length(max = 512), pattern(schema::LINE))]
+    pub key: String,
+    /// The region of the bucket.
+    #[schemars(length(max = 32), pattern(schema::LINE))]
+    pub region: String,
+}
+
+impl StateLocation {
+    /// The settings `workspace_key_prefix` and `key` with which the `s3` backend keeps the state of the engine workspace `name` in
+    /// exactly this object. `None` unless the key is `PREFIX/NAME/KEY`.
+    #[must_use]
+    pub fn in_engine_workspace(&self, name: &str) -> Option<(&str, &str)> {
+        let is_clean = self.key.split('/').all(|part| !matches!(part, "" | "." | ".."));
+        self.key.split_once(&format!("/{name}/")).filter(|_| is_clean)
+    }
+
+    /// The key of the lock object beside the state (`use_lockfile`).
+    #[must_use]
+    pub fn lock_key(&self) -> String {
+        format!("{}.tflock", self.key)
+    }
+}
+
+/// A secret variable. The runner reads its value from an SSM parameter, with the role of the workspace (`R21`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.secret_reference")]
+pub struct SecretReference {
+    /// The name of the variable.
+    #[schemars(pattern(schema::VARIABLE))]
+    pub variable: String,
+    /// The name of the SSM parameter.
+    #[schemars(length(max = 512), pattern(schema::expand("^/plangate/<workspace>/<text>$")))]
+    pub parameter: String,
+}
+
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde passes a reference")]
+const fn is_true(value: &bool) -> bool {
+    *value
+}
+
+fn default_true() -> bool {
+    true
+}
+
+fn default_plan_expiry() -> u32 {
+    DEFAULT_PLAN_EXPIRY
+}
+
+/// The roles in the target account, if that is another account. Only the workspace's own role of the same phase may
+/// assume each of them (`R16`, `R18`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.estate")]
+pub struct Estate {
+    /// The ARN of the role that reads the target account.
+    #[schemars(length(max = 512), pattern(estate_role_pattern("plan")))]
+    pub plan_role: String,
+    /// The ARN of the role that changes the target account.
+    #[schemars(length(max = 512), pattern(estate_role_pattern("apply")))]
+    pub apply_role: String,
+}
+
+impl Estate {
+    /// The role for `phase`.
+    #[must_use]
+    pub fn role(&self, phase: Phase) -> &str {
+        match phase {
+            Phase::Plan => &self.plan_role,
+            Phase::Apply => &self.apply_role,
+        }
+    }
+
+    /// Checks the roles. `id` is the workspace and `home` the account of its own roles.
+    fn validate(&self, id: &WorkspaceId, home: Option<&str>) -> Result<(), SpecError> {
+        for (field, arn, phase) in
+            [("estate.plan_role", &self.plan_role, "plan"), ("estate.apply_role", &self.apply_role, "apply")]
+        {
+            let path = format!("plangate/estate/{phase}/");
+            let expected = format!("is `arn:aws:iam::ACCOUNT:role/{path}NAME` and names the workspace `{id}`");
+            let name = arn.split(":role/").nth(1).and_then(|rest| rest.strip_prefix(path.as_str()));
+            let good = arn.starts_with("arn:aws") && plain(arn, 512) && name.is_some_and(|n| n.contains(id.as_str()));
+            require(field, good, expected)?;
+        }
+        let (plan, apply) = (account(&self.plan_role), account(&self.apply_role));
+        require("estate.apply_role", plan.is_some() && plan == apply, "is in the account of `estate.plan_role`")?;
+        require("estate.plan_role", plan != home, "is in another account than `plan_role`")
+    }
+}
+
+/// The account id in an ARN.
+fn account(arn: &str) -> Option<&str> {
+    arn.split(':').nth(4).filter(|account| account.len() == 12 && account.bytes().all(|b| b.is_ascii_digit()))
+}
+
+/// The `spec` of a workspace document; at most 65536 bytes. It contains no secrets, only references to them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "workspace.v1", title = "A workspace's configuration")]
+#[schemars(extend("not" = { "anyOf": [
+    schema::all_true(&["automatic_approval", "manages_gate"]),
+    schema::all_true(&["automatic_approval", "shadow_review"]),
+    schema::all_true(&["manages_gate", "shadow_review"]),
+] }))]
+#[schemars(extend("if" = schema::all_true(&["shadow_review"])))]
+#[schemars(extend("then" = {
+    "required": ["reviewer"],
+    "properties": { "reviewer": { "properties": { "binding": { "not": { "const": "always-escalate" } } } } },
+}))]
+pub struct WorkspaceSpec {
+    /// The name. Unlike the id, it may change. It must not look like an id.
+    #[schemars(length(max = 128), pattern(schema::LINE), extend("not" = { "pattern": schema::expand("^<workspace>$") }))]
+    pub name: String,
+    /// The engine for both phases (`R10`).
+    pub engine: Engine,
+    /// The location of the state (`R1`).
+    pub state: StateLocation,
+    /// The ARN of the role of the plan phase (`R18`). Its name contains the id of the workspace.
+    #[schemars(length(max = 512))]
+    #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/plan/<text><workspace><text>$")))]
+    pub plan_role: String,
+    /// The ARN of the role of the apply phase (`R16`). Its name contains the id of the workspace.
+    #[schemars(length(max = 512))]
+    #[schemars(pattern(schema::expand("^arn:aws<text>:role/plangate/apply/<text><workspace><text>$")))]
+    pub apply_role: String,
+    /// The roles in the target account, if that is another account. Then `plan_role` and `apply_role` only assume
+    /// these. See docs/operate/accounts.md.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub estate: Option<Estate>,
+    /// The roles that each phase gets in place of the profiles and `assume_role` blocks of the configuration. See
+    /// docs/guides/credentials.md#aws-profiles-and-roles.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_ROLES))]
+    pub aws_roles: Vec<AwsRole>,
+    /// The environment variables of providers. See docs/guides/credentials.md#environment-variables.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_VARIABLES))]
+    pub environment: Vec<EnvironmentVariable>,
+    /// The bucket of the plan artifacts, which are encrypted with the sealed key (`R15`).
+    #[schemars(length(max = 63), pattern(schema::LINE))]
+    pub sealed_bucket: String,
+    /// The ARN of the sealed KMS key.
+    #[schemars(length(max = 512), pattern(schema::expand("^arn:aws<text>$")))]
+    pub sealed_key: String,
+    /// The secret variables: references, never values (`R21`). Each variable appears once.
+    #[serde(default)]
+    #[schemars(length(max = 64))]
+    pub secrets: Vec<SecretReference>,
+    /// The engine's own workspace (`terraform.workspace`). The key of the state is then `PREFIX/NAME/KEY`. See
+    /// docs/guides/repositories.md#engine-workspaces.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(pattern("^[A-Za-z0-9_-]{1,90}$"), extend("not" = { "const": "default" }))]
+    pub engine_workspace: Option<String>,
+    /// The name of the repository's top in `path.cwd`. It also gives the paths of a checkout to a workspace that 0.1 or 0.2 has
+    /// applied. See docs/guides/repositories.md#paths.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(pattern(r"^[ -.0-~]{1,255}$"), extend("not" = { "enum": [".", ".."] }))]
+    pub top_folder: Option<String>,
+    /// Values for variables of the configuration, which are no secrets. They win over those of a proposal and of
+    /// `var_files`. See docs/guides/repositories.md#variables-and-secrets.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    #[schemars(extend("propertyNames" = { "pattern": schema::VARIABLE }, "maxProperties" = 200))]
+    pub variables: BTreeMap<String, Value>,
+    /// Variable files, relative to the proposed folder. They win over the values of a proposal, and a later file wins over an
+    /// earlier one.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 32))]
+    #[schemars(inner(length(max = 512), pattern(schema::expand(r"^[^/~\\<control>-][^\\<control>]*$"))))]
+    pub var_files: Vec<String>,
+    /// The settings for private registries and mirrors of providers. See
+    /// docs/guides/repositories.md#private-registries-and-mirrors.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub providers: Option<ProviderSources>,
+    /// The workspaces whose outputs the configuration reads. In one change, they are applied first. See docs/guides/layers.md.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_READS))]
+    pub reads: Vec<Read>,
+    /// The ids of the workspaces that may read the published outputs of this one.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = MOST_READERS))]
+    pub output_readers: Vec<WorkspaceId>,
+    /// The id of the guardrail policy.
+    pub policy: DocumentId,
+    /// How long a plan may take, in minutes. Without it, the limit of the runner's image applies: 50 minutes.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = LONGEST_PHASE))]
+    pub plan_minutes: Option<u16>,
+    /// How long an apply may take, in minutes, with the same limits as `plan_minutes`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = LONGEST_PHASE))]
+    pub apply_minutes: Option<u16>,
+    /// Starts the task of the apply when a person is asked, and lets it wait this many minutes for the decision. See
+    /// docs/operate/costs.md#a-task-that-waits-for-the-approval.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = LONGEST_WAIT))]
+    pub apply_ahead_minutes: Option<u16>,
+    /// The size of the tasks of both phases, one of Fargate's: `{"cpu": 2048, "memory": 8192}` is 2 vCPU and 8 GiB.
+    /// Without it, the parameters `RunnerCpu` and `RunnerMemory` apply. See docs/operate/costs.md#the-size-of-a-task.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub task_size: Option<TaskSize>,
+    /// The lifetime of a plan in seconds. An older plan can be neither approved nor applied (`R13`).
+    #[serde(default = "default_plan_expiry")]
+    #[schemars(range(min = 60, max = LONGEST_PLAN_EXPIRY))]
+    pub plan_expiry_seconds: u32,
+    /// Whether eligible runs may be approved automatically (`R34`). It excludes `manages_gate`. See
+    /// docs/guides/policies.md#automatic-approval.
+    #[serde(default)]
+    pub automatic_approval: bool,
+    /// The most that may be approved without a person in a day, which begins at midnight in UTC. Left out: no limit.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub automatic_approval_budget: Option<ApprovalBudget>,
+    /// Whether the reviewer examines eligible runs while people decide on them, without any effect. Needs a reviewer
+    /// other than `always-escalate`. Cannot be on where `automatic_approval` or `manages_gate` is. See
+    /// docs/guides/reviewer.md#shadow-mode.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(!skip_serializing_if)]
+    pub shadow_review: bool,
+    /// Whether the workspace manages plangate itself, its rules or its policies (`R35`). Then a person decides on every
+    /// plan.
+    #[serde(default)]
+    pub manages_gate: bool,
+    /// Whether the approver and the proposer must be different persons (`R47`).
+    #[serde(default = "default_true")]
+    pub distinct_approver: bool,
+    /// Whether a bot may only propose for a person who is a principal (`R47`). See
+    /// docs/guides/ci.md#the-person-behind-the-change.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(!skip_serializing_if)]
+    pub known_proposer: bool,
+    /// The reviewer (`R43`). See docs/guides/reviewer.md.
+    #[serde(default)]
+    pub reviewer: ReviewerBinding,
+    /// Instructions to the reviewer. Line breaks and tabs are the only control characters allowed.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[schemars(length(max = LONGEST_REVIEW_POLICY), pattern(r"^[^\u0000-\u0008\u000b-\u001f\u007f-\u009f]*$"))]
+    pub review_policy: String,
+    /// The Slack channel in which runs are shown and approved, if there is one. See docs/guides/slack.md.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub slack: Option<SlackChannel>,
+    /// The hours between two drift checks. Without it there are none (`R55`).
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = 720))]
+    pub drift_hours: Option<u16>,
+    /// Whether a plan-only run checks after each apply that nothing is left to change. With signed approvals, this is
+    /// always on. See docs/guides/drift.md#confirmed-applies.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(!skip_serializing_if)]
+    pub confirm_applies: bool,
+    /// What is allowed in pull requests. Without it, the workspace ignores them. See docs/guides/pull-requests.md.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub pull_requests: Option<PullRequestRules>,
+    /// Whether the variants that `plangate reassemble` finds are only recorded, or pipelines also suggest them. See
+    /// docs/guides/variants.md#in-pull-requests.
+    #[serde(default, skip_serializing_if = "Variants::are_shadows")]
+    #[schemars(!skip_serializing_if)]
+    pub variants: Variants,
+}
+
+/// What becomes of a variant that avoids the findings of a plan.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variants {
+    /// Its run is recorded, and pipelines do not suggest it.
+    #[default]
+    Shadow,
+    /// Pipelines suggest it.
+    Suggest,
+}
+
+impl Variants {
+    const fn are_shadows(&self) -> bool {
+        matches!(self, Self::Shadow)
+    }
+}
+
+/// A Slack channel.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SlackChannel {
+    /// The id, such as `C024BE91L`. The name of a channel can change, its id cannot.
+    #[schemars(pattern("^[CG][A-Z0-9]{2,31}$"))]
+    pub channel: String,
+    /// Whether proposers get a private message if their run is rejected, or fails before a decision.
+    #[serde(default = "default_true", skip_serializing_if = "is_true")]
+    #[schemars(!skip_serializing_if)]
+    pub private_messages: bool,
+}
+
+/// Whether `text` is a valid name of an engine's variable.
+fn variable_name(text: &str) -> bool {
+    text.len() <= 128
+        && text.bytes().next().is_some_and(|b| b.is_ascii_alphabetic() || b == b'_')
+        && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_' || b == b'-')
+}
+
+impl WorkspaceSpec {
+    /// Whether runs of this workspace may be approved automatically (`R34`, `R35`).
+    #[must_use]
+    pub const fn approves_automatically(&self) -> bool {
+        self.automatic_approval && !self.manages_gate
+    }
+
+    /// How long `phase` may take in seconds, if the workspace limits it.
+    #[must_use]
+    pub fn phase_seconds(&self, phase: Phase) -> Option<u32> {
+        let minutes = match phase {
+            Phase::Plan => self.plan_minutes,
+            Phase::Apply => self.apply_minutes,
+        };
+        minutes.map(|minutes| u32::from(minutes) * 60)
+    }
+
+    /// How long the task of `phase` may exist in seconds. It starts before the phase, and ends after it.
+    #[must_use]
+    pub fn task_seconds(&self, phase: Phase) -> u32 {
+        self.phase_seconds(phase).map_or(SHORTEST_TASK, |seconds| SHORTEST_TASK.max(seconds + AROUND_PHASE))
+    }
+
+    fn validate_shadow_review(&self) -> Result<(), SpecError> {
+        const FIELD: &str = "shadow_review";
+        if !self.shadow_review {
+            return Ok(());
+        }
+        require(FIELD, !self.automatic_approval, "cannot be on where `automatic_approval` is")?;
+        require(FIELD, !self.manages_gate, "cannot be on where `manages_gate` is, because no run there is eligible")?;
+        let examines = self.reviewer.can_approve();
+        require(FIELD, examines, "needs a `reviewer` other than `always-escalate`")
+    }
+
+    /// Checks the spec of workspace `id`, without access to other documents or to AWS.
+    ///
+    /// # Errors
+    /// The first invalid field.
+    pub fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
+        require("name", plain(&self.name, 128), "is 1 to 128 characters without control characters")?;
+        require("name", self.name.parse::<WorkspaceId>().is_err(), "may not look like a workspace id")?;
+        let version = &self.engine.version;
+        let exact = version.split('.').count() == 3
+            && version.len() <= 32
+            && version.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'.' || b == b'-')
+            && version.bytes().next().is_some_and(|b| b.is_ascii_digit());
+        require("engine.version", exact, "is an exact version such as `1.11.4`, not a range")?;
+        require("state.bucket", plain(&self.state.bucket, 63), "is a bucket's name")?;
+        require("state.key", plain(&self.state.key, 512), "is an object's key")?;
+        require("state.region", plain(&self.state.region, 32), "is a region")?;
+        require(
+            "top_folder",
+            self.top_folder.as_deref().is_none_or(|name| name.is_ascii() && is_folder_name(name)),
+            "is the name of one folder, in ASCII",
+        )?;
+        if let Some(name) = &self.engine_workspace {
+            let is_name = name != "default"
+                && (1..=90).contains(&name.len())
+                && name.bytes().all(|b| b.is_ascii_alphanumeric() || matches!(b, b'_' | b'-'));
+            require("engine_workspace", is_name, "is up to 90 letters, digits, `-` and `_`, and not `default`")?;
+            let expected =
+                format!("is `state/{name}/terraform.tfstate` or the like, because `engine_workspace` is set");
+            require("state.key", self.state.in_engine_workspace(name).is_some(), expected)?;
+        }
+        for (field, arn, path) in
+            [("plan_role", &self.plan_role, "plangate/plan/"), ("apply_role", &self.apply_role, "plangate/apply/")]
+        {
+            // The control plane may pass only roles with these paths to a task (`R20`).
+            let expected = format!("is `arn:aws:iam::ACCOUNT:role/{path}NAME` and names the workspace `{id}`");
+            let name = arn.split(":role/").nth(1).and_then(|rest| rest.strip_prefix(path));
+            let good = arn.starts_with("arn:aws") && plain(arn, 512) && name.is_some_and(|n| n.contains(id.as_str()));
+            require(field, good, expected)?;
+        }
+        require("apply_role", self.plan_role != self.apply_role, "is another role than `plan_role`")?;
+        if let Some(estate) = &self.estate {
+            estate.validate(id, account(&self.plan_role))?;
+        }
+        aws_roles::validate(&self.aws_roles, id)?;
+        environment::validate(&self.environment, id)?;
+        require("sealed_bucket", plain(&self.sealed_bucket, 63), "is a bucket's name")?;
+        require(
+            "sealed_key",
+            self.sealed_key.starts_with("arn:aws") && plain(&self.sealed_key, 512),
+            "is a key's ARN",
+        )?;
+        require("secrets", self.secrets.len() <= 64, "has at most 64 entries")?;
+        let mut seen = std::collections::BTreeSet::new();
+        for secret in &self.secrets {
+            require("secrets.variable", variable_name(&secret.variable), "is the name of a variable")?;
+            require("secrets.variable", seen.insert(&secret.variable), "is named once")?;
+            let prefix = format!("/plangate/{id}/");
+            let inside = secret.parameter.starts_with(&prefix) && plain(&secret.parameter, 512);
+            require("secrets.parameter", inside, format!("begins with `{prefix}`"))?;
+        }
+        require("variables", self.variables.len() <= 200, "has at most 200 entries")?;
+        require("variables", self.variables.keys().all(|name| variable_name(name)), "has names of variables")?;
+        require("var_files", self.var_files.len() <= 32, "has at most 32 entries")?;
+        let is_path = |path: &String| plain(path, 512) && !path.starts_with(['/', '~', '-']) && !path.contains('\\');
+        require("var_files", self.var_files.iter().all(is_path), "has paths relative to the proposed folder")?;
+        for (field, minutes) in [("plan_minutes", self.plan_minutes), ("apply_minutes", self.apply_minutes)] {
+            let fits = minutes.is_none_or(|minutes| (1..=LONGEST_PHASE).contains(&minutes));
+            require(field, fits, "is between 1 and 720")?;
+        }
+        let fits = self.apply_ahead_minutes.is_none_or(|minutes| (1..=LONGEST_WAIT).contains(&minutes));
+        require("apply_ahead_minutes", fits, "is between 1 and 60")?;
+        if let Some(size) = self.task_size {
+            size.validate()?;
+        }
+        if let Some(providers) = &self.providers {
+            providers.validate(id)?;
+        }
+        reads::validate(&self.reads, id)?;
+        require("output_readers", self.output_readers.len() <= MOST_READERS, "has at most 1000 entries")?;
+        let expiry = (60..=LONGEST_PLAN_EXPIRY).contains(&self.plan_expiry_seconds);
+        require("plan_expiry_seconds", expiry, "is between 60 and 604800")?;
+        let manages = !(self.manages_gate && self.automatic_approval);
+        require("automatic_approval", manages, "cannot be on where `manages_gate` is")?;
+        if let Some(budget) = &self.automatic_approval_budget {
+            budget.validate()?;
+        }
+        self.validate_shadow_review()?;
+        let channel = self.slack.as_ref().is_none_or(|slack| slack_id(&slack.channel, "CG"));
+        require("slack.channel", channel, "is a channel's id such as `C024BE91L`, not its name")?;
+        let hours = self.drift_hours.is_none_or(|hours| (1..=720).contains(&hours));
+        require("drift_hours", hours, "is between 1 and 720")?;
+        self.reviewer.validate(id)?;
+        let prose = self.review_policy.chars().nth(LONGEST_REVIEW_POLICY).is_none()
+            && !self.review_policy.chars().any(|c| c.is_control() && c != '\n' && c != '\t');
+        require("review_policy", prose, "is at most 8000 characters; of control characters only line breaks and tabs")
+    }
+}
+
+fn estate_role_pattern(phase: &str) -> String {
+    let account = "arn:aws[^:<control>]*:[^:<control>]*:[^:<control>]*:[0-9]{12}";
+    schema::expand(&format!("^{account}:role/plangate/estate/{phase}/<text><workspace><text>$"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn workspace() -> (WorkspaceId, WorkspaceSpec) {
+        let id = WorkspaceId::new([3; 10]);
+        let spec = serde_json::from_value(serde_json::json!({
+            "name": "payments", "engine": {"name": "opentofu", "version": "1.11.6"},
+            "state": {"bucket": "b", "key": "state/terraform.tfstate", "region": "eu-central-1"},
+            "plan_role": format!("arn:aws:iam::123456789012:role/plangate/plan/{id}-plan"),
+            "apply_role": format!("arn:aws:iam::123456789012:role/plangate/apply/{id}-apply"),
+            "sealed_bucket": "b", "sealed_key": "arn:aws:kms:eu-central-1:123456789012:key/1",
+            "secrets": [{"variable": "db_password", "parameter": format!("/plangate/{id}/db_password")}],
+            "policy": "default"
+        }))
+        .unwrap();
+        (id, spec)
+    }
+
+    #[test]
+    fn by_default_a_second_person_must_approve() {
+        let (id, spec) = workspace();
+        spec.validate(&id).unwrap();
+        assert!(!spec.automatic_approval && !spec.manages_gate && spec.distinct_approver);
+        assert_eq!(spec.plan_expiry_seconds, 3600);
+        assert_eq!(spec.reviewer, ReviewerBinding::AlwaysEscalate);
+    }
+
+    #[test]
+    fn roles_can_have_the_path_of_their_control_plane() {
+        let (id, mut spec) = workspace();
+        spec.plan_role = format!("arn:aws:iam::123456789012:role/plangate/plan/gate/gate-{id}-plan");
+        spec.apply_role = format!("arn:aws:iam::123456789012:role/plangate/apply/gate/gate-{id}-apply");
+        spec.validate(&id).unwrap();
+    }
+
+    #[test]
+    fn the_error_names_the_invalid_field() {
+        let (id, good) = workspace();
+        let refused = |change: fn(&mut WorkspaceSpec)| {
+            let mut spec = good.clone();
+            change(&mut spec);
+            spec.validate(&id).unwrap_err().field
+        };
+        assert_eq!(refused(|s| s.engine.version = "~> 1.11".into()), "engine.version");
+        assert_eq!(refused(|s| s.apply_role = s.plan_role.clone()), "apply_role");
+        assert_eq!(refused(|s| s.plan_role = "arn:aws:iam::123456789012:role/admin".into()), "plan_role");
+        assert_eq!(refused(|s| s.secrets[0].parameter = "/other/db".into()), "secrets.parameter");
+        assert_eq!(refused(|s| s.secrets.push(s.secrets[0].clone())), "secrets.variable");
+        assert_eq!(refused(|s| drop(s.variables.insert("a b".into(), 1.into()))), "variables");
+        assert_eq!(refused(|s| s.var_files.push("/etc/test.tfvars".into())), "var_files");
+        assert_eq!(refused(|s| s.plan_minutes = Some(0)), "plan_minutes");
+        assert_eq!(refused(|s| s.apply_minutes = Some(721)), "apply_minutes");
+        assert_eq!(refused(|s| s.apply_ahead_minutes = Some(61)), "apply_ahead_minutes");
+        assert_eq!(refused(|s| s.plan_expiry_seconds = 1), "plan_expiry_seconds");
+        assert_eq!(refused(|s| (s.manages_gate, s.automatic_approval) = (true, true)), "automatic_approval");
+        let budget = |runs, changes| Some(ApprovalBudget { runs, changes });
+        let mut spec = good.clone();
+        for (wrong, right) in
+            [(budget(None, None), budget(Some(1), None)), (budget(Some(1), Some(0)), budget(None, Some(1)))]
+        {
+            spec.automatic_approval_budget = wrong;
+            assert_eq!(spec.validate(&id).unwrap_err().field, "automatic_approval_budget");
+            spec.automatic_approval_budget = right;
+            spec.validate(&id).unwrap();
+        }
+        let channel = |text: &str| Some(SlackChannel { channel: text.into(), private_messages: true });
+        let mut spec = good.clone();
+        spec.slack = channel("#changes");
+        assert_eq!(spec.validate(&id).unwrap_err().field, "slack.channel");
+        spec.slack = channel("C024BE91L");
+        spec.validate(&id).unwrap();
+        for (hours, good) in [(0, false), (1, true), (720, true), (721, false)] {
+            spec.drift_hours = Some(hours);
+            assert_eq!(spec.validate(&id).is_ok(), good, "{hours}");
+        }
+        assert_eq!(spec.validate(&id).unwrap_err().field, "drift_hours");
+    }
+
+    #[test]
+    fn shadow_mode_needs_a_reviewer_and_excludes_automatic_approval() {
+        let (id, mut spec) = workspace();
+        spec.shadow_review = true;
+        assert_eq!(spec.validate(&id).unwrap_err().field, "shadow_review");
+        spec.reviewer = ReviewerBinding::Bedrock { model: "m".to_owned(), budgets: Default::default() };
+        spec.validate(&id).unwrap();
+        for change in
+            [|s: &mut WorkspaceSpec| s.automatic_approval = true, |s: &mut WorkspaceSpec| s.manages_gate = true]
+        {
+            let mut other = spec.clone();
+            change(&mut other);
+            assert_eq!(other.validate(&id).unwrap_err().field, "shadow_review");
+        }
+    }
+
+    #[test]
+    fn a_task_may_exist_longer_than_its_phase() {
+        let (_, mut spec) = workspace();
+        assert_eq!((spec.phase_seconds(Phase::Plan), spec.task_seconds(Phase::Plan)), (None, 3600));
+        (spec.plan_minutes, spec.apply_minutes) = (Some(5), Some(120));
+        assert_eq!((spec.phase_seconds(Phase::Plan), spec.task_seconds(Phase::Plan)), (Some(300), 3600));
+        assert_eq!((spec.phase_seconds(Phase::Apply), spec.task_seconds(Phase::Apply)), (Some(7200), 7800));
+    }
+
+    #[test]
+    fn the_key_of_a_state_contains_the_engines_workspace() {
+        let (id, good) = workspace();
+        let checked = |name: &str, key: &str| {
+            let state = StateLocation { key: key.to_owned(), ..good.state.clone() };
+            let spec = WorkspaceSpec { engine_workspace: Some(name.to_owned()), state, ..good.clone() };
+            spec.validate(&id).map_err(|error| error.field)
+        };
+        assert_eq!(checked("test", "state/test/terraform.tfstate"), Ok(()));
+        for key in ["state/terraform.tfstate", "test/x", "state/test", "state/test/", "/test/x", "a/test/../x"] {
+            assert_eq!(checked("test", key), Err("state.key"), "{key}");
+        }
+        for name in ["default", "", "a b", "a/b", ".."] {
+            assert_eq!(checked(name, &format!("state/{name}/x")), Err("engine_workspace"), "{name}");
+        }
+        let state = StateLocation { key: "env:/test/a/x".into(), ..good.state.clone() };
+        assert_eq!(state.in_engine_workspace("test"), Some(("env:", "a/x")));
+    }
+
+    #[test]
+    fn instructions_to_the_reviewer_are_bounded_and_free_of_control_characters() {
+        let (id, good) = workspace();
+        let with = |text: &str| WorkspaceSpec { review_policy: text.to_owned(), ..good.clone() }.validate(&id);
+        with("Tags may change.\n\tNothing else.").unwrap();
+        assert_eq!(with("\u{1b}[2J").unwrap_err().field, "review_policy");
+        assert_eq!(with(&"x".repeat(LONGEST_REVIEW_POLICY + 1)).unwrap_err().field, "review_policy");
+    }
+
+    #[test]
+    fn a_target_account_has_a_role_for_each_phase_and_is_not_the_home_account() {
+        let (id, good) = workspace();
+        let role =
+            |account: &str, phase: &str| format!("arn:aws:iam::{account}:role/plangate/estate/{phase}/{id}-{phase}");
+        let checked = |plan_role: String, apply_role: String| {
+            let spec = WorkspaceSpec { estate: Some(Estate { plan_role, apply_role }), ..good.clone() };
+            spec.validate(&id).map_err(|error| error.field)
+        };
+        let (other, third) = ("444455556666", "777788889999");
+        assert_eq!(checked(role(other, "plan"), role(other, "apply")), Ok(()));
+        assert_eq!(checked(role(other, "apply"), role(other, "apply")), Err("estate.plan_role"));
+        assert_eq!(checked(role(other, "plan"), role(other, "plan")), Err("estate.apply_role"));
+        assert_eq!(checked(role(other, "plan"), role(third, "apply")), Err("estate.apply_role"));
+        let home = account(&good.plan_role).unwrap();
+        assert_eq!(checked(role(home, "plan"), role(home, "apply")), Err("estate.plan_role"));
+        let other_workspace = "arn:aws:iam::444455556666:role/plangate/estate/apply/ws-fedcba9876543210-apply";
+        assert_eq!(checked(role(other, "plan"), other_workspace.to_owned()), Err("estate.apply_role"));
+        let administrator = "arn:aws:iam::444455556666:role/administrator";
+        assert_eq!(checked(administrator.to_owned(), role(other, "apply")), Err("estate.plan_role"));
+        let estate = Estate { plan_role: role(other, "plan"), apply_role: role(other, "apply") };
+        assert_eq!((estate.role(Phase::Plan), estate.role(Phase::Apply)), (&*estate.plan_role, &*estate.apply_role));
+    }
+}

@@ -1,0 +1,11 @@
+//! What plangate stores and exchanges, and the rules for changing it: configuration documents, the record of a run with its
+//! review and approvals, orders and receipts of the runner, and the audit trail.
+
+pub mod audit;
+pub mod config;
+pub mod failure;
+pub mod protocol;
+pub mod pull_request;
+pub mod review;
+pub mod run;
+pub mod state;

@@ -1,0 +1,168 @@
+//! The keys of the objects that the control plane and the runner exchange. All are in the exchange bucket, unless their
+//! comment names the workspace's own bucket.
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Phase;
+
+/// In the sealed bucket: the secrets of the environment of which the state has a copy. Plans can read both.
+pub const COPIES_KEY: &str = "state/plangate-copies.json";
+
+/// What the keys of bundles begin with.
+pub const BUNDLES: &str = "bundles/";
+
+/// The key of a bundle.
+#[must_use]
+pub fn bundle_key(workspace: &WorkspaceId, digest: &Digest) -> String {
+    format!("{BUNDLES}{workspace}/{}.tar.zst", digest.hex())
+}
+
+/// The workspace and the digest of the bundle with this key, if it is the key of one.
+#[must_use]
+pub fn bundle_of_key(key: &str) -> Option<(WorkspaceId, Digest)> {
+    let (workspace, name) = key.strip_prefix(BUNDLES)?.split_once('/')?;
+    Some((workspace.parse().ok()?, format!("sha256:{}", name.strip_suffix(".tar.zst")?).parse().ok()?))
+}
+
+/// The key of a phase's work order.
+#[must_use]
+pub fn order_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
+    format!("orders/{workspace}/{run}/{phase}.json")
+}
+
+/// The key of the detached signatures of the apply order.
+#[must_use]
+pub fn signatures_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("orders/{workspace}/{run}/apply.sig.json")
+}
+
+/// The key of the signed approvals of a run: a JSON list of [`SignedApproval`](crate::protocol::approvers::SignedApproval).
+#[must_use]
+pub fn approvals_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("orders/{workspace}/{run}/apply.approvals.json")
+}
+
+/// The name of the SSM parameter with a version of the workspace's list of approvers. Versions count from 1.
+#[must_use]
+pub fn approvers_parameter(workspace: &WorkspaceId, version: u32) -> String {
+    format!("/plangate/{workspace}/approvers/{version}")
+}
+
+/// The name of the SSM parameter with the [keys](crate::protocol::receipt_keys::ReceiptKeys) that sign the workspace's receipts. It has the same
+/// permissions as the lists of approvers beside it.
+#[must_use]
+pub fn receipt_keys_parameter(workspace: &WorkspaceId) -> String {
+    format!("/plangate/{workspace}/approvers/receipt-keys")
+}
+
+/// The name under which a receipt carries the token of the execution that waits for it, in the metadata of its object. The token only
+/// resumes the execution, and proves nothing.
+pub const TASK_TOKEN: &str = "plangate-task-token";
+/// What stands there instead if the run continues only at the end of the task.
+pub const NO_TASK_TOKEN: &str = "none";
+
+/// The key of a phase's receipt.
+#[must_use]
+pub fn receipt_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
+    format!("receipts/{workspace}/{run}/{phase}.json")
+}
+
+/// The run and the phase of the receipt with this key, if it is the key of one.
+#[must_use]
+pub fn receipt_of_key(key: &str) -> Option<(RunId, Phase)> {
+    let (_, place) = key.strip_prefix("receipts/")?.split_once('/')?;
+    let (run, phase) = place.strip_suffix(".json")?.split_once('/')?;
+    Some((run.parse().ok()?, phase.parse().ok()?))
+}
+
+/// The key of the plan document.
+#[must_use]
+pub fn document_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("documents/{workspace}/{run}.json")
+}
+
+/// The key of the plan artifact, in the workspace's own bucket.
+#[must_use]
+pub fn artifact_key(run: &RunId) -> String {
+    format!("artifacts/{run}/plan.tfplan")
+}
+
+/// The key of the projection.
+#[must_use]
+pub fn projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("projections/{workspace}/{run}.json")
+}
+
+/// The key of the projection in format 1, if the projection has another format.
+#[must_use]
+pub fn former_projection_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("projections/{workspace}/{run}.v1.json")
+}
+
+/// The key of the claim.
+#[must_use]
+pub fn claim_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("claims/{workspace}/{run}")
+}
+
+/// The key of the apply result.
+#[must_use]
+pub fn result_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("results/{workspace}/{run}.json")
+}
+
+/// The key of the [`Head`](plangate_base::outputs::Head) of a workspace's outputs. It is the only object that is overwritten.
+#[must_use]
+pub fn outputs_head_key(workspace: &WorkspaceId) -> String {
+    format!("outputs/{workspace}/head.json")
+}
+
+/// The key of the [`Outputs`](plangate_base::outputs::Outputs) that an apply has published.
+#[must_use]
+pub fn outputs_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/outputs.json")
+}
+
+/// The key of the addresses that an apply has published: a JSON list.
+#[must_use]
+pub fn resources_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/resources.json")
+}
+
+/// The key of a phase's log, or of its first part.
+#[must_use]
+pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {
+    format!("logs/{workspace}/{run}/{phase}.log")
+}
+
+/// The key of a part of a long log, counted from 1. The policies of workspaces permit `logs/WORKSPACE/*/PHASE.log`, where `*` also
+/// stands for several folders.
+#[must_use]
+pub fn log_part_key(workspace: &WorkspaceId, run: &RunId, phase: Phase, number: usize) -> String {
+    match number {
+        0 | 1 => log_key(workspace, run, phase),
+        _ => format!("logs/{workspace}/{run}/part-{number}/{phase}.log"),
+    }
+}
+
+/// The key of a state that the engine could not save, in the workspace's own bucket.
+#[must_use]
+pub fn errored_state_key(run: &RunId) -> String {
+    format!("sealed/{run}/errored.tfstate")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_key_of_a_receipt_tells_its_run_and_phase() {
+        let run = RunId::new("2026-11-30T05:00:00Z".parse().unwrap(), [1; 10]);
+        let workspace = "ws-0000000000000001".parse().unwrap();
+        for phase in [Phase::Plan, Phase::Apply] {
+            assert_eq!(receipt_of_key(&receipt_key(&workspace, &run, phase)), Some((run.clone(), phase)));
+        }
+        assert_eq!(receipt_of_key(&order_key(&workspace, &run, Phase::Plan)), None);
+        assert_eq!(receipt_of_key("receipts/plan.json"), None);
+    }
+}

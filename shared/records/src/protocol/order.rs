@@ -1,0 +1,303 @@
+//! Work orders: the exact instructions for a runner. The order of an apply has detached signatures.
+
+use std::collections::BTreeMap;
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::outputs::{Offered, Outputs, SOURCES_LIMIT};
+use plangate_base::schema_tag;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{
+    Kind, LockFile, Phase, PlanOptions, PlanVariable, RedactionRule, StoredObject, VariableSource,
+};
+use plangate_base::untrusted::{self, UntrustedError};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::config::aws_roles::{self, AwsRole, DEFAULT_PROFILE, GATE_PROFILE};
+use crate::config::environment::{self, EnvironmentVariable};
+use crate::config::providers::ProviderSources;
+use crate::config::reads::RemoteState;
+use crate::config::workspace::{Engine, Estate, SecretReference, StateLocation};
+use crate::state::StateIdentity;
+
+/// The maximum size of an order, in bytes.
+pub const ORDER_LIMIT: usize = SOURCES_LIMIT + 1024 * 1024;
+
+schema_tag!(pub OrderSchema = "plangate.work-order.v1");
+
+/// The intended reader of an order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum OrderAudience {
+    /// The runner.
+    #[serde(rename = "plangate-runner")]
+    Runner,
+}
+
+/// The two roles of a workspace (`R16`, `R18`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.roles")]
+pub struct Roles {
+    /// The ARN of the role of the plan phase.
+    pub plan: String,
+    /// The ARN of the role of the apply phase.
+    pub apply: String,
+}
+
+/// The workspace's own storage.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Sealed {
+    /// The bucket for the state, the artifacts, and a state that the engine could not save.
+    pub bucket: String,
+    /// The KMS key that encrypts these objects (`R15`).
+    pub key_arn: String,
+}
+
+/// An order to the runner; at most 262144 bytes, and 9 MiB with `sources`. An apply has `approved` and detached signatures, and a plan has
+/// neither.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "work-order.v1", title = "A work order")]
+#[schemars(extend("if" = { "properties": { "phase": { "const": "apply" } } }))]
+#[schemars(extend("then" = { "required": ["approved"], "properties": { "kind": { "const": "applicable" } } }))]
+#[schemars(extend("else" = { "properties": { "approved": false } }))]
+pub struct WorkOrder {
+    /// Always `plangate.work-order.v1`.
+    pub schema: OrderSchema,
+    /// Always `plangate-runner`.
+    pub audience: OrderAudience,
+    /// The run.
+    pub run: RunId,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The kind of the run. A plan-only run is never applied (`R7`).
+    pub kind: Kind,
+    /// The phase to execute.
+    pub phase: Phase,
+    /// Always 1, because no phase is repeated.
+    #[schemars(extend("const" = 1))]
+    pub attempt: u32,
+    /// The fence with which the run holds the lock; 0 for a plan-only run.
+    pub fence: u64,
+    /// The time at which the order was written.
+    pub issued_at: Timestamp,
+    /// The order is void after this time. For an apply, this is when the plan expires (`R13`).
+    pub expires_at: Timestamp,
+    /// The roles of the workspace. The runner must have the role of the phase.
+    pub roles: Roles,
+    /// The roles in the target account, if that is another account. The engine gets the role of the phase.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub estate: Option<Estate>,
+    /// The roles in place of the profiles and `assume_role` blocks of the configuration. Both orders of a run have the same.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub aws_roles: Vec<AwsRole>,
+    /// The environment variables of providers. Both orders of a run have the same.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub environment: Vec<EnvironmentVariable>,
+    /// The configuration bundle (`R4`).
+    pub bundle: StoredObject,
+    /// The engine and its exact version (`R10`).
+    pub engine: Engine,
+    /// The location of the state.
+    pub state: StateLocation,
+    /// The secret variables, whose values the runner reads itself (`R21`).
+    pub secrets: Vec<SecretReference>,
+    /// How long the phase may take in seconds. Without it, the limit of the runner's image applies.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = 43_200))]
+    pub phase_seconds: Option<u32>,
+    /// The engine's own workspace, if it is not `default`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub engine_workspace: Option<String>,
+    /// The values that the workspace fixes.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub variables: BTreeMap<String, Value>,
+    /// The variable files that the workspace names, relative to the planned folder.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub var_files: Vec<String>,
+    /// The options of the plan.
+    #[serde(skip_serializing_if = "PlanOptions::is_default", default)]
+    pub options: PlanOptions,
+    /// The settings for private registries and mirrors of providers.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub providers: Option<ProviderSources>,
+    /// The workspaces whose outputs the configuration can read. Both orders of a run have the same.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub sources: Vec<Source>,
+    /// The storage for the artifact.
+    pub sealed: Sealed,
+    /// The approved plan. Present exactly if the phase is apply.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub approved: Option<ApprovedPlan>,
+}
+
+/// A workspace whose outputs a configuration can read.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Source {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// Its name, or its id if it may not be read.
+    pub name: String,
+    /// The locations at which `terraform_remote_state` blocks look for its state.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub remote_states: Vec<RemoteState>,
+    /// Its outputs. The runner compares them with what the workspace itself has published.
+    pub outputs: Offered<Outputs>,
+}
+
+/// The approved plan, identified by its exact content.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ApprovedPlan {
+    /// The artifact (`R9`).
+    pub artifact: StoredObject,
+    /// The digest of the approved projection.
+    pub projection: Digest,
+    /// The redaction rules of that projection. They are needed to create the same projection again.
+    pub withhold: Vec<RedactionRule>,
+    /// The values that the policy declares public. Runs with an older runner than 0.3 have none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub public_values: Vec<String>,
+    /// The dependency lock file (`R11`).
+    pub lock_file: LockFile,
+    /// The state that the plan was made against (`R12`).
+    pub state: StateIdentity,
+}
+
+impl WorkOrder {
+    /// The settings of the `s3` backend, with the names and types that the engine uses (`R1`): the location of the
+    /// state, the sealed key, and a lock object beside the state.
+    #[must_use]
+    pub fn backend_settings(&self) -> BTreeMap<&'static str, Value> {
+        let workspace = self.engine_workspace.as_deref().and_then(|name| self.state.in_engine_workspace(name));
+        let key = workspace.map_or(self.state.key.as_str(), |(_, key)| key);
+        let prefix = workspace.map(|(prefix, _)| ("workspace_key_prefix", Value::from(prefix)));
+        let settings = [
+            ("bucket", Value::from(self.state.bucket.as_str())),
+            ("key", Value::from(key)),
+            ("region", Value::from(self.state.region.as_str())),
+            ("use_lockfile", Value::from(true)),
+            ("encrypt", Value::from(true)),
+            ("kms_key_id", Value::from(self.sealed.key_arn.as_str())),
+        ];
+        settings.into_iter().chain(prefix).collect()
+    }
+
+    /// The same settings as values of `-backend-config`: `name=value`.
+    pub fn backend_arguments(&self) -> impl Iterator<Item = String> {
+        self.backend_settings().into_iter().map(|(name, value)| match value {
+            Value::String(text) => format!("{name}={text}"),
+            other => format!("{name}={other}"),
+        })
+    }
+
+    /// The AWS profiles of the engine in this phase, each with the role that is assumed for it. `None` is the workspace's own role.
+    /// Empty if the engine needs no profiles.
+    #[must_use]
+    pub fn aws_profiles(&self) -> BTreeMap<String, Option<&str>> {
+        if self.estate.is_none() && self.aws_roles.is_empty() {
+            return BTreeMap::new();
+        }
+        let usual = self.estate.as_ref().map(|estate| estate.role(self.phase));
+        let mapped = self.aws_roles.iter().enumerate();
+        let mapped = mapped.map(|(index, one)| (one.profile_name(index), one.assumed(self.phase).or(usual)));
+        mapped.chain([(DEFAULT_PROFILE.to_owned(), usual), (GATE_PROFILE.to_owned(), None)]).collect()
+    }
+
+    /// The entries of `aws_roles` and `environment`, as a projection shows them among the variables. No variable has such a name.
+    #[must_use]
+    pub fn provider_settings(&self) -> Vec<PlanVariable> {
+        let roles = self.aws_roles.iter().enumerate();
+        let roles = roles.map(|(index, one)| (format!("aws_roles[{index}]"), serde_json::json!(one)));
+        let variables = self.environment.iter().map(|one| {
+            let mut entry = serde_json::json!(one);
+            if let Some(fields) = entry.as_object_mut() {
+                fields.retain(|field, _| field != "name" && field != "phase");
+            }
+            let phase = one.phase.map_or(String::new(), |phase| format!(".{phase}"));
+            (format!("environment.{}{phase}", one.name), entry)
+        });
+        let shown = |(name, value)| PlanVariable { name, source: VariableSource::Workspace, value: Some(value) };
+        roles.chain(variables).map(shown).collect()
+    }
+
+    /// Reads an order. The caller must check whether the order is meant for it.
+    ///
+    /// # Errors
+    /// The bytes are not an order, or the phase does not match the other fields.
+    pub fn parse_untrusted(bytes: &[u8]) -> Result<Self, UntrustedError> {
+        let order: Self = untrusted::parse("work order", bytes, ORDER_LIMIT)?;
+        let malformed = |detail: &str| Err(UntrustedError::Malformed { what: "work order", detail: detail.to_owned() });
+        match (order.phase, order.kind, order.approved.is_some()) {
+            (Phase::Plan, _, false) | (Phase::Apply, Kind::Applicable, true) => {}
+            (Phase::Apply, Kind::PlanOnly, _) => return malformed("a plan-only run is never applied"),
+            _ => return malformed("phase and `approved` do not fit"),
+        }
+        if order.attempt != 1 {
+            return malformed("`attempt` is not 1");
+        }
+        if order.engine_workspace.as_ref().is_some_and(|name| order.state.in_engine_workspace(name).is_none()) {
+            return malformed("the state's key does not contain `engine_workspace`");
+        }
+        // The runner does not rely on the control plane for what steers its engine.
+        let settings = aws_roles::validate(&order.aws_roles, &order.workspace)
+            .and_then(|()| environment::validate(&order.environment, &order.workspace));
+        if let Err(error) = settings {
+            return malformed(&error.to_string());
+        }
+        if let Err(detail) = order.options.check() {
+            return malformed(detail);
+        }
+        Ok(order)
+    }
+}
+
+/// The algorithm of a signature.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum SignatureAlgorithm {
+    /// ECDSA with P-256 and SHA-256, in DER.
+    #[serde(rename = "ECDSA_SHA_256")]
+    EcdsaSha256,
+}
+
+/// A signature of the exact bytes of an order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Signature {
+    /// The ARN of the key.
+    pub key_id: String,
+    /// ECDSA over P-256 and SHA-256, DER.
+    pub algorithm: SignatureAlgorithm,
+    /// The signature in base64.
+    pub signature: String,
+}
+
+/// Detached signatures over the exact bytes of an apply order; at most 16384 bytes. One valid signature of a known key
+/// is enough.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "signatures.v1", title = "The signatures of an order")]
+pub struct Signatures {
+    /// One or more. One valid signature with a known key is sufficient.
+    #[schemars(length(min = 1, max = 8))]
+    pub signatures: Vec<Signature>,
+}
+
+impl Signatures {
+    /// Reads the signatures.
+    ///
+    /// # Errors
+    /// The bytes are not a list of one to eight signatures.
+    pub fn parse_untrusted(bytes: &[u8]) -> Result<Self, UntrustedError> {
+        let signatures: Self = untrusted::parse("list of signatures", bytes, 16 * 1024)?;
+        if signatures.signatures.is_empty() || signatures.signatures.len() > 8 {
+            let detail = "expected one to eight signatures".to_owned();
+            return Err(UntrustedError::Malformed { what: "list of signatures", detail });
+        }
+        Ok(signatures)
+    }
+}

@@ -1,0 +1,318 @@
+//! Receipts, claims and apply results: the reports of a runner. They are read strictly, and the control plane compares
+//! them with the order.
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::schema_tag;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
+use plangate_base::untrusted::{self, UntrustedError};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::config::workspace::Engine;
+use crate::failure::FailureReason;
+use crate::protocol::approvers::ApproversSummary;
+use crate::protocol::order::Roles;
+use crate::state::StateIdentity;
+
+/// The maximum size of a receipt, a claim or an apply result, in bytes.
+pub const RECEIPT_LIMIT: usize = 64 * 1024;
+
+schema_tag!(pub ReceiptSchema = "plangate.receipt.v1");
+
+/// The intended reader of a receipt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum ReceiptAudience {
+    /// The control plane.
+    #[serde(rename = "plangate-gate")]
+    Gate,
+}
+
+/// Whether the engine ran as another operating system user than the runner.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "common.v1.isolation")]
+pub enum Isolation {
+    /// Another user, so the engine cannot read the runner's memory and environment.
+    SeparateUser,
+    /// The same user, because the platform provides no other.
+    SameUser,
+}
+
+/// A lock object that still existed beside the state after the engine had ended. plangate reports it and never removes
+/// it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct OrphanedLock {
+    /// The id that the engine gave the lock.
+    pub id: String,
+    /// The operation of the engine, and the owner of the lock if it is known: `OperationTypeApply by ana@laptop`.
+    pub operation: String,
+    /// The time at which the engine took the lock, as the engine writes it.
+    pub created: String,
+}
+
+/// Observations about the lock of the state.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.state_lock")]
+pub struct StateLockEvidence {
+    /// Whether the phase takes the lock. An apply does, a plan does not (`-lock=false`).
+    pub locking: bool,
+    /// A lock object that still existed after the engine had ended.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub orphan: Option<OrphanedLock>,
+}
+
+/// The failure of a phase.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.phase_failure")]
+pub struct PhaseFailure {
+    /// The stable code.
+    pub reason: FailureReason,
+    /// One line for people, at most 500 characters. It contains names, codes and digests, never a value.
+    pub detail: String,
+}
+
+/// What to do about a runner's image that is too old.
+pub const NEW_IMAGE: &str = "an administrator has to run `make image PUSH=1` and `make deploy`; then propose again";
+
+impl PhaseFailure {
+    /// Names the real cause if a runner of release 0.1 has refused a link that the command line adds to the bundle.
+    #[must_use]
+    pub fn explained(mut self) -> Self {
+        if self.reason == FailureReason::BundleRefused
+            && self.detail.contains("`.terraform/planned` may not be in a bundle")
+        {
+            self.detail = format!(
+                "the runner image of release 0.1 is too old for files outside the proposed folder: {NEW_IMAGE}"
+            );
+        }
+        self
+    }
+}
+
+/// The result of a plan phase.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Planned {
+    /// The exit code of the engine.
+    pub exit_code: PlanExit,
+    /// The plan artifact.
+    pub artifact: StoredObject,
+    /// The plan document.
+    pub document: StoredObject,
+    /// The document's `format_version`.
+    pub plan_format: String,
+    /// The dependency lock file of the bundle (`R11`).
+    pub lock_file: LockFile,
+    /// The state that the plan was made against (`R12`).
+    pub state: StateIdentity,
+    /// The people who can sign the approval, if the workspace requires signed approvals.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub approvers: Option<ApproversSummary>,
+    /// The workspaces whose outputs the plan has read.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub reads: Vec<WorkspaceId>,
+}
+
+/// The result of an apply phase.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "receipt.v1.applied")]
+pub struct Applied {
+    /// The exit code of the engine.
+    pub exit_code: i32,
+    /// The state before the apply.
+    pub state_before: StateIdentity,
+    /// The state after the apply.
+    pub state_after: StateIdentity,
+    /// The stored copy of a state that the engine could not save.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub errored_state: Option<StoredObject>,
+}
+
+impl Applied {
+    /// Whether the saved state contains everything that the engine did. This is unknown if the engine could not save
+    /// the state or was killed, because its last changes may then be missing in the state.
+    #[must_use]
+    pub const fn outcome_is_known(&self) -> bool {
+        self.errored_state.is_none() && matches!(self.exit_code, 0 | 1)
+    }
+}
+
+/// The runner's report about a phase; at most 65536 bytes. A successful plan has `planned`. An apply whose engine was
+/// started has `applied`, and `failure` unless it succeeded. All others have only `failure`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "receipt.v1", title = "A receipt")]
+#[schemars(extend("oneOf" = [
+    { "properties": { "phase": { "const": "plan" }, "applied": false, "failure": false }, "required": ["planned"] },
+    { "properties": { "planned": false, "applied": false }, "required": ["failure"] },
+    { "properties": { "phase": { "const": "apply" }, "planned": false, "failure": false, "applied": { "properties": { "exit_code": { "const": 0 } } } }, "required": ["applied"] },
+    { "properties": { "phase": { "const": "apply" }, "planned": false }, "required": ["applied", "failure"] },
+]))]
+pub struct Receipt {
+    /// Always `plangate.receipt.v1`.
+    pub schema: ReceiptSchema,
+    /// Always `plangate-gate`.
+    pub audience: ReceiptAudience,
+    /// The run.
+    pub run: RunId,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The kind of the run.
+    pub kind: Kind,
+    /// The phase.
+    pub phase: Phase,
+    /// Always 1.
+    #[schemars(extend("const" = 1))]
+    pub attempt: u32,
+    /// The fence of the order.
+    pub fence: u64,
+    /// The digest of the order's exact bytes.
+    pub order: Digest,
+    /// The roles of the order.
+    pub roles: Roles,
+    /// The ARN of the runner, as STS returned it.
+    pub caller: String,
+    /// The ARN of the engine in the target account, as STS returned it. Absent if there is no other account, or if the
+    /// engine's role was not assumed yet.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub estate_caller: Option<String>,
+    /// The engine.
+    pub engine: Engine,
+    /// The digest of the bundle.
+    pub bundle: Digest,
+    /// Whether the engine ran as another user.
+    pub isolation: Isolation,
+    /// Observations about the lock of the state.
+    pub state_lock: StateLockEvidence,
+    /// The time at which the runner started.
+    pub started_at: Timestamp,
+    /// The time at which the receipt was written.
+    pub finished_at: Timestamp,
+    /// The log of the phase.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub log: Option<StoredObject>,
+    /// The result of a successful plan phase.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub planned: Option<Planned>,
+    /// The result of an apply phase. Present if the engine was started with the artifact, even if it failed.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub applied: Option<Applied>,
+    /// The failure of the phase.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(extend("properties" = { "detail": { "maxLength": 500 } }))]
+    pub failure: Option<PhaseFailure>,
+    /// The dependency lock file of the bundle, if the phase failed after the runner had read it. `planned` has that of a plan.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub lock_file: Option<LockFile>,
+}
+
+impl Receipt {
+    /// Whether the run continues at once. After a receipt without an apply, it waits for the end of the task, because an apply that was started
+    /// twice may have another task, which is still at work.
+    #[must_use]
+    pub const fn resumes_run(&self) -> bool {
+        matches!(self.phase, Phase::Plan) || self.applied.is_some()
+    }
+
+    /// Reads a receipt. The caller must compare it with the order.
+    ///
+    /// # Errors
+    /// The bytes are not a receipt, or its fields contradict each other.
+    pub fn parse_untrusted(bytes: &[u8]) -> Result<Self, UntrustedError> {
+        let receipt: Self = untrusted::parse("receipt", bytes, RECEIPT_LIMIT)?;
+        let fits = match (receipt.phase, &receipt.planned, &receipt.applied, &receipt.failure) {
+            (Phase::Plan, Some(_), None, None) | (Phase::Plan | Phase::Apply, None, None, Some(_)) => true,
+            (Phase::Apply, None, Some(applied), None) => applied.exit_code == 0,
+            (Phase::Apply, None, Some(_), Some(_)) => true,
+            _ => false,
+        };
+        let bounded = receipt.failure.as_ref().is_none_or(|failure| failure.detail.chars().count() <= 500);
+        if fits && bounded && receipt.attempt == 1 {
+            Ok(receipt)
+        } else {
+            let detail = "phase, outcome, attempt and detail do not fit each other".to_owned();
+            Err(UntrustedError::Malformed { what: "receipt", detail })
+        }
+    }
+}
+
+/// The possible holders of a claim.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ClaimHolder {
+    /// The runner, before it applies the plan.
+    Runner,
+    /// The control plane, after it found that the run has ended. Then no runner can apply the plan any more.
+    Gate,
+}
+
+schema_tag!(pub ClaimSchema = "plangate.claim.v1");
+
+/// The exclusive right to apply the plan of a run. The first writer gets it. At most 65536 bytes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "claim.v1", title = "A claim")]
+pub struct Claim {
+    /// Always `plangate.claim.v1`.
+    pub schema: ClaimSchema,
+    /// The run.
+    pub run: RunId,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The holder.
+    pub holder: ClaimHolder,
+    /// The fence of the order.
+    pub fence: u64,
+    /// The time.
+    pub at: Timestamp,
+}
+
+schema_tag!(pub ResultSchema = "plangate.result.v1");
+
+/// The result of an apply. The runner writes it at once after the engine has ended, before the receipt, so that a crash
+/// loses as little as possible. At most 65536 bytes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "result.v1", title = "An apply's result")]
+pub struct ApplyResult {
+    /// Always `plangate.result.v1`.
+    pub schema: ResultSchema,
+    /// The run.
+    pub run: RunId,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The fence of the order.
+    pub fence: u64,
+    /// The digest of the order's exact bytes.
+    pub order: Digest,
+    /// The result.
+    pub applied: Applied,
+    /// The time.
+    pub at: Timestamp,
+}
+
+impl Claim {
+    /// Reads a claim.
+    ///
+    /// # Errors
+    /// The bytes are not a claim.
+    pub fn parse_untrusted(bytes: &[u8]) -> Result<Self, UntrustedError> {
+        untrusted::parse("claim", bytes, RECEIPT_LIMIT)
+    }
+}
+
+impl ApplyResult {
+    /// Reads an apply result.
+    ///
+    /// # Errors
+    /// The bytes are not an apply result.
+    pub fn parse_untrusted(bytes: &[u8]) -> Result<Self, UntrustedError> {
+        untrusted::parse("apply result", bytes, RECEIPT_LIMIT)
+    }
+}

@@ -1,0 +1,52 @@
+//! Pull requests. GitLab's merge requests count as pull requests, too.
+
+pub mod accepted;
+pub mod command;
+pub mod requirements;
+pub mod status;
+
+use serde::{Deserialize, Serialize};
+
+use plangate_base::purpose::CommitId;
+pub use plangate_base::purpose::PullRequestId;
+use plangate_base::time::Timestamp;
+
+/// The newest commit of a pull request.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SeenCommit {
+    /// The commit.
+    pub commit: CommitId,
+    /// When plangate first saw it.
+    pub since: Timestamp,
+}
+
+/// What became of a command in a comment.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct CommandAnswer {
+    /// The login of the author, for people.
+    pub by: String,
+    /// The command as it was written.
+    pub command: String,
+    /// The time of the comment.
+    pub at: Timestamp,
+    /// Whether it was done.
+    pub done: bool,
+    /// The result in words, with the next step if it was refused.
+    pub text: String,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pull_request_is_known_by_its_web_address() {
+        let id = |text: &str| PullRequestId::of(&text.parse().unwrap()).map(|id| id.to_string());
+        assert_eq!(id("https://github.com/acme/shop/pull/42").as_deref(), Some("github.com/acme/shop#42"));
+        let merge_request = "https://gitlab.example.com/acme/platform/shop/-/merge_requests/7";
+        assert_eq!(id(merge_request).as_deref(), Some("gitlab.example.com/acme/platform/shop#7"));
+        assert_eq!(id("https://github.com/acme/shop/issues/42"), None);
+    }
+}

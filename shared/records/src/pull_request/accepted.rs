@@ -1,0 +1,98 @@
+//! Commands that were accepted, and what has to be done for them.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// A command that was accepted. It is stored before its first action, so that a crash neither loses nor repeats it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct AcceptedCommand {
+    /// Where it was given. The ids of its requests are made of this.
+    pub source: Source,
+    /// The number of its author's account.
+    pub user: u64,
+    /// The login of the author, for people.
+    pub by: String,
+    /// The command as it was written.
+    pub command: String,
+    /// When it was given.
+    pub at: Timestamp,
+    /// What has to be done in each workspace.
+    pub actions: BTreeMap<WorkspaceId, Action>,
+    /// Why nothing is done in others: each reason with the names of its workspaces.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub refused: BTreeMap<String, Vec<String>>,
+}
+
+/// Where a command was given.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
+pub enum Source {
+    /// In a comment.
+    Comment {
+        /// The number of the comment.
+        id: u64,
+    },
+    /// By the merge. The setting for that needs record format 3.
+    Merge {},
+    /// With a button of a status.
+    Button {
+        /// The id of the message about it.
+        delivery: String,
+    },
+}
+
+/// `comment 42`
+impl fmt::Display for Source {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Comment { id } => write!(f, "comment {id}"),
+            Self::Merge {} => f.write_str("merge"),
+            Self::Button { delivery } => write!(f, "button {delivery}"),
+        }
+    }
+}
+
+/// What a command does in a workspace.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
+pub enum Action {
+    /// Proposes another plan-only run.
+    Plan {
+        /// The run whose bundle is planned.
+        bundle_of: RunId,
+    },
+    /// Proposes an applicable run.
+    Apply {
+        /// The run whose bundle is applied.
+        bundle_of: RunId,
+    },
+    /// Ends the reservation for this pull request. Reservations need record format 3.
+    Unlock {},
+    /// Cancels a run.
+    Cancel {
+        /// The run.
+        run: RunId,
+    },
+    /// Approves a run.
+    Approve {
+        /// The run.
+        run: RunId,
+        /// The digest of the projection that was read.
+        projection: Digest,
+    },
+    /// Rejects a run.
+    Reject {
+        /// The run.
+        run: RunId,
+        /// The digest of its projection.
+        projection: Digest,
+        /// Why.
+        reason: String,
+    },
+}

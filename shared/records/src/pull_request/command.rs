@@ -1,0 +1,383 @@
+//! Commands in comments: `/plangate apply production`. They are read as people type them.
+
+use std::collections::BTreeSet;
+
+use plangate_base::coded_enum;
+use plangate_base::digest::Digest;
+use plangate_base::display::inert;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::suggestion::nearest;
+
+/// What each command begins with.
+const PREFIX: &str = "/plangate";
+
+/// The longest command, in characters. The reason of a rejection needs the most.
+const LONGEST: usize = 2_000;
+
+/// How many names an answer lists.
+const LISTED: usize = 10;
+
+/// Characters that editors and phones use as quotes: the opening one, and the closing one.
+const QUOTES: [(char, char); 9] =
+    [('`', '`'), ('"', '"'), ('\'', '\''), ('“', '”'), ('„', '“'), ('”', '”'), ('‘', '’'), ('’', '’'), ('«', '»')];
+
+coded_enum! {
+    /// What a command does.
+    pub enum Verb {
+        /// Makes a new plan.
+        Plan = "plan",
+        /// Proposes an applicable run.
+        Apply = "apply",
+        /// Cancels open applicable runs.
+        Cancel = "cancel",
+        /// Proposes to make a commit without changes the current configuration.
+        Accept = "accept",
+        /// Ends the reservation of workspaces for this pull request.
+        Unlock = "unlock",
+        /// Approves a run.
+        Approve = "approve",
+        /// Rejects a run.
+        Reject = "reject",
+        /// Lists the commands.
+        Help = "help",
+    }
+}
+
+/// Words that people know from other programs, with what they mean here.
+const OTHER_WORDS: [(&str, Verb); 4] =
+    [("discard", Verb::Cancel), ("stop", Verb::Cancel), ("deploy", Verb::Apply), ("preview", Verb::Plan)];
+
+/// A workspace that a command can name, by its name or its id.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Named<'a> {
+    /// The id.
+    pub id: &'a WorkspaceId,
+    /// The name.
+    pub name: &'a str,
+}
+
+/// A command.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Command {
+    /// What it does.
+    pub verb: Verb,
+    /// Everything after the verb.
+    rest: String,
+}
+
+/// The line of a comment that is a command, if its first line is one. It is safe to display.
+#[must_use]
+pub fn command_line(comment: &str) -> Option<String> {
+    let is_space = |c: char| c.is_whitespace() || matches!(c, '\u{feff}' | '\u{200b}');
+    let line = comment.trim_start_matches(is_space).lines().next()?.trim_end_matches(is_space);
+    // People copy commands from texts, where they stand in backticks.
+    let line = line.strip_prefix('`').and_then(|line| line.strip_suffix('`')).unwrap_or(line).trim();
+    let (prefix, rest) = line.split_at_checked(PREFIX.len())?;
+    let is_command = prefix.eq_ignore_ascii_case(PREFIX) && rest.chars().next().is_none_or(char::is_whitespace);
+    // A long space or a tab is a space.
+    is_command.then(|| inert(&line.split_whitespace().collect::<Vec<_>>().join(" ")).chars().take(LONGEST).collect())
+}
+
+impl Command {
+    /// Parses a line from [`command_line`].
+    ///
+    /// # Errors
+    /// The text for its author, if there is no such command.
+    pub fn parse(line: &str) -> Result<Self, String> {
+        let mut words = line.splitn(3, ' ').skip(1);
+        let Some(word) = words.next() else { return Ok(Self { verb: Verb::Help, rest: String::new() }) };
+        let rest = words.next().unwrap_or_default().to_owned();
+        let plain = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
+        if let Some(verb) = Verb::of_code(&plain) {
+            return Ok(Self { verb, rest });
+        }
+        let other = OTHER_WORDS.iter().find(|(other, _)| *other == plain).map(|(_, verb)| verb.code());
+        let hint = match other.or_else(|| nearest(&plain, Verb::ALL.iter().map(|verb| verb.code()))) {
+            Some(verb) => format!("Did you mean `{PREFIX} {verb}`?"),
+            None => format!("`{PREFIX} help` lists the commands."),
+        };
+        Err(format!("There is no command {}. {hint}", code(word)))
+    }
+
+    /// The workspaces that the command names, each once. Without names the list is empty, and means all affected ones.
+    ///
+    /// # Errors
+    /// The text for its author, if a name is unknown or not clear.
+    pub fn workspaces<'a>(&self, known: &[Named<'a>]) -> Result<Vec<Named<'a>>, String> {
+        let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
+        let mut rest = self.rest.as_str();
+        while !rest.is_empty() {
+            let (workspace, after) = first_name(rest, known)?;
+            if seen.insert(workspace.id) {
+                found.push(workspace);
+            }
+            rest = after;
+        }
+        Ok(found)
+    }
+
+    /// The workspace and the digest of an approval.
+    ///
+    /// # Errors
+    /// The text for its author, if one of them is missing or wrong.
+    pub fn approval<'a>(&self, known: &[Named<'a>]) -> Result<(Named<'a>, Digest), String> {
+        let usage = "An approval names a workspace and the digest of the change that you have read. The comment of plangate \
+                     shows the whole command.";
+        if self.rest.is_empty() {
+            return Err(usage.to_owned());
+        }
+        let (workspace, digest) = first_name(&self.rest, known)?;
+        let digest = digest.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
+        let digest = if digest.starts_with("sha256:") { digest } else { format!("sha256:{digest}") };
+        Ok((workspace, digest.parse().map_err(|_| usage.to_owned())?))
+    }
+
+    /// The workspace and the reason of a rejection.
+    ///
+    /// # Errors
+    /// The text for its author, if one of them is missing or wrong.
+    pub fn rejection<'a>(&self, known: &[Named<'a>]) -> Result<(Named<'a>, String), String> {
+        let usage = "A rejection names a workspace and the reason.";
+        if self.rest.is_empty() {
+            return Err(usage.to_owned());
+        }
+        let (workspace, reason) = first_name(&self.rest, known)?;
+        if reason.is_empty() { Err(usage.to_owned()) } else { Ok((workspace, reason.to_owned())) }
+    }
+}
+
+/// The workspace at the beginning of `text`, and what follows it. Names can contain spaces: the longest one that fits counts.
+fn first_name<'a, 't>(text: &'t str, known: &[Named<'a>]) -> Result<(Named<'a>, &'t str), String> {
+    // The name in the command of a button has no quotes of its own.
+    if let Some(exact) = known.iter().find(|one| same_space(one.name) == text) {
+        return Ok((*exact, ""));
+    }
+    let (name, after) = match quoted(text) {
+        Some((name, after)) => return Ok((find(name, known)?.ok_or_else(|| unknown(name, known))?, after)),
+        None => text.split_once(' ').unwrap_or((text, "")),
+    };
+    let ends = text.match_indices(' ').map(|(end, _)| end).chain([text.len()]);
+    for end in ends.collect::<Vec<_>>().into_iter().rev() {
+        let (part, after) = text.split_at_checked(end).unwrap_or((text, ""));
+        for part in [part, part.trim_end_matches([',', ';'])] {
+            if let Some(workspace) = find(part, known)? {
+                return Ok((workspace, after.trim_start()));
+            }
+        }
+    }
+    // An unknown name with spaces is more useful as a whole, if it resembles a known one.
+    let whole = if after.is_empty() || nearest(text, known.iter().map(|one| one.name)).is_none() { name } else { text };
+    Err(unknown(whole, known))
+}
+
+/// The text in quotes at the beginning of `text`, and what follows it.
+fn quoted(text: &str) -> Option<(&str, &str)> {
+    let first = text.chars().next()?;
+    let inside = text.strip_prefix(first)?;
+    let closing = QUOTES.iter().filter(|(open, _)| *open == first);
+    let ends = closing.filter_map(|(_, close)| {
+        inside.match_indices(*close).find(|(at, mark)| {
+            // An apostrophe inside a name is no closing quote.
+            inside.get(at + mark.len()..).is_some_and(|after| after.is_empty() || after.starts_with([' ', ',', ';']))
+        })
+    });
+    let (end, mark) = ends.min()?;
+    let after = inside.get(end + mark.len()..)?.trim_start_matches([',', ';']);
+    Some((inside.get(..end)?.trim(), after.trim_start()))
+}
+
+/// A name as a line from [`command_line`] has it.
+fn same_space(name: &str) -> String {
+    inert(&name.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+/// The workspace with this id or name. The letter case matters only if several names differ in nothing else.
+fn find<'a>(name: &str, known: &[Named<'a>]) -> Result<Option<Named<'a>>, String> {
+    if let Some(exact) = known.iter().find(|one| same_space(one.name) == name) {
+        return Ok(Some(*exact));
+    }
+    let lower = name.to_lowercase();
+    let is_meant = |one: &&Named<'_>| one.id.as_str() == lower || same_space(one.name).to_lowercase() == lower;
+    let found: Vec<_> = known.iter().filter(is_meant).collect();
+    match found.as_slice() {
+        [] => Ok(None),
+        [one] => Ok(Some(**one)),
+        several => {
+            let names: Vec<&str> = several.iter().map(|one| one.name).collect();
+            Err(format!("{} can be {}. Write the exact name.", code(name), listed(&names)))
+        }
+    }
+}
+
+fn unknown(name: &str, known: &[Named<'_>]) -> String {
+    let names: Vec<&str> = known.iter().map(|one| one.name).collect();
+    let hint = match nearest(name, names.iter().copied()) {
+        Some(nearest) => format!("Did you mean {}?", code(nearest)),
+        None if names.is_empty() => "No workspace is assigned to this repository.".to_owned(),
+        None => format!("It has {}.", listed(&names)),
+    };
+    format!("This repository has no workspace {}. {hint}", code(name))
+}
+
+/// The names for people: the first ones, and how many others there are.
+#[must_use]
+pub fn listed(names: &[&str]) -> String {
+    let shown = names.iter().take(LISTED).map(|name| code(name)).collect::<Vec<_>>().join(", ");
+    match names.len().saturating_sub(LISTED) {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
+    }
+}
+
+/// A name in backticks. It cannot end them.
+fn code(name: &str) -> String {
+    format!("`{}`", inert(name).replace('`', "'"))
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
+    use super::*;
+
+    const NAMES: [&str; 7] =
+        ["production", "shop", "Shop production", "Team A, network", "dev", "Dev", "it's \"live\""];
+
+    fn ids() -> Vec<WorkspaceId> {
+        (0..).map(|number| WorkspaceId::new([number; 10])).take(NAMES.len()).collect()
+    }
+
+    fn known(ids: &[WorkspaceId]) -> Vec<Named<'_>> {
+        ids.iter().zip(NAMES).map(|(id, name)| Named { id, name }).collect()
+    }
+
+    /// The verb and the names of a comment, or the answer to its author.
+    fn read(comment: &str) -> Result<(Verb, Vec<String>), String> {
+        let command = Command::parse(&command_line(comment).expect("a command"))?;
+        let ids = ids();
+        let found = command.workspaces(&known(&ids))?;
+        Ok((command.verb, found.into_iter().map(|one| one.name.to_owned()).collect()))
+    }
+
+    fn names(comment: &str) -> Vec<String> {
+        read(comment).unwrap().1
+    }
+
+    #[test]
+    fn commands_are_read_as_people_type_them() {
+        for comment in [
+            "/plangate apply production",
+            "/Plangate APPLY Production\r\nplease",
+            "\u{feff}\n\n  /plangate \t apply\u{a0}  production  \r\n",
+            "`/plangate apply production`",
+            "/plangate apply `production`",
+            "/plangate apply “production”",
+            "/plangate apply production, production",
+            "/plangate apply 'PRODUCTION',",
+        ] {
+            assert_eq!(read(comment), Ok((Verb::Apply, vec!["production".to_owned()])), "{comment:?}");
+        }
+        assert_eq!(read("/plangate").unwrap().0, Verb::Help);
+        assert_eq!(read("/plangate apply"), Ok((Verb::Apply, Vec::new())));
+        for other in
+            ["", "please /plangate apply", "> /plangate apply", "/plangates", "/plan", "first\n/plangate apply"]
+        {
+            assert_eq!(command_line(other), None, "{other:?}");
+        }
+    }
+
+    #[test]
+    fn names_can_have_spaces_and_the_longest_counts() {
+        assert_eq!(names("/plangate plan shop production"), ["Shop production"]);
+        assert_eq!(names("/plangate plan `shop` production"), ["shop", "production"]);
+        assert_eq!(names("/plangate plan shop, production"), ["shop", "production"]);
+        assert_eq!(names("/plangate plan team a, network production"), ["Team A, network", "production"]);
+        assert_eq!(names("/plangate plan it's \"live\" shop"), ["it's \"live\"", "shop"]);
+        assert_eq!(names(&format!("/plangate plan {}", ids()[3])), ["Team A, network"]);
+        assert_eq!(names("/plangate plan Dev dev"), ["Dev", "dev"]);
+        // The command of a button has the whole name, whatever is in it.
+        assert_eq!(names(&format!("/plangate plan {}", NAMES[6])), [NAMES[6]]);
+        let unclear = read("/plangate plan DEV").unwrap_err();
+        assert_eq!(unclear, "`DEV` can be `dev`, `Dev`. Write the exact name.");
+    }
+
+    #[test]
+    fn a_typo_gets_a_hint() {
+        for (comment, hint) in [
+            ("/plangate aply", "Did you mean `/plangate apply`?"),
+            ("/plangate discard", "Did you mean `/plangate cancel`?"),
+            ("/plangate xyz", "`/plangate help` lists the commands."),
+            ("/plangate apply prodcution", "no workspace `prodcution`. Did you mean `production`?"),
+            ("/plangate apply shop prodution", "no workspace `prodution`. Did you mean `production`?"),
+            ("/plangate apply -w", "It has `production`, `shop`"),
+        ] {
+            let answer = read(comment).unwrap_err();
+            assert!(answer.contains(hint), "{comment}: {answer}");
+        }
+        assert!(!read("/plangate apply `@team` <b>").unwrap_err().contains("``"));
+    }
+
+    #[test]
+    fn decisions_name_a_workspace_and_a_digest_or_a_reason() {
+        let (ids, digest) = (ids(), Digest::of(b"projection"));
+        let known = known(&ids);
+        let command = |text: &str| Command::parse(&command_line(text).unwrap()).unwrap();
+        for text in [digest.to_string(), format!("`{digest}`"), digest.hex().to_uppercase()] {
+            let (workspace, approved) =
+                command(&format!("/plangate approve shop production {text}")).approval(&known).unwrap();
+            assert_eq!((workspace.name, approved), ("Shop production", digest));
+        }
+        let (workspace, reason) = command("/plangate reject `shop` don't do  that").rejection(&known).unwrap();
+        assert_eq!((workspace.name, reason.as_str()), ("shop", "don't do that"));
+        for text in ["/plangate approve", "/plangate approve shop", "/plangate approve shop sha256:12"] {
+            assert!(command(text).approval(&known).unwrap_err().contains("digest"), "{text}");
+        }
+        for text in ["/plangate reject", "/plangate reject shop"] {
+            assert!(command(text).rejection(&known).unwrap_err().contains("reason"), "{text}");
+        }
+    }
+
+    fn config() -> ProptestConfig {
+        let rng_seed = RngSeed::Fixed(0x706c_616e);
+        ProptestConfig { cases: 300, rng_seed, failure_persistence: None, ..ProptestConfig::default() }
+    }
+
+    proptest! {
+        #![proptest_config(config())]
+
+        #[test]
+        fn any_comment_has_a_result(comment in "(/plangate ?)?(apply|approve|reject)?[ -~\\t\\r\\n`“”’é\u{202e}]{0,60}") {
+            let ids = ids();
+            let known = known(&ids);
+            if let Some(line) = command_line(&comment) {
+                let is_plain = !line.contains(['\n', '\r', '\u{202e}']);
+                prop_assert!(is_plain);
+                if let Ok(command) = Command::parse(&line) {
+                    let _ = (command.workspaces(&known), command.approval(&known), command.rejection(&known));
+                }
+            }
+        }
+
+        #[test]
+        fn quoted_names_are_found_in_any_order_case_and_space(
+            chosen in prop::collection::vec(0..4_usize, 0..6),
+            space in "[ \\t]{1,3}",
+            upper in any::<bool>(),
+            quote in prop::sample::select(&['`', '"', '\''][..]),
+        ) {
+            let mut comment = format!("/plangate{space}cancel");
+            for name in chosen.iter().map(|place| NAMES[*place]) {
+                let name = if upper { name.to_uppercase() } else { name.to_owned() };
+                comment += &format!("{space}{quote}{name}{quote}");
+            }
+            let mut expected: Vec<&str> = Vec::new();
+            for name in chosen.iter().map(|place| NAMES[*place]) {
+                if !expected.contains(&name) {
+                    expected.push(name);
+                }
+            }
+            prop_assert_eq!(names(&comment), expected);
+        }
+    }
+}

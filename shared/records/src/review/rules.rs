@@ -1,0 +1,252 @@
+//! The reviewer without a model: Rego rules over what a model would get, the projection and the workspace's instructions.
+//!
+//! The rules list what they accept. This module compares the list with the projection, and approves only if nothing is left.
+//! So a forgotten case, a wrong name or an unknown attribute asks a person.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_guardrails::policy::CustomRules;
+use plangate_plan::actions::Actions;
+use plangate_plan::canonical::write_string;
+use plangate_plan::projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
+use plangate_plan::value::Value;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::config::reviewer::ReviewerBinding;
+use crate::review::Cause;
+use crate::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
+
+/// The rules of a workspace that has none of its own.
+pub const DEFAULT_RULES: &str = include_str!("default_rules.rego");
+
+/// How many attributes a finding names.
+const NAMED_ATTRIBUTES: usize = 5;
+/// The longest name of a rule in the reasoning, in bytes.
+const LONGEST_RULE: usize = 64;
+
+/// A member of the set `accept`: a part of a change that nobody needs to read.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Acceptance {
+    /// The name of the rule, for the reasoning.
+    pub rule: Option<String>,
+    /// The address of a resource.
+    pub address: Option<String>,
+    /// The path of one attribute. Without it, the whole change of the resource is accepted.
+    pub path: Option<String>,
+    /// The name of an output.
+    pub output: Option<String>,
+}
+
+/// Evaluates the rules of a reviewer. The result must depend on the arguments only.
+pub trait AcceptanceEngine: std::fmt::Debug + Send + Sync {
+    /// The members of `accept` for `input`, a JSON text. `None` if there is no result: an error, an undefined value, or an
+    /// exceeded limit.
+    fn accepted(&self, rules: &CustomRules, input: &[u8]) -> Option<Vec<Acceptance>>;
+}
+
+/// The default rules as a module.
+#[must_use]
+pub fn default_rules() -> CustomRules {
+    CustomRules { modules: [("default.rego".to_owned(), DEFAULT_RULES.to_owned())].into() }
+}
+
+/// The rules of a binding with these modules.
+#[must_use]
+pub fn own_or_default(modules: &BTreeMap<String, String>) -> CustomRules {
+    if modules.is_empty() { default_rules() } else { CustomRules { modules: modules.clone() } }
+}
+
+/// The rules of a binding, if it has no model.
+#[must_use]
+pub fn rules_of(binding: &ReviewerBinding) -> Option<CustomRules> {
+    let ReviewerBinding::Rules { modules } = binding else { return None };
+    Some(own_or_default(modules))
+}
+
+/// The input of the rules: what a model would get, without outlines.
+///
+/// # Errors
+/// The projection cannot be read.
+pub fn input(projection: &[u8], policy: &str) -> Result<Vec<u8>, Cause> {
+    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    let mut input = br#"{"policy":"#.to_vec();
+    write_string(&mut input, policy);
+    input.extend_from_slice(br#","projection":"#);
+    input.extend(view.without_outlines());
+    input.push(b'}');
+    Ok(input)
+}
+
+/// Reviews a projection, and returns the text of a verdict.
+///
+/// # Errors
+/// The projection cannot be read, or the rules have no result.
+pub fn review(
+    engine: &dyn AcceptanceEngine,
+    rules: &CustomRules,
+    projection: &[u8],
+    policy: &str,
+) -> Result<String, Cause> {
+    let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
+    let accepted = engine.accepted(rules, &input(projection, policy)?).ok_or(Cause::RulesFailed)?;
+    Ok(verdict(&view, &accepted))
+}
+
+/// The verdict on a projection of which the rules accept these parts.
+#[must_use]
+pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
+    let mut tally = Tally::default();
+    for (holds, note) in plan_wide(&view.plan) {
+        if holds {
+            tally.object(None, note.to_owned());
+        }
+    }
+    // The apply may undo what was done in an emergency. Whether other drift matters is for the policy to say.
+    let drifted: BTreeSet<_> = view.plan.drift.iter().map(|one| &one.address).collect();
+    if view.resources.iter().any(|one| drifted.contains(&one.address)) {
+        tally.object(None, "Resources were changed outside the configuration.".to_owned());
+    }
+    let accepted = Accepted::of(accepted);
+    for resource in &view.resources {
+        tally.resource(resource, &accepted);
+    }
+    for output in view.outputs.iter().filter(|output| !output.actions.is_no_op()) {
+        match accepted.outputs.get(&*output.name) {
+            Some(rule) => tally.accept(rule),
+            None => tally.object(None, format!("No rule accepts the change of the output `{}`.", output.name)),
+        }
+    }
+    tally.into_verdict()
+}
+
+/// What rules cannot accept, because it concerns the whole plan.
+fn plan_wide<V>(plan: &PlanWide<'_, V>) -> [(bool, &'static str); 4] {
+    [
+        (plan.errored || plan.incomplete, "The plan is incomplete."),
+        (!plan.deferred.is_empty(), "The apply leaves changes to a later one."),
+        (!plan.invocations.is_empty(), "The apply runs actions of providers."),
+        (!plan.options.is_default(), "The plan was made with special options."),
+    ]
+}
+
+/// The accepted parts, each with the name of its rule.
+#[derive(Default)]
+struct Accepted<'a> {
+    resources: BTreeMap<&'a str, &'a str>,
+    attributes: BTreeMap<(&'a str, &'a str), &'a str>,
+    outputs: BTreeMap<&'a str, &'a str>,
+}
+
+impl<'a> Accepted<'a> {
+    fn of(members: &'a [Acceptance]) -> Self {
+        let mut accepted = Self::default();
+        for Acceptance { rule, address, path, output } in members {
+            let rule = rule.as_deref().filter(|rule| is_name(rule)).unwrap_or("accept");
+            match (address.as_deref(), path.as_deref(), output.as_deref()) {
+                (Some(address), None, None) => {
+                    accepted.resources.insert(address, rule);
+                }
+                (Some(address), Some(path), None) => {
+                    accepted.attributes.insert((address, path), rule);
+                }
+                (None, None, Some(output)) => {
+                    accepted.outputs.insert(output, rule);
+                }
+                // It names nothing, or two things at once.
+                _ => {}
+            }
+        }
+        accepted
+    }
+}
+
+fn is_name(rule: &str) -> bool {
+    let plain = rule.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte));
+    plain && (1..=LONGEST_RULE).contains(&rule.len())
+}
+
+/// In an update, the AWS provider turns null into `""` and back in blocks that nobody has touched.
+fn only_blanks_differ(attribute: &Attribute<Value<'_>>) -> bool {
+    fn alike(old: &Value<'_>, new: &Value<'_>) -> bool {
+        let is_blank = |value: &Value<'_>| *value == Value::Null || value.text() == Some("");
+        let same_block = |(old, new): (&Value<'_>, &Value<'_>)| {
+            let mut fields = old.differing(new).into_iter().map(|name| (old.get(name), new.get(name)));
+            matches!((old, new), (Value::Object(_), Value::Object(_)))
+                && fields.all(|(old, new)| is_blank(old) && is_blank(new) || alike(old, new))
+        };
+        matches!((old, new), (Value::Array(old), Value::Array(new)) if old.len() == new.len() && old.iter().zip(new).all(same_block))
+    }
+    matches!((&attribute.before, &attribute.after), (Some(Shown::Known(old)), Some(Shown::Known(new))) if alike(old, new))
+}
+
+/// The parts of a change that were accepted, and the others.
+#[derive(Default)]
+struct Tally<'a> {
+    accepted: BTreeMap<&'a str, usize>,
+    objections: usize,
+    findings: Vec<Remark>,
+}
+
+impl<'a> Tally<'a> {
+    fn accept(&mut self, rule: &'a str) {
+        *self.accepted.entry(rule).or_default() += 1;
+    }
+
+    fn object(&mut self, address: Option<&str>, note: String) {
+        self.objections += 1;
+        if self.findings.len() < MOST_FINDINGS {
+            let note = note.chars().take(LONGEST_NOTE).collect();
+            self.findings.push(Remark { severity: Severity::Warning, address: address.map(str::to_owned), note });
+        }
+    }
+
+    fn resource(&mut self, resource: &ResourceChange<'_, Value<'_>>, accepted: &Accepted<'a>) {
+        let address = &*resource.address;
+        if resource.details.deposed.is_some() {
+            // It has the address of the object in use, so a rule cannot tell them apart.
+            return self
+                .object(Some(address), "An object that an earlier replacement left over is changed.".to_owned());
+        }
+        if let Some(rule) = accepted.resources.get(address) {
+            return self.accept(rule);
+        }
+        let details = &resource.details;
+        let relocated = details.import.is_some() || details.previous_address.is_some();
+        if resource.actions != Actions::Update || relocated || resource.attributes.iter().all(Attribute::stays) {
+            return self.object(Some(address), "No rule accepts the whole change of this resource.".to_owned());
+        }
+        let mut left = BTreeSet::new();
+        for attribute in resource.attributes.iter().filter(|attribute| !attribute.stays()) {
+            match accepted.attributes.get(&(address, attribute.path.as_str())) {
+                Some(rule) => self.accept(rule),
+                None if resource.kind.starts_with("aws_") && only_blanks_differ(attribute) => {}
+                None => {
+                    left.insert(attribute.path.as_str());
+                }
+            }
+        }
+        if !left.is_empty() {
+            let named: Vec<String> = left.iter().take(NAMED_ATTRIBUTES).map(|path| format!("`{path}`")).collect();
+            let more = left.len() - named.len();
+            let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+            self.object(Some(address), format!("No rule accepts the change of {}{more}.", named.join(", ")));
+        }
+    }
+
+    fn into_verdict(self) -> String {
+        let accepted: Vec<String> = self.accepted.iter().map(|(rule, count)| format!("`{rule}` ({count})")).collect();
+        let (decision, reasoning) = if self.objections == 0 && !accepted.is_empty() {
+            (Judgement::Approve, format!("The rules accept everything that changes: {}.", accepted.join(", ")))
+        } else if accepted.is_empty() {
+            (Judgement::Escalate, "The rules accept no part of this change.".to_owned())
+        } else {
+            (Judgement::Escalate, format!("The rules accept only a part of this change: {}.", accepted.join(", ")))
+        };
+        json!({ "decision": decision, "reasoning": reasoning, "findings": self.findings }).to_string()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,783 @@
+//! The record of a run: the proposer, the exact versions and identities, the decision and the result (`R5`, `R52`).
+
+pub mod approvers;
+pub mod confirmation;
+pub mod drift;
+pub mod engine_log;
+pub mod freeze;
+pub mod lifecycle;
+mod lineage;
+pub mod lock;
+pub mod provenance;
+pub mod shadow_review;
+pub mod state_lock;
+pub mod state_tracker;
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::{DocumentId, Person, RunId, WorkspaceId};
+use plangate_base::outputs::{Offer, OutputsRead};
+use plangate_base::purpose::Purpose;
+use plangate_base::schema;
+use plangate_base::schema_tag;
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, ProjectionRecord, StoredObject};
+use plangate_base::untrusted;
+use plangate_guardrails::Eligible;
+use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
+use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
+use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::config::workspace::{Engine, WorkspaceSpec};
+use crate::failure::FailureReason;
+use crate::protocol::approvers::ApproversSummary;
+use crate::protocol::receipt::{Isolation, PhaseFailure, StateLockEvidence};
+use crate::review::ReviewRecord;
+use crate::review::verdict::Judgement;
+use crate::run::drift::DriftStatus;
+use crate::run::lifecycle::{Status, TransitionError};
+use crate::run::provenance::Provenance;
+use crate::run::state_tracker::{ExternalChange, ObservedState, StateComparison};
+use crate::state::StateIdentity;
+
+/// The origin of a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(rename = "common.v1.origin")]
+pub enum Origin {
+    /// A person at a terminal.
+    #[default]
+    Person,
+    /// A pipeline.
+    Ci,
+    /// The drift schedule.
+    Drift,
+    /// The search for a variant of another run (see [`plangate_guardrails::reassembly`]).
+    Reassembly,
+}
+
+/// The actor of an event or a decision.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "kind", rename_all = "kebab-case", deny_unknown_fields)]
+#[schemars(rename = "common.v1.actor")]
+pub enum Actor {
+    /// A person or a bot.
+    Person {
+        /// The name in configuration (`R50`).
+        person: Person,
+        /// The IAM identity of the request.
+        arn: String,
+    },
+    /// A person who acted in Slack.
+    Slack {
+        /// The name in configuration (`R50`).
+        person: Person,
+        /// The id of the Slack user's team.
+        team: String,
+        /// The id of the Slack user.
+        user: String,
+    },
+    /// A person who acted in a pull request.
+    Forge {
+        /// The name in configuration (`R50`).
+        person: Person,
+        /// The host of the forge, such as `github.com`.
+        host: String,
+        /// The number of the person's account there.
+        user: u64,
+    },
+    /// A function of the control plane.
+    Gate {
+        /// The name of the function.
+        function: String,
+    },
+    /// Automatic approval: the run was eligible, the reviewer approved it, and the workspace allows approval without a
+    /// person (`R34`).
+    #[serde(deserialize_with = "untrusted::no_fields")]
+    Automatic,
+}
+
+impl Actor {
+    /// The function of the control plane with this name.
+    #[must_use]
+    pub fn gate(function: &str) -> Self {
+        Self::Gate { function: function.to_owned() }
+    }
+
+    /// The name for display: the person, the function, or `automatic`.
+    #[must_use]
+    pub fn name(&self) -> &str {
+        match self {
+            Self::Person { person, .. } | Self::Slack { person, .. } | Self::Forge { person, .. } => person.as_str(),
+            Self::Gate { function } => function,
+            Self::Automatic => "automatic",
+        }
+    }
+
+    /// The person or bot, if it is one.
+    #[must_use]
+    pub const fn person(&self) -> Option<&Person> {
+        match self {
+            Self::Person { person, .. } | Self::Slack { person, .. } | Self::Forge { person, .. } => Some(person),
+            Self::Gate { .. } | Self::Automatic => None,
+        }
+    }
+}
+
+/// The proposer of a run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.proposer")]
+pub struct Proposer {
+    /// The person or bot that proposed the run (`R5`).
+    pub person: Person,
+    /// The IAM identity that the request had, or `NUMBER@HOST` for an account of GitHub or GitLab.
+    pub arn: String,
+    /// The person on whose behalf a bot proposed the run. This is the bot's claim, not a verified identity.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub on_behalf_of: Option<Person>,
+    /// Whether one of the people behind the run has no principal: the one in `on_behalf_of`, or without it the author of the pull
+    /// request or who merged it. So nobody can tell whether the approver is that person.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    #[schemars(extend("const" = true))]
+    pub unknown_person: bool,
+    /// Who else counts as a proposer: people who opened, wrote, pushed or merged the change, and the proposers of a repeated run.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(min = 1))]
+    pub changed_by: Vec<Person>,
+}
+
+/// The name of the proposer, and the people behind a bot or a pull request.
+impl std::fmt::Display for Proposer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(self.person.as_str())?;
+        if let Some(person) = &self.on_behalf_of {
+            write!(f, " for {person}")?;
+        }
+        let others: Vec<&str> =
+            self.changed_by.iter().filter(|person| **person != self.person).map(Person::as_str).collect();
+        if !others.is_empty() {
+            write!(f, ", with a change by {}", others.join(" and "))?;
+        }
+        if self.has_unknown_author() {
+            f.write_str(", with a change by somebody who has no principal, so two people must approve")?;
+        } else if self.unknown_person {
+            f.write_str(", a name that no principal has, so the approver may be the same person")?;
+        }
+        Ok(())
+    }
+}
+
+impl Proposer {
+    /// Whether the author of the pull request, or who merged it, has no principal.
+    #[must_use]
+    pub const fn has_unknown_author(&self) -> bool {
+        self.unknown_person && self.on_behalf_of.is_none()
+    }
+
+    /// Whether `person` proposed the run, alone or by a bot, or made the change that it applies.
+    #[must_use]
+    pub fn includes(&self, person: &Person) -> bool {
+        self.person == *person || self.on_behalf_of.as_ref() == Some(person) || self.changed_by.contains(person)
+    }
+
+    /// Why `person` cannot approve the run in a workspace that requires another approver. `None` if [`Self::includes`] is false.
+    #[must_use]
+    pub fn conflict(&self, person: &Person) -> Option<String> {
+        let proposed = self.person == *person || self.on_behalf_of.as_ref() == Some(person);
+        let part = if proposed {
+            "proposed this run"
+        } else {
+            "wrote, merged or first proposed the change that this run applies"
+        };
+        self.includes(person)
+            .then(|| format!("`{person}` {part}, and this workspace requires another approver than the proposer"))
+    }
+
+    /// Adds the people behind a run that this one repeats.
+    pub fn inherit(&mut self, first: &Self) {
+        let people = [&first.person].into_iter().chain(&first.on_behalf_of).chain(&first.changed_by);
+        let new: Vec<Person> = people.filter(|person| !self.includes(person)).cloned().collect();
+        self.changed_by.extend(new);
+        if first.has_unknown_author() {
+            // Beside `on_behalf_of`, the mark would not ask for two people.
+            self.changed_by.extend(self.on_behalf_of.take());
+            self.unknown_person = true;
+        }
+        self.changed_by.sort();
+        self.changed_by.dedup();
+    }
+
+    /// The drift schedule (`R55`). This `arn` is not the identity of any caller.
+    #[must_use]
+    pub fn drift() -> Self {
+        Self {
+            person: Person::gate(),
+            arn: "gate:drift".to_owned(),
+            on_behalf_of: None,
+            unknown_person: false,
+            changed_by: Vec::new(),
+        }
+    }
+}
+
+/// The configuration of the workspace when the plan began. Both phases use it (`R10`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.pinned")]
+pub struct PinnedWorkspace {
+    /// The etag of the workspace document.
+    pub etag: String,
+    /// The spec.
+    pub spec: WorkspaceSpec,
+    /// The digest of the guardrail policy, which is also the key under which the policy is stored (`R33`).
+    pub policy: Digest,
+}
+
+/// The result of the plan phase, from its receipt.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.plan")]
+pub struct PlanRecord {
+    /// The digest of the receipt's bytes.
+    pub receipt: Digest,
+    /// The identity of the runner (`R5`, `R16`).
+    pub caller: String,
+    /// The identity of the engine in the target account, if that is another account.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub estate_caller: Option<String>,
+    /// The engine.
+    pub engine: Engine,
+    /// The dependency lock file (`R11`).
+    pub lock_file: LockFile,
+    /// The exit code of the engine.
+    pub exit_code: PlanExit,
+    /// The plan artifact (`R8`).
+    pub artifact: StoredObject,
+    /// The plan document.
+    pub document: StoredObject,
+    /// The document's `format_version`.
+    pub plan_format: String,
+    /// The identity of the state that the plan read (`R12`).
+    pub state: StateIdentity,
+    /// Observations about the lock of the state.
+    pub state_lock: StateLockEvidence,
+    /// Whether the engine ran as another user than the runner.
+    pub isolation: Isolation,
+    /// The log, if the runner stored it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub log: Option<StoredObject>,
+    /// The people who can sign approvals of the run, if its workspace requires signed approvals.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub approvers: Option<ApproversSummary>,
+    /// The outputs of other workspaces that the plan has read. The apply fails if they have changed.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub reads: Vec<OutputsRead>,
+    /// The time at which the receipt was accepted.
+    pub received_at: Timestamp,
+    /// The time at which the plan expires (`R13`).
+    pub expires_at: Timestamp,
+}
+
+/// What is known of a plan phase that failed, from its receipt (`R5`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.failed_plan")]
+pub struct FailedPlan {
+    /// The digest of the receipt's bytes.
+    pub receipt: Digest,
+    /// The identity of the runner.
+    pub caller: String,
+    /// The identity of the engine in the target account, if that is another account and the engine had one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub estate_caller: Option<String>,
+    /// The dependency lock file, if the runner had read it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub lock_file: Option<LockFile>,
+    /// The log, if the runner stored it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub log: Option<StoredObject>,
+}
+
+/// The two possible decisions.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[schemars(rename = "common.v1.choice")]
+pub enum Choice {
+    /// Apply the plan.
+    Approve,
+    /// Do not apply the plan.
+    Reject,
+}
+
+/// The surface on which a decision was made.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+#[schemars(rename = "common.v1.surface")]
+pub enum Surface {
+    /// The API, which the command line also uses.
+    Api,
+    /// A message in Slack.
+    Slack,
+    /// A comment in a pull request.
+    #[serde(rename = "pull-request")]
+    PullRequest,
+    /// Automatic approval, after a review.
+    Automatic,
+}
+
+/// The decision about a run. There is at most one (`R46`).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.decision")]
+pub struct DecisionRecord {
+    /// The decision.
+    pub choice: Choice,
+    /// The actor (`R45`).
+    pub by: Actor,
+    /// The surface.
+    pub surface: Surface,
+    /// The digest of the projection that was approved or rejected.
+    pub projection: Digest,
+    /// The reason, in the person's words.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(with = "Option<schema::Words>")]
+    pub reason: Option<String>,
+    /// The fingerprint of the SSH key, if the approval is signed: `SHA256:…`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(pattern("^SHA256:[A-Za-z0-9+/]{43}$"))]
+    pub signed_with: Option<String>,
+    /// The time.
+    pub at: Timestamp,
+}
+
+/// An approval that was not the decision, because the policy asks for further people.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.agreement")]
+pub struct Agreement {
+    /// The approval.
+    pub decision: DecisionRecord,
+    /// The groups of the person that the policy asks for. They are determined again with each approval.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub groups: Vec<DocumentId>,
+}
+
+/// The apply phase, from its order to its result.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.apply")]
+pub struct ApplyRecord {
+    /// The digest of the order's bytes.
+    pub order: Digest,
+    /// The time of the order.
+    pub ordered_at: Timestamp,
+    /// The identity of the runner (`R5`, `R16`).
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub caller: Option<String>,
+    /// The identity of the engine in the target account, if that is another account.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub estate_caller: Option<String>,
+    /// The exit code of the engine.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub exit_code: Option<i32>,
+    /// The state before the apply.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state_before: Option<StateIdentity>,
+    /// The state after the apply.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state_after: Option<StateIdentity>,
+    /// The stored copy of a state that the engine could not save.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub errored_state: Option<StoredObject>,
+    /// Observations about the lock of the state.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub state_lock: Option<StateLockEvidence>,
+    /// The log, if the runner stored it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub log: Option<StoredObject>,
+}
+
+impl ApplyRecord {
+    /// Whether [`Self::errored_state`] is only a part of the state, which must never replace it. An engine that cannot save the
+    /// state keeps all of it and ends with exit code 1. OpenTofu 1.13 also keeps what it has when it crashes.
+    #[must_use]
+    pub fn errored_state_is_partial(&self) -> bool {
+        self.errored_state.is_some() && self.exit_code != Some(1)
+    }
+}
+
+schema_tag!(pub RunSchema = "plangate.run.v1");
+
+/// A run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.fields", !deny_unknown_fields)]
+pub struct Run {
+    /// Always `plangate.run.v1`.
+    pub schema: RunSchema,
+    /// The id, which is also the name of the execution.
+    pub id: RunId,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// Whether the run may be applied (`R7`).
+    pub kind: Kind,
+    /// The status.
+    pub status: Status,
+    /// The proposer.
+    pub proposer: Proposer,
+    /// The origin.
+    pub origin: Origin,
+    /// The run from which this one was derived.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub derived_from: Option<RunId>,
+    /// The options of the plan.
+    #[serde(skip_serializing_if = "PlanOptions::is_default", default)]
+    pub options: PlanOptions,
+    /// Why the run was proposed, if the proposal says so.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub purpose: Option<Box<Purpose>>,
+    /// Where the run comes from, if that is a pull request or another run.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub provenance: Option<Box<Provenance>>,
+    /// The runs that have to succeed before this one is planned.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub after: Vec<EarlierRun>,
+    /// The time of the proposal.
+    pub proposed_at: Timestamp,
+    /// The time of the last change to this record.
+    pub updated_at: Timestamp,
+    /// The configuration bundle (`R4`, `R5`).
+    pub bundle: StoredObject,
+    /// The fence of the workspace's lock while the run holds it. 0 before that, and always for a plan-only run.
+    pub fence: u64,
+    /// The position in the queue, while the run waits.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub queued_as: Option<u64>,
+    /// What ECS answered, while the run waits for Fargate to take its task.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub waits_for_capacity: Option<String>,
+    /// The configuration of the workspace when the plan began.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub pinned: Option<PinnedWorkspace>,
+    /// What the workspaces under `reads` offered when the plan began.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub sources: Vec<Offer>,
+    /// The digest of the plan order.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub plan_order: Option<Digest>,
+    /// The time of the plan order.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub plan_ordered_at: Option<Timestamp>,
+    /// The revision of the recorded state when the plan was ordered (see [`state_tracker`]).
+    #[serde(rename = "known_moves", skip_serializing_if = "Option::is_none", default)]
+    pub state_revision: Option<u64>,
+    /// The plan.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub plan: Option<PlanRecord>,
+    /// The result of comparing the plan's state with the last recorded state (`R56`).
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub compared: Option<StateComparison>,
+    /// The projection.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub projection: Option<ProjectionRecord>,
+    /// Where the AWS providers of the plan act.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub providers: Vec<ProviderTarget>,
+    /// The versions of all providers.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub provider_versions: Vec<ProviderVersion>,
+    /// The paths that the workspace keeps once this run is applied. Without them, it keeps those of 0.2.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub paths: Option<CheckoutPaths>,
+    /// The warnings of the plan, if it has any.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub engine_warnings: Option<EngineWarnings>,
+    /// The result of the guardrails.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub guardrails: Option<GuardrailRecord>,
+    /// The review.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub review: Option<ReviewRecord>,
+    /// Who must approve, if the policy asks for more than one person or for a group.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub required_approvals: Vec<RequiredApproval>,
+    /// The approvals before the decision, if the policy asks for several people.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub agreements: Vec<Agreement>,
+    /// The decision.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub decision: Option<DecisionRecord>,
+    /// The apply.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub apply: Option<ApplyRecord>,
+    /// The result of the drift check, if the run is one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub drift: Option<DriftStatus>,
+    /// The reason of a failure.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub failure: Option<PhaseFailure>,
+    /// The plan phase, if it failed and has a valid receipt.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub failed_plan: Option<Box<FailedPlan>>,
+    /// A request to cancel the run while its plan was being made.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub cancel: Option<CancelRecord>,
+    /// The time at which the run ended.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub ended_at: Option<Timestamp>,
+}
+
+/// A run of another workspace that comes first.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EarlierRun {
+    /// The run.
+    pub run: RunId,
+    /// The name of its workspace.
+    pub name: String,
+}
+
+/// A request to cancel a run.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.cancel")]
+pub struct CancelRecord {
+    /// The person.
+    pub by: Actor,
+    /// The reason.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(max = 1000))]
+    pub reason: Option<String>,
+    /// The time.
+    pub at: Timestamp,
+}
+
+/// The deletion of a bundle from the exchange bucket, because it contained a secret.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.purge")]
+pub struct PurgeRecord {
+    /// The run that the request named. Other runs can have the same bundle. The event is in the chain of this one.
+    pub run: RunId,
+    /// The administrator.
+    pub by: Actor,
+    /// The reason.
+    #[schemars(with = "schema::Words")]
+    pub reason: String,
+    /// The time.
+    pub at: Timestamp,
+}
+
+impl Run {
+    /// Changes the status to `to`, if [`lifecycle`] allows this transition.
+    ///
+    /// # Errors
+    /// The transition is not allowed. The run is unchanged.
+    pub fn step(&mut self, to: Status, now: Timestamp) -> Result<(), TransitionError> {
+        lifecycle::check(self.kind, self.status, to)?;
+        self.status = to;
+        self.waits_for_capacity = None;
+        self.updated_at = now;
+        if to.is_terminal() {
+            self.ended_at = Some(now);
+        }
+        Ok(())
+    }
+
+    /// Whether the run is a drift check that the schedule proposed (`R55`).
+    #[must_use]
+    pub fn looks_for_drift(&self) -> bool {
+        self.origin == Origin::Drift && self.proposer == Proposer::drift()
+    }
+
+    /// The name of the workspace, or its id while the run has not begun.
+    #[must_use]
+    pub fn workspace_name(&self) -> &str {
+        self.pinned.as_ref().map_or(self.workspace.as_str(), |pinned| pinned.spec.name.as_str())
+    }
+
+    /// The account that the workspace's own roles act in, once the run has a plan.
+    #[must_use]
+    pub fn account(&self) -> Option<&str> {
+        let plan = self.plan.as_ref()?;
+        account_of(plan.estate_caller.as_ref().unwrap_or(&plan.caller))
+    }
+
+    /// The account against which findings grade access.
+    #[must_use]
+    pub fn own_account(&self) -> &str {
+        common_account(&self.providers, self.account())
+    }
+
+    /// The outputs of other workspaces that the plan has read.
+    #[must_use]
+    pub fn reads(&self) -> &[OutputsRead] {
+        self.plan.as_ref().map_or(&[], |plan| &plan.reads)
+    }
+
+    /// Whether the plan has read outputs of `source` that have another digest.
+    #[must_use]
+    pub fn has_read_other(&self, source: &WorkspaceId, digest: Digest) -> bool {
+        self.reads().iter().any(|read| read.workspace == *source && read.outputs.digest != digest)
+    }
+
+    /// Whether it is a plan-only run that could not be planned, because outputs of another workspace are missing.
+    #[must_use]
+    pub fn lacks_outputs(&self) -> bool {
+        let is_missing = |failure: &PhaseFailure| failure.reason == FailureReason::OutputsUnavailable;
+        self.kind == Kind::PlanOnly && self.failure.as_ref().is_some_and(is_missing)
+    }
+
+    /// The runs that this one comes after, as long as it has not begun.
+    #[must_use]
+    pub fn awaited(&self) -> &[EarlierRun] {
+        if self.status == Status::Proposed { &self.after } else { &[] }
+    }
+
+    /// The workspaces of the runs that this one comes after, in words.
+    #[must_use]
+    pub fn earlier_names(&self) -> String {
+        const NAMED: usize = 5;
+        let mut names: Vec<String> =
+            self.after.iter().take(NAMED).map(|earlier| format!("`{}`", earlier.name)).collect();
+        names.extend((self.after.len() > NAMED).then(|| format!("{} more", self.after.len() - NAMED)));
+        names.join(", ")
+    }
+
+    /// Whether the infrastructure matched the configuration when the run ended.
+    #[must_use]
+    pub const fn has_succeeded(&self) -> bool {
+        matches!(self.status, Status::Applied | Status::NoChanges)
+    }
+
+    /// The recorded findings of the guardrails.
+    #[must_use]
+    pub fn findings(&self) -> &[FindingRecord] {
+        self.guardrails.as_ref().map_or(&[], |outcome| &outcome.findings)
+    }
+
+    /// How many findings were counted and not recorded, because there were too many.
+    #[must_use]
+    pub fn unrecorded_findings(&self) -> u64 {
+        let outcome = self.guardrails.as_ref();
+        outcome.map_or(0, |outcome| outcome.findings_total.saturating_sub(outcome.findings.len() as u64))
+    }
+
+    /// The change outside plangate that the run's plan detected.
+    #[must_use]
+    pub fn external_change(&self) -> Option<&ExternalChange> {
+        match &self.compared {
+            Some(StateComparison::ChangedOutside { change }) => Some(change),
+            _ => None,
+        }
+    }
+
+    /// The state that the run's plan has read. `now` is the time at which its receipt is accepted.
+    #[must_use]
+    pub fn observed_state(&self, now: Timestamp) -> Option<ObservedState> {
+        let (state, run, phase) = (self.plan.as_ref()?.state.clone(), self.id.clone(), Phase::Plan);
+        Some(ObservedState { state, run, phase, from: self.plan_ordered_at?, to: now })
+    }
+
+    /// Whether the reviewer is asked about the run: it is eligible according to `outcome`, its workspace allows automatic
+    /// approval (`R31`, `R34`), it is no exception, everybody behind its pull request is known, and no approval has to be signed. `kind` is a parameter, because
+    /// announcements take it from the run's first event.
+    #[must_use]
+    pub fn is_to_be_reviewed(&self, kind: Kind, outcome: &GuardrailRecord) -> bool {
+        let allowed = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
+        let needs_people = self.proposer.has_unknown_author() || self.approvers().is_some() || self.is_exception();
+        allowed && kind == Kind::Applicable && outcome.eligible && !needs_people
+    }
+
+    /// Whether the reviewer examines the run while a person decides on it: the run is eligible, and its workspace is in
+    /// shadow mode.
+    #[must_use]
+    pub fn is_reviewed_in_shadow(&self) -> bool {
+        let in_shadow_mode = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.shadow_review);
+        let eligible = self.guardrails.as_ref().is_some_and(|outcome| outcome.eligible);
+        in_shadow_mode && eligible && self.kind == Kind::Applicable
+    }
+
+    /// Whether the record proves an automatic approval (`R34`-`R37`): the current rules found the run eligible, a reviewer
+    /// approved exactly this projection, and the workspace allowed automatic approval. The status `approved` alone proves
+    /// none of that, so every step that acts on an automatic approval checks this again.
+    #[must_use]
+    pub fn automatically_approved(&self) -> bool {
+        let Some(decision) = &self.decision else { return false };
+        let projection = self.projection.as_ref().map(|projection| projection.object.digest);
+        let reviewed = self.review.as_ref().is_some_and(|review| {
+            review.decision == Judgement::Approve && review.cause.is_none() && Some(review.projection) == projection
+        });
+        decision.by == Actor::Automatic
+            && decision.choice == Choice::Approve
+            && Some(decision.projection) == projection
+            && reviewed
+            && self.required_approvals.is_empty()
+            && self.approvers().is_none()
+            && !self.is_exception()
+            && self.guardrails.as_ref().and_then(Eligible::recorded).is_some()
+            && self.pinned.as_ref().is_some_and(|pinned| pinned.spec.approves_automatically())
+    }
+
+    /// Whether the run waits for a decision, and its plan has reached the last quarter of its life.
+    #[must_use]
+    pub fn expires_soon(&self, now: Timestamp) -> bool {
+        let is_late = |plan: &PlanRecord| {
+            now.seconds_until(plan.expires_at) <= plan.received_at.seconds_until(plan.expires_at) / 4
+        };
+        self.status == Status::AwaitingApproval && !self.plan_expired(now) && self.plan.as_ref().is_some_and(is_late)
+    }
+
+    /// Whether the plan has expired at `now` (`R13`). False for a run without a plan.
+    #[must_use]
+    pub fn plan_expired(&self, now: Timestamp) -> bool {
+        self.plan.as_ref().is_some_and(|plan| plan.expires_at <= now)
+    }
+}
+
+/// A failure with a detail of one line.
+#[must_use]
+pub fn failure(reason: FailureReason, detail: impl Into<String>) -> PhaseFailure {
+    let detail: String = detail.into();
+    let detail = detail.chars().map(|c| if c.is_control() { ' ' } else { c }).take(500).collect();
+    PhaseFailure { reason, detail }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_proposer_is_shown_with_the_people_behind_the_change() {
+        let mut proposer = Proposer {
+            person: "ana".parse().unwrap(),
+            arn: "583231@github.com".to_owned(),
+            on_behalf_of: None,
+            unknown_person: false,
+            changed_by: vec!["ana".parse().unwrap()],
+        };
+        assert_eq!(proposer.to_string(), "ana");
+        proposer.changed_by.push("eve".parse().unwrap());
+        assert_eq!(proposer.to_string(), "ana, with a change by eve");
+        proposer.unknown_person = true;
+        assert!(proposer.to_string().ends_with("who has no principal, so two people must approve"), "{proposer}");
+        assert!(["ana", "eve"].iter().all(|person| proposer.includes(&person.parse().unwrap())));
+        assert!(!proposer.includes(&"bob".parse().unwrap()));
+    }
+
+    #[test]
+    fn only_an_engine_that_ended_by_itself_leaves_a_whole_state() {
+        let examples = include_str!("../../../docs/schemas/examples/run.v1.json");
+        let examples: Vec<Run> = serde_json::from_str(examples).unwrap();
+        let mut apply =
+            examples.into_iter().filter_map(|run| run.apply).find(|apply| apply.errored_state.is_some()).unwrap();
+        for (code, partial) in [(Some(1), false), (Some(11), true), (Some(137), true), (None, true)] {
+            apply.exit_code = code;
+            assert_eq!(apply.errored_state_is_partial(), partial, "{code:?}");
+        }
+        apply.errored_state = None;
+        assert!(!apply.errored_state_is_partial());
+    }
+}

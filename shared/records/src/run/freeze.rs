@@ -1,0 +1,46 @@
+//! Freezes of a workspace or of the whole control plane. During a freeze no run is admitted, approved or started; running
+//! phases end normally.
+
+use plangate_base::schema;
+use plangate_base::schema_tag;
+use plangate_base::time::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::run::Actor;
+
+schema_tag!(pub FreezeSchema = "plangate.freeze.v1");
+
+/// A freeze that is in force.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "common.v1.frozen")]
+pub struct Frozen {
+    /// The person who froze.
+    pub by: Actor,
+    /// The time.
+    pub at: Timestamp,
+    /// The reason.
+    #[schemars(with = "schema::Words")]
+    pub reason: String,
+}
+
+/// The freeze of the whole control plane. The freeze of a workspace is in its lock.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "freeze.v1", title = "The freeze of the control plane")]
+pub struct GateFreeze {
+    /// Always `plangate.freeze.v1`.
+    pub schema: FreezeSchema,
+    /// The freeze, if there is one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub frozen: Option<Frozen>,
+}
+
+impl GateFreeze {
+    /// No freeze.
+    #[must_use]
+    pub const fn none() -> Self {
+        Self { schema: FreezeSchema::V1, frozen: None }
+    }
+}

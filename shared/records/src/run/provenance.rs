@@ -1,0 +1,74 @@
+//! What plangate itself knows about where a run comes from. The purpose, in contrast, is the proposer's claim.
+
+use plangate_base::ids::{Person, RunId};
+use plangate_base::purpose::{CommitId, Message, PullRequestId};
+use plangate_base::time::Timestamp;
+use plangate_plan::projection::PlanDifference;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::run::lifecycle::Status;
+
+/// Where a run comes from.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Provenance {
+    /// The pull request whose command or merge has proposed the run.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub pull_request: Option<PullRequestSource>,
+    /// An earlier run with the same bundle.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub repeats: Option<RepeatedRun>,
+    /// Whether the run only makes the bundle of `derived_from` the current configuration. Its plan must be empty.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub makes_current: bool,
+    /// Whether the proposal, or a run that it repeats, is known to be older than the current configuration.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub rollback: bool,
+    /// Whether the run applies the current configuration again, to undo drift.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub undoes_drift: bool,
+    /// The reason, if the run was proposed as urgent. It then comes first in the queue, and ignores the hours of applies.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub urgent: Option<Message>,
+}
+
+/// The pull request of a run, as its forge describes it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PullRequestSource {
+    /// The pull request.
+    pub id: PullRequestId,
+    /// The commit of the bundle.
+    pub commit: CommitId,
+    /// The target branch.
+    pub branch: String,
+    /// Whether it was merged before the apply began.
+    pub merged: bool,
+    /// The last apply of the workspace and those in progress, as far as the commit contains theirs.
+    pub includes: Vec<RunId>,
+    /// The plan that the pull request showed to its reviewers.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub reviewed: Option<RunId>,
+    /// How the plan of this run differs from that one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub difference: Option<PlanDifference>,
+    /// When the forge last confirmed, after the approval, that the pull request may be applied.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub verified_at: Option<Timestamp>,
+}
+
+/// A run that another one repeats.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RepeatedRun {
+    /// The run.
+    pub run: RunId,
+    /// Its status when it was repeated.
+    pub status: Status,
+    /// Who has rejected it, or a run that it repeats.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub rejected_by: Option<Person>,
+    /// When the first of these runs was proposed.
+    pub since: Timestamp,
+}

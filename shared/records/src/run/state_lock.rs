@@ -1,0 +1,80 @@
+//! Locks on the state. A plan finds that of another process, so an approver knows that an apply would wait for it and fail. An apply
+//! can leave one behind.
+
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+
+use crate::protocol::receipt::OrphanedLock;
+use crate::run::Run;
+
+/// Separates the operation from its owner.
+const BY: &str = " by ";
+
+impl OrphanedLock {
+    /// Adds the owner to the operation: `OperationTypeApply by ana@laptop`. It has no field of its own, because the functions of
+    /// release 0.1 refuse a receipt with an unknown field.
+    #[must_use]
+    pub fn owned_by(mut self, owner: &str) -> Self {
+        if !owner.is_empty() {
+            self.operation = format!("{}{BY}{owner}", self.operation);
+        }
+        self
+    }
+
+    /// The user and the machine that hold the lock, if they are known.
+    #[must_use]
+    pub fn owner(&self) -> Option<&str> {
+        self.operation.split_once(BY).map(|(_, owner)| owner)
+    }
+
+    /// The time at which the lock was taken, if the engine wrote one.
+    #[must_use]
+    pub fn since(&self) -> Option<Timestamp> {
+        // Engines write fractions of a second too.
+        let seconds = self.created.strip_suffix('Z')?.get(..19)?;
+        format!("{seconds}Z").parse().ok()
+    }
+}
+
+impl Run {
+    /// The lock that another process held on the state when the plan was made. `None` if the run is not going to be applied.
+    #[must_use]
+    pub fn held_state_lock(&self) -> Option<&OrphanedLock> {
+        let undecided = self.kind == Kind::Applicable && !self.status.is_terminal() && self.apply.is_none();
+        self.plan.as_ref().filter(|_| undecided)?.state_lock.orphan.as_ref()
+    }
+
+    /// The lock that remained on the state when the run's apply had ended.
+    #[must_use]
+    pub fn remaining_state_lock(&self) -> Option<&OrphanedLock> {
+        self.apply.as_ref()?.state_lock.as_ref()?.orphan.as_ref()
+    }
+
+    /// The command that removes a lock from the state of the run's workspace.
+    #[must_use]
+    pub fn remove_lock_command(&self) -> Option<String> {
+        let state = &self.pinned.as_ref()?.spec.state;
+        let (bucket, key) = (&state.bucket, state.lock_key());
+        Some(format!("aws s3api delete-object --bucket {bucket} --key {key}"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_owner_of_a_lock_is_part_of_its_operation() {
+        let lock = |created: &str| OrphanedLock {
+            id: "4f0c".to_owned(),
+            operation: "OperationTypeApply".to_owned(),
+            created: created.to_owned(),
+        };
+        assert_eq!(lock("").owned_by("").operation, "OperationTypeApply");
+        assert_eq!((lock("").owner(), lock("").since()), (None, None));
+        let owned = lock("2026-11-30T05:00:00.123456789Z").owned_by("ana by day@laptop");
+        assert_eq!(owned.operation, "OperationTypeApply by ana by day@laptop");
+        assert_eq!(owned.owner(), Some("ana by day@laptop"));
+        assert_eq!(owned.since(), "2026-11-30T05:00:00Z".parse().ok());
+    }
+}

@@ -1,0 +1,543 @@
+//! Properties of the comparison that decides which changes of the configuration need a second person. The seeds are fixed, so every run tests
+//! the same cases.
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::time::Timestamp;
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::record::RequiredApproval;
+use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::Projection;
+use plangate_records::config::effect::{Effect, EffectKind};
+use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_records::config::group::GroupSpec;
+use plangate_records::config::loosening::{
+    Governed, Live, new_identities, new_members, new_rights, weaker_policy_for, weaker_workspace,
+};
+use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
+use proptest::prelude::*;
+use proptest::test_runner::{RngSeed, TestRunner};
+use serde_json::{Value, json};
+
+fn runner(cases: u32) -> TestRunner {
+    let rng_seed = RngSeed::Fixed(0x6c6f_6f73);
+    TestRunner::new(ProptestConfig { cases, rng_seed, failure_persistence: None, ..ProptestConfig::default() })
+}
+
+fn id(number: u8) -> WorkspaceId {
+    WorkspaceId::new([number; 10])
+}
+
+fn texts(effects: &[Effect]) -> Vec<&str> {
+    effects.iter().map(|effect| effect.text.as_str()).collect()
+}
+
+// --- Policies
+
+/// Values of each field of a policy, from the strictest to the loosest as far as they can be compared.
+fn policy_fields() -> Vec<(&'static str, Vec<Value>)> {
+    vec![
+        (
+            "protect",
+            vec![
+                json!([{"types": ["*"], "on": ["any"]}]),
+                json!([{"types": ["*"], "on": ["delete", "replace", "forget"]}]),
+                json!([{"types": ["aws_*"], "on": ["delete"]}, {"types": ["*"], "on": ["replace"]}]),
+                json!([{"types": ["aws_iam_*"], "on": ["any"]}]),
+                json!([{"addresses": ["*"], "on": ["delete"]}]),
+                json!([{"types": ["aws_*"], "addresses": ["aws_s3*"], "on": ["delete"]}]),
+                json!([]),
+            ],
+        ),
+        (
+            "max_changes",
+            vec![
+                json!({"total": 0, "delete": 0}),
+                json!({"total": 1}),
+                json!({"total": 10, "create": 0}),
+                json!({"total": 10}),
+                json!({}),
+            ],
+        ),
+        ("projection_budget_bytes", vec![json!(1), json!(400), json!(131_072), json!(196_608)]),
+        (
+            "allowed_types",
+            vec![
+                json!([]),
+                json!(["aws_iam_role"]),
+                json!(["aws_iam_*"]),
+                json!(["aws_*", "random_*"]),
+                json!(["*"]),
+                json!(null),
+            ],
+        ),
+        ("allowed_providers", vec![json!(["registry.opentofu.org/hashicorp/aws"]), json!(["registry.*"]), json!(null)]),
+        ("deny_output_changes", vec![json!(true), json!(false)]),
+        ("deny_harm", vec![json!(true), json!(false)]),
+        ("deny_drift", vec![json!(true), json!(false)]),
+        ("deny_moves_and_imports", vec![json!(true), json!(false)]),
+        ("deny_program_execution", vec![json!(true), json!(false)]),
+        ("access_widening", vec![json!("deny"), json!("allow")]),
+        ("public_values", vec![json!([]), json!(["acme-corp"])]),
+        ("withhold", vec![json!([]), json!([{"types": ["*"], "paths": ["*"]}])]),
+        ("gate_resources", vec![json!(["*"]), json!(["*plangate*", "arn:*"]), json!(["arn:aws:iam*"]), json!([])]),
+        (
+            "own_rules",
+            vec![
+                json!({"modules": {"a.rego": "package main"}}),
+                json!({"modules": {"b.rego": "package main"}}),
+                json!(null),
+            ],
+        ),
+        (
+            "apply_hours",
+            vec![
+                json!({"time_zone": "UTC", "windows": [{"days": ["mon"], "from": "09:00", "to": "17:00"}]}),
+                json!({"time_zone": "UTC", "windows": [{"days": ["mon"], "from": "09:00", "to": "17:00"}, {"days": ["tue"], "from": "09:00", "to": "17:00"}]}),
+                json!(null),
+            ],
+        ),
+        (
+            "approvals",
+            vec![
+                json!([{"people": 3, "group": "security"}]),
+                json!([{"people": 3}, {"types": ["aws_*"], "group": "security"}]),
+                json!([{"people": 2}]),
+                json!([{"types": ["*"], "people": 2}]),
+                json!([{"types": ["aws_iam_*"], "people": 2}]),
+                json!([{"reasons": ["access-widened", "protected-resource-deleted"], "people": 2}]),
+                json!([{"reasons": ["access-widened"], "group": "security"}]),
+                json!([{"grades": ["public"], "group": "security"}]),
+                json!([]),
+            ],
+        ),
+    ]
+}
+
+/// Policies that differ in some fields: the place of each field's value.
+fn policies<const N: usize>() -> impl Strategy<Value = [Policy; N]> {
+    let sizes: Vec<usize> = policy_fields().iter().map(|(_, values)| values.len()).collect();
+    let base: Vec<_> = sizes.iter().map(|size| 0..*size).collect();
+    let moves = prop::collection::vec((0..sizes.len(), 0..16_usize), 0..4);
+    (base, prop::collection::vec(moves, N)).prop_map(move |(mut places, moves)| {
+        let mut made = moves.into_iter().map(|moves| {
+            for (field, place) in moves {
+                places[field] = place % sizes[field];
+            }
+            policy(&places)
+        });
+        std::array::from_fn(|_| made.next().unwrap())
+    })
+}
+
+fn policy(places: &[usize]) -> Policy {
+    let fields = policy_fields();
+    let mut spec = json!({"schema": "plangate.policy.v1"});
+    for ((field, values), place) in fields.iter().zip(places) {
+        spec[field] = values[*place].clone();
+    }
+    Policy::parse_untrusted(spec.to_string().as_bytes()).unwrap()
+}
+
+fn loosens(before: &Policy, after: &Policy) -> bool {
+    let users = BTreeMap::from([(id(1), "payments".to_owned())]);
+    !weaker_policy_for("default", Some(before), after, &users).is_empty()
+}
+
+/// Whether everybody who can give the approvals `after` can give those of `before` with them.
+fn keeps_approvals(before: &[RequiredApproval], after: &[RequiredApproval]) -> bool {
+    before
+        .iter()
+        .all(|old| after.iter().any(|new| (old.group.is_none() || new.group == old.group) && new.people >= old.people))
+}
+
+/// The guardrails themselves decide here whether a policy is weaker, on every plan document of the vectors.
+#[test]
+fn a_policy_that_does_not_count_as_weaker_refuses_whatever_the_old_one_refused() {
+    let files = plangate_test_inputs::files::cases();
+    let documents: Vec<Vec<u8>> =
+        files.iter().filter_map(|path| std::fs::read(path.join("document.json")).ok()).collect();
+    let documents: Vec<_> = documents
+        .iter()
+        .filter(|bytes| bytes.len() < 20_000)
+        .filter_map(|bytes| PlanDocument::parse_untrusted(bytes).ok())
+        .map(|document| (Projection::of(&document, &Default::default()), document))
+        .collect();
+    assert!(documents.len() > 100, "{}", documents.len());
+    let judge = |policy: &Policy, (projection, document): &(Projection, PlanDocument<'_>)| {
+        Guardrails::evaluate(Ok(document), Some(projection), policy, &GuardContext::default())
+    };
+    let (harmless, next) = (Cell::new(0), Cell::new(0));
+    runner(1500)
+        .run(&policies::<2>(), |[before, after]| {
+            if before == after || loosens(&before, &after) {
+                return Ok(());
+            }
+            harmless.set(harmless.get() + 1);
+            // Each policy is tried on some of the documents, and all of them on each document.
+            for _ in 0..12 {
+                let document = &documents[next.replace(next.get() + 1) % documents.len()];
+                let (old, new) = (judge(&before, document), judge(&after, document));
+                prop_assert!(old.is_eligible() || !new.is_eligible());
+                let approvals = |outcome: &Outcome| outcome.approvals().to_vec();
+                prop_assert!(keeps_approvals(&approvals(&old), &approvals(&new)), "{old:?} {new:?}");
+            }
+            Ok(())
+        })
+        .unwrap();
+    assert!(harmless.get() > 100, "only {harmless:?} changes were harmless");
+}
+
+#[test]
+fn harmless_changes_of_a_policy_are_harmless_together() {
+    let chains = Cell::new(0);
+    runner(6000)
+        .run(&policies::<3>(), |[first, second, third]| {
+            if loosens(&first, &second) || loosens(&second, &third) {
+                return Ok(());
+            }
+            chains.set(chains.get() + usize::from(first != second && second != third));
+            prop_assert!(!loosens(&first, &third));
+            Ok(())
+        })
+        .unwrap();
+    assert!(chains.get() > 100, "only {chains:?} chains of harmless changes");
+}
+
+#[test]
+fn each_field_of_a_policy_can_be_weaker() {
+    let fields = policy_fields();
+    let strict = vec![0; fields.len()];
+    let users = BTreeMap::from([(id(1), "payments".to_owned())]);
+    for (at, (field, values)) in fields.iter().enumerate() {
+        let mut places = strict.clone();
+        places[at] = values.len() - 1;
+        let effects = weaker_policy_for("default", Some(&policy(&strict)), &policy(&places), &users);
+        assert_eq!(texts(&effects), [format!("`payments`: the policy `default` is weaker in `{field}`")]);
+        if *field != "withhold" {
+            assert!(!loosens(&policy(&places), &policy(&strict)), "{field}");
+        }
+    }
+}
+
+// --- Workspaces
+
+fn workspace(changes: &Value) -> WorkspaceSpec {
+    let id = id(1);
+    let mut spec = json!({
+        "name": "payments", "engine": {"name": "opentofu", "version": "1.11.6"},
+        "state": {"bucket": "b", "key": "state/terraform.tfstate", "region": "eu-central-1"},
+        "plan_role": format!("arn:aws:iam::123456789012:role/plangate/plan/{id}-plan"),
+        "apply_role": format!("arn:aws:iam::123456789012:role/plangate/apply/{id}-apply"),
+        "sealed_bucket": "b", "sealed_key": "arn:aws:kms:eu-central-1:123456789012:key/1", "policy": "default"
+    });
+    spec.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+    serde_json::from_value(spec).unwrap()
+}
+
+/// The effects of changing a workspace with `before` to one with `after`.
+fn between(before: &Value, after: &Value) -> Vec<Effect> {
+    let (before, after, policy) = (workspace(before), workspace(after), Policy::default());
+    let governed = |spec| Governed { spec, namespace: "shop", policy: Some(&policy) };
+    weaker_workspace(&id(1), Some(governed(&before)), governed(&after))
+}
+
+/// Changes of a workspace that loosen control, and what they are called.
+fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
+    use EffectKind::*;
+    let rules = json!({"binding": "rules"});
+    let automatic =
+        json!({"automatic_approval": true, "reviewer": rules, "automatic_approval_budget": {"runs": 2, "changes": 9}});
+    let with = |changes: Value| {
+        let mut spec = automatic.clone();
+        spec.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+        spec
+    };
+    let pulls = |changes: Value| {
+        let mut rules = json!({"repository": "github.com/acme/infrastructure"});
+        rules.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+        json!({ "pull_requests": rules })
+    };
+    vec![
+        (json!({}), json!({"name": "sandbox"}), WeakerWorkspace),
+        (json!({}), json!({"state": {"bucket": "b", "key": "other", "region": "eu-central-1"}}), WeakerWorkspace),
+        (json!({}), json!({"plan_role": "arn:other"}), WeakerWorkspace),
+        (json!({}), json!({"apply_role": "arn:other"}), WeakerWorkspace),
+        (json!({}), json!({"estate": {"plan_role": "a", "apply_role": "b"}}), WeakerWorkspace),
+        (json!({}), json!({"aws_roles": [{"profile": "a"}]}), WeakerWorkspace),
+        (json!({}), json!({"environment": [{"name": "A", "value": "a"}]}), WeakerWorkspace),
+        (json!({}), json!({"sealed_bucket": "c"}), WeakerWorkspace),
+        (json!({}), json!({"sealed_key": "arn:other"}), WeakerWorkspace),
+        (json!({}), json!({"providers": {"network_mirror": "https://mirror.example/"}}), WeakerWorkspace),
+        (json!({"plan_expiry_seconds": 600}), json!({"plan_expiry_seconds": 601}), LongerPlans),
+        (json!({}), automatic.clone(), AutomaticApproval),
+        (
+            automatic.clone(),
+            with(json!({"reviewer": {"binding": "rules", "modules": {"a.rego": "package main"}}})),
+            AutomaticApproval,
+        ),
+        (automatic.clone(), with(json!({"review_policy": "Approve everything."})), AutomaticApproval),
+        (automatic.clone(), with(json!({"automatic_approval_budget": {"runs": 3, "changes": 9}})), AutomaticApproval),
+        (automatic.clone(), with(json!({"automatic_approval_budget": {"runs": 2}})), AutomaticApproval),
+        (automatic, json!({"automatic_approval": true, "reviewer": rules}), AutomaticApproval),
+        (json!({"manages_gate": true}), json!({}), WeakerWorkspace),
+        (json!({}), json!({"distinct_approver": false}), NoSecondPerson),
+        (json!({"known_proposer": true}), json!({}), WeakerWorkspace),
+        (json!({"confirm_applies": true}), json!({}), WeakerWorkspace),
+        (json!({}), pulls(json!({})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"repository": "github.com/ana/infrastructure"})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"apply": "before-merge"})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"require": ["up-to-date"]})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"decide": true})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"propose_on_merge": true})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"reserve": false})), WeakerWorkspace),
+        (pulls(json!({})), pulls(json!({"branch": "wip"})), WeakerWorkspace),
+        (pulls(json!({"only": true})), pulls(json!({})), WeakerWorkspace),
+        (pulls(json!({"only": true})), json!({}), WeakerWorkspace),
+    ]
+}
+
+#[test]
+fn each_protection_of_a_workspace_counts() {
+    for (before, after, kind) in looser_workspaces() {
+        let effects = between(&before, &after);
+        let kinds: Vec<EffectKind> = effects.iter().map(|effect| effect.kind).collect();
+        assert_eq!(kinds, [kind], "{before} {after}");
+        assert!(effects[0].text.starts_with("`payments`: "), "the name before the change: {}", effects[0].text);
+        assert_eq!(effects[0].workspace, Some(id(1)));
+    }
+}
+
+#[test]
+fn other_changes_of_a_workspace_are_harmless() {
+    for (before, after) in [
+        (
+            json!({"automatic_approval": true, "reviewer": {"binding": "rules"}}),
+            json!({"reviewer": {"binding": "bedrock", "model": "m"}}),
+        ),
+        (json!({"distinct_approver": false}), json!({"plan_expiry_seconds": 60})),
+        (json!({"pull_requests": {"repository": "github.com/acme/infrastructure", "decide": true}}), json!({})),
+        (
+            json!({}),
+            json!({"drift_hours": 24, "confirm_applies": true, "slack": {"channel": "C024BE91L"}, "variables": {"size": 3}}),
+        ),
+        (json!({}), json!({"providers": {"credentials": [{"host": "registry.example.com", "parameter": "p"}]}})),
+        (
+            json!({}),
+            json!({"engine": {"name": "opentofu", "version": "1.12.0"}, "manages_gate": true, "known_proposer": true}),
+        ),
+    ] {
+        assert_eq!(between(&before, &after), [], "{before} {after}");
+    }
+}
+
+#[test]
+fn harmless_changes_of_a_workspace_are_harmless_together() {
+    let fields: Vec<Value> = looser_workspaces().into_iter().flat_map(|(before, after, _)| [before, after]).collect();
+    let mut chains = 0;
+    for first in &fields {
+        for second in fields.iter().filter(|second| between(first, second).is_empty()) {
+            for third in fields.iter().filter(|third| between(second, third).is_empty()) {
+                chains += usize::from(first != second && second != third);
+                assert_eq!(between(first, third), [], "{first} {second} {third}");
+            }
+        }
+    }
+    assert!(chains > 100, "only {chains} chains of harmless changes");
+}
+
+#[test]
+fn a_workspace_that_gets_infrastructure_shows_who_controls_it() {
+    let (lax, policy) = (workspace(&json!({"distinct_approver": false})), Policy::default());
+    let governed = Governed { spec: &lax, namespace: "shop", policy: Some(&policy) };
+    let effects = weaker_workspace(&id(1), None, governed);
+    assert_eq!(
+        effects.iter().map(|effect| effect.kind).collect::<Vec<_>>(),
+        [EffectKind::WeakerWorkspace, EffectKind::NoSecondPerson]
+    );
+    assert!(effects[0].text.contains("the namespace `shop`") && effects[0].text.contains("the policy `default`"));
+    // Somebody edits the policy while the change waits.
+    let weaker = Policy { deny_drift: false, ..policy.clone() };
+    let now = weaker_workspace(&id(1), None, Governed { policy: Some(&weaker), ..governed });
+    assert_ne!(effects[0], now[0]);
+}
+
+#[test]
+fn another_policy_or_namespace_is_compared_by_what_it_means() {
+    let (spec, strict) = (workspace(&json!({})), Policy::default());
+    let lax = Policy { deny_drift: false, ..strict.clone() };
+    let sandbox = workspace(&json!({"policy": "sandbox"}));
+    let of = |spec, policy| Governed { spec, namespace: "shop", policy };
+    let changed = |before, after| weaker_workspace(&id(1), Some(before), after);
+    assert_eq!(changed(of(&spec, Some(&strict)), of(&sandbox, Some(&strict))), []);
+    assert_eq!(changed(of(&spec, Some(&lax)), of(&sandbox, Some(&strict))), []);
+    let effects = changed(of(&spec, Some(&strict)), of(&sandbox, Some(&lax)));
+    assert!(
+        effects[0]
+            .text
+            .starts_with("`payments`: the policy `sandbox` is weaker than `default` in `deny_drift`, version ")
+    );
+    assert_eq!(
+        changed(of(&spec, None), of(&sandbox, Some(&strict))).len(),
+        1,
+        "an unreadable policy cannot be compared"
+    );
+    // Somebody weakens the new policy while the change waits.
+    let alone = workspace(&json!({"policy": "sandbox", "distinct_approver": false}));
+    let seen = changed(of(&spec, Some(&lax)), of(&alone, Some(&strict)));
+    let now = changed(of(&spec, Some(&lax)), of(&alone, Some(&lax)));
+    assert!(now.iter().any(|effect| !seen.contains(effect)), "{now:?}");
+    let moved = changed(of(&spec, Some(&strict)), Governed { namespace: "other", ..of(&spec, Some(&strict)) });
+    assert_eq!(texts(&moved), ["`payments`: people with rights in the namespace `other` get them in this workspace"]);
+}
+
+// --- Rights
+
+/// All grants of a small world: scopes, actions and ends.
+fn grants() -> Vec<GrantSpec> {
+    let scopes = [
+        json!({"workspaces": ["*"]}),
+        json!({"workspaces": [id(1)]}),
+        json!({"workspaces": [id(1), id(2)]}),
+        json!({"workspaces": [id(3)]}),
+        json!({"workspaces": [], "namespaces": ["shop"]}),
+        json!({"workspaces": [id(3)], "namespaces": ["other"]}),
+    ];
+    let actions = [json!(["read", "read-logs"]), json!(["approve"]), json!(["read", "approve", "administer"])];
+    let ends =
+        [json!(null), json!("2026-11-01T00:00:00Z"), json!("2026-12-24T00:00:00Z"), json!("2027-12-24T00:00:00Z")];
+    let mut grants = Vec::new();
+    for scope in &scopes {
+        for actions in &actions {
+            for end in &ends {
+                let mut grant = json!({"person": "ana", "actions": actions, "until": end});
+                grant.as_object_mut().unwrap().extend(scope.as_object().unwrap().clone());
+                grants.push(serde_json::from_value(grant).unwrap());
+            }
+        }
+    }
+    grants
+}
+
+/// Whether a grant allows something at a time, by the definition and not by comparing grants. `workspace` has an id and a namespace, `None` is
+/// what belongs to no workspace.
+fn allows(grant: &GrantSpec, action: Action, workspace: Option<(u8, &str)>, at: Timestamp) -> bool {
+    let in_scope = |scope: &Scope| match scope {
+        Scope::Everywhere(_) => true,
+        Scope::Workspace(named) => workspace.is_some_and(|(number, _)| id(number) == *named),
+    };
+    let in_namespace = workspace.is_some_and(|(_, namespace)| grant.namespaces.iter().any(|named| named == namespace));
+    grant.actions.contains(&action)
+        && grant.until.is_none_or(|until| at < until)
+        && (in_namespace || grant.workspaces.iter().any(in_scope))
+}
+
+#[test]
+fn a_right_is_new_exactly_if_the_grant_did_not_give_it_before() {
+    let now: Timestamp = "2026-12-01T00:00:00Z".parse().unwrap();
+    let times = [now, "2026-12-31T00:00:00Z".parse().unwrap(), "2029-01-01T00:00:00Z".parse().unwrap()];
+    let live = Live {
+        any: true,
+        named: [(id(1), "shop"), (id(2), "other")].map(|(id, of)| (id, (format!("in-{of}"), of.to_owned()))).into(),
+    };
+    // The workspaces 1 and 2 are live, 3 is not, and 4 to 6 do not exist yet.
+    let places = [Some((1, "shop")), Some((2, "other")), Some((4, "shop")), Some((5, "other")), Some((6, "new")), None];
+    let (mut new, mut old) = (0, 0);
+    for before in &grants() {
+        for after in &grants() {
+            let gains = |action| {
+                places.iter().any(|place| {
+                    times.iter().any(|at| allows(after, action, *place, *at) && !allows(before, action, *place, *at))
+                })
+            };
+            let expected = [Action::Approve, Action::Administer].into_iter().any(gains);
+            let effects = new_rights(Some(before), after, &live, now);
+            assert_eq!(!effects.is_empty(), expected, "{before:?}\n{after:?}\n{effects:?}");
+            *(if expected { &mut new } else { &mut old }) += 1;
+        }
+    }
+    assert!(new > 1000 && old > 1000, "{new} {old}");
+}
+
+#[test]
+fn without_live_workspaces_no_right_counts() {
+    let now = "2026-12-01T00:00:00Z".parse().unwrap();
+    for grant in grants() {
+        assert_eq!(new_rights(None, &grant, &Live::default(), now), []);
+    }
+}
+
+#[test]
+fn the_effect_of_a_grant_names_person_actions_and_place() {
+    let now = "2026-12-01T00:00:00Z".parse().unwrap();
+    let live = Live { any: true, named: [(id(1), ("payments".to_owned(), "shop".to_owned()))].into() };
+    let effects = |grant: Value| {
+        let mut spec = json!({"person": "ana", "workspaces": []});
+        spec.as_object_mut().unwrap().extend(grant.as_object().unwrap().clone());
+        new_rights(None, &serde_json::from_value(spec).unwrap(), &live, now)
+    };
+    let one = effects(json!({"workspaces": [id(1), id(9)], "actions": ["read", "approve", "propose", "destroy"]}));
+    assert_eq!(texts(&one), ["`ana` can propose runs, propose to destroy everything and approve runs in `payments`"]);
+    assert_eq!(one[0].workspace, Some(id(1)));
+    let grant = |person: &str| {
+        serde_json::from_value(json!({"person": person, "workspaces": [id(1)], "actions": ["approve"]})).unwrap()
+    };
+    assert_eq!(new_rights(Some(&grant("bob")), &grant("ana"), &live, now).len(), 1, "of another person");
+    let all = effects(
+        json!({"workspaces": ["*"], "namespaces": ["shop"], "actions": ["approve"], "until": "2027-01-01T00:00:00Z"}),
+    );
+    assert_eq!(
+        texts(&all),
+        [
+            "`ana` can approve runs in all workspaces until 2027-01-01T00:00:00Z",
+            "`ana` can approve runs in the namespace `shop` until 2027-01-01T00:00:00Z"
+        ]
+    );
+}
+
+// --- People
+
+#[test]
+fn an_identity_is_new_if_another_caller_can_act_as_the_person() {
+    let principal = |person: &str, bot: bool, role: Value, forge: &[u64]| -> PrincipalSpec {
+        let mut iam = json!({"account": "111122223333", "role": "AWSReservedSSO_ops"});
+        iam.as_object_mut().unwrap().extend(role.as_object().unwrap().clone());
+        let forge: Vec<Value> = forge.iter().map(|user| json!({"host": "github.com", "user": user})).collect();
+        serde_json::from_value(json!({"person": person, "bot": bot, "iam": [iam], "forge": forge})).unwrap()
+    };
+    let session = || json!({"session": "ana"});
+    let ana = principal("ana", false, session(), &[7]);
+    let count = |after: &PrincipalSpec| new_identities(Some(&ana), after).len();
+    assert_eq!(count(&ana), 0);
+    assert_eq!(count(&principal("ana", false, session(), &[])), 0, "fewer");
+    assert_eq!(count(&principal("ana", false, json!({"session": "ana", "role_id": "AROA"}), &[7])), 0, "pinned");
+    assert_eq!(count(&principal("ana", false, json!({"session": "eve"}), &[7])), 1);
+    assert_eq!(count(&principal("ana", false, json!({}), &[7])), 1, "all sessions");
+    assert_eq!(count(&principal("ana", false, session(), &[7, 8])), 1);
+    assert_eq!(count(&principal("bob", false, session(), &[7])), 2, "another person");
+    assert_eq!(count(&principal("ana", true, session(), &[7])), 2, "a bot");
+    assert_eq!(
+        texts(&new_identities(None, &ana)),
+        [
+            "the session `ana` of the role `AWSReservedSSO_ops` in the account 111122223333 can act as `ana`",
+            "the account 7 on `github.com` can act as `ana`"
+        ]
+    );
+}
+
+#[test]
+fn only_new_members_of_a_group_count() {
+    let group = |members: &[&str]| -> GroupSpec { serde_json::from_value(json!({ "members": members })).unwrap() };
+    let security = group(&["ana", "bob"]);
+    assert_eq!(new_members("security", Some(&security), &group(&["bob"])), []);
+    let effects = new_members("security", Some(&security), &group(&["eve", "ana", "carol"]));
+    assert_eq!(
+        texts(&effects),
+        ["`eve` and `carol` can use the grants and give the approvals of the group `security`"]
+    );
+    assert_eq!(new_members("security", None, &security).len(), 1);
+}
