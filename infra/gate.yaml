@@ -1948,13 +1948,13 @@ Resources:
             Condition:
               ForAllValues:StringLike: {dynamodb:LeadingKeys: ["WS#*", "GRANTED#*"]}
               "Null": {dynamodb:LeadingKeys: "false"}
-          - Sid: ListGrants # the message names who may approve
+          - Sid: ListApprovers # the message names who may approve
             Effect: Allow
             Action: dynamodb:Query
             Resource: !Sub "${MainTable.Arn}/index/lists"
             Condition: !If
             - ChecksIndexKeys
-            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant"]}
+            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant", "DOCS#principal"]}
               "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
           - Sid: AnyTaskToken

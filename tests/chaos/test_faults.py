@@ -272,7 +272,7 @@ def test_whatever_goes_wrong_at_whichever_call_nothing_is_lost_and_nothing_happe
         recording.nobodys = set(after - before) - set.union(*recording.lives.values())
         for site in filter(lambda site: site.startswith("plangate-api"), recording.nobodys):
             # Who may approve is read for somebody who may not.
-            recording.lives["refused" if site.endswith(" lists DOCS#grant") else "applied"].add(site)
+            recording.lives["refused" if site.endswith((" lists DOCS#grant", " lists DOCS#principal")) else "applied"].add(site)
         for name in set(SWEPT.values()):
             recording.lives[name] |= {site for site in recording.nobodys if site.startswith("plangate-sweep")}
         theatre.nobodys = recording.nobodys

@@ -56,7 +56,7 @@ NOT_SEEN = {
     ("configure", "CheckRunsLocksAndDocuments", "dynamodb:ConditionCheckItem"): "of what a workspace or a policy names: documents.rs",
     ("configure", "ListRunsAndDocuments", "dynamodb:Query"): "of the administrators, where one person may be alone: held_changes.rs",
     ("configure", "StopCanceledRuns", "states:StopExecution"): "of a workspace whose deletion was accepted: held_changes.rs",
-    ("slack", "ListGrants", "dynamodb:Query"): "to tell somebody who may not decide who may: test_slack.py",
+    ("slack", "ListApprovers", "dynamodb:Query"): "to tell somebody who may not decide who may: test_slack.py",
     ("guard", "ReadRights", "dynamodb:Query"): "of the proposer of a plan that destroys everything: test_adoption.py",
 }
 MACHINES = ["machine-plan-only", "machine-applicable"]

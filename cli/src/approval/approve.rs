@@ -8,6 +8,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_overview::Overview;
 use plangate_records::run::Choice;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver, Obstacle};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
 
@@ -72,12 +73,17 @@ pub(crate) fn approve(api: &Api<'_>, console: &Console, args: Approve) -> Result
 
 /// Refuses an approval by the proposer as the API would, but before the person has read the whole change.
 fn refuse_proposer(api: &Api<'_>, view: &RunView) -> Result<(), CliError> {
-    if !view.run.excludes_proposers() {
+    let rights = ApprovalRights::recorded(&view.run);
+    if !rights.excludes_proposers() {
         return Ok(());
     }
     // Without an answer, the API decides after the question.
-    let answer = api.get::<WhoamiAnswer>(&["v1", "whoami"], &[]).ok();
-    match answer.and_then(|answer| view.run.conflict(&answer.person?)) {
+    let Ok(WhoamiAnswer { person: Some(person), .. }) = api.get(&["v1", "whoami"], &[]) else { return Ok(()) };
+    let approver = Approver::human(&person);
+    if rights.obstacle(approver) != Some(Obstacle::Proposer) {
+        return Ok(());
+    }
+    match rights.refusal(approver) {
         Some(message) => Err(CliError::refused(Reason::DistinctApproverRequired, message)),
         None => Ok(()),
     }

@@ -6,7 +6,9 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::config::grant::Action;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ChangeStatus, ChangeView, Document, FreezeScope, RunView, WhoamiAnswer};
@@ -71,18 +73,12 @@ impl<'a> Reader<'a> {
         let (Some(me), Some(workspace)) = (&self.me.person, self.workspaces.get(run.workspace.as_str())) else {
             return false;
         };
-        let is_distinct =
-            run.excludes_proposers() || workspace.spec.get("distinct_approver").is_none_or(|value| value != false);
-        let is_excluded =
-            self.me.bot || is_distinct && run.proposer.includes(me) || run.agreed().any(|name| name == me.as_str());
-        let is_missing = run.missing_approvals().is_none_or(|missing| {
-            missing.iter().any(|one| one.group.as_ref().is_none_or(|group| self.me.groups.contains(group)))
-        });
-        self.me.grants.iter().any(|grant| grant.allows_on(Action::Approve, &run.workspace, &workspace.namespace))
-            && run.approvers().is_none_or(|listed| listed.people().contains(me))
-            && is_missing
-            && !is_excluded
-            && !self.is_frozen(run)
+        let has_grant =
+            self.me.grants.iter().any(|grant| grant.allows_on(Action::Approve, &run.workspace, &workspace.namespace));
+        let settings: Option<WorkspaceSpec> = serde_json::from_value(workspace.spec.clone()).ok();
+        let rights = ApprovalRights::of(run, settings.as_ref());
+        let approver = Approver { person: me, is_bot: self.me.bot };
+        has_grant && rights.awaits(approver, &self.me.groups) && !self.is_frozen(run)
     }
 
     /// A run, with the command `verb` as its next step.

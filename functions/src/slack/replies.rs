@@ -2,7 +2,7 @@
 
 use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
-use plangate_control::documents::approvers;
+use plangate_control::approvals::candidates::awaited;
 use plangate_control::ports::store::Store;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal};
@@ -73,8 +73,8 @@ async fn other_approvers(store: &dyn Store, caller: &Caller, run: &RunId) -> Res
     if !caller.may(Action::Read, Some(&run.workspace)) {
         return Ok(None);
     }
-    let found = approvers(store, &run, caller.identified_at()).await?;
-    let names: Vec<&str> = found.iter().filter(|person| *person != caller.person()).map(|p| p.as_str()).collect();
+    let found = awaited(store, &run, caller.identified_at()).await?;
+    let names: Vec<&str> = found.iter().map(|person| person.as_str()).collect();
     let more = names.len().saturating_sub(NAMED);
     let named = names.iter().take(NAMED).copied().collect::<Vec<_>>().join(", ");
     Ok(match (names.is_empty(), more) {

@@ -6,9 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person, WorkspaceId};
-use plangate_base::time::Timestamp;
 use plangate_guardrails::policy::{Limits, Policy};
-use plangate_records::config::grant::{Action, GrantSpec};
+use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
@@ -383,31 +382,4 @@ pub async fn pinned_policy(store: &dyn Store, digest: &Digest) -> Result<Policy,
 pub async fn judged_limits(store: &dyn Store, run: &Run) -> Option<Limits> {
     let outcome = run.guardrails.as_ref().filter(|outcome| !outcome.findings.is_empty())?;
     pinned_policy(store, &outcome.policy).await.ok().map(|policy| policy.limits())
-}
-
-/// The people who may approve a run at `now`, sorted, for callers who may read it. Only the first 500 grants are considered.
-///
-/// # Errors
-/// The table does not answer, or a grant is corrupt.
-pub async fn approvers(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Person>, Error> {
-    let document = get(store, DocumentKind::Workspace, run.workspace.as_str()).await?;
-    let namespace = document.map(|document| document.namespace).unwrap_or_default();
-    let mut allowing = Vec::new();
-    let mut grants = Pages::of(DocumentKind::Grant);
-    for _ in 0..5 {
-        for document in grants.next(store).await? {
-            let grant: GrantSpec = parse_spec("a grant", document.spec)?;
-            if !grant.has_ended(now) && grant.allows_on(Action::Approve, &run.workspace, &namespace) {
-                allowing.push(grant);
-            }
-        }
-    }
-    let groups = groups_in(store, &allowing).await?;
-    let mut found: BTreeSet<Person> =
-        allowing.iter().flat_map(|grant| grant.people(|id| groups.get(id))).cloned().collect();
-    if let Some(listed) = run.approvers() {
-        let can_sign = listed.people();
-        found.retain(|person| can_sign.contains(person));
-    }
-    Ok(found.into_iter().collect())
 }

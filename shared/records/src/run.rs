@@ -1,5 +1,6 @@
 //! The record of a run: the proposer, the exact versions and identities, the decision and the result (`R5`, `R52`).
 
+pub mod approval_rights;
 pub mod approvers;
 pub mod confirmation;
 pub mod drift;
@@ -182,17 +183,13 @@ impl Proposer {
         self.person == *person || self.on_behalf_of.as_ref() == Some(person) || self.changed_by.contains(person)
     }
 
-    /// Why `person` cannot approve the run in a workspace that requires another approver. `None` if [`Self::includes`] is false.
-    #[must_use]
-    pub fn conflict(&self, person: &Person) -> Option<String> {
-        let proposed = self.person == *person || self.on_behalf_of.as_ref() == Some(person);
-        let part = if proposed {
+    /// What a person whom it [includes](Self::includes) has done, for messages.
+    fn part_of(&self, person: &Person) -> &'static str {
+        if self.person == *person || self.on_behalf_of.as_ref() == Some(person) {
             "proposed this run"
         } else {
             "wrote, merged or first proposed the change that this run applies"
-        };
-        self.includes(person)
-            .then(|| format!("`{person}` {part}, and this workspace requires another approver than the proposer"))
+        }
     }
 
     /// Adds the people behind a run that this one repeats.

@@ -10,6 +10,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::approvers::SignedApproval;
 use plangate_records::review::verdict::AutomaticApproval;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Run, Surface};
@@ -17,9 +18,9 @@ use plangate_wire::{DecisionRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run};
 use crate::approvals::agreements::{self, Count};
-use crate::approvals::signed_approvals;
+use crate::approvals::{candidates, signed_approvals};
 use crate::context::StepContext;
-use crate::documents::{approvers, workspace_and_check};
+use crate::documents::workspace_and_check;
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::terminate::{Termination, terminate};
@@ -71,7 +72,7 @@ enum Taken {
     /// The decision is effective. With the token, the execution of the run can be woken.
     Decided(Run, Option<String>),
     /// The approval is recorded, and further people must approve.
-    Agreed { run: Run, missing: Vec<MissingApproval>, distinct: bool },
+    Agreed { run: Run, missing: Vec<MissingApproval> },
 }
 
 /// As [`decide`]. The time of `decision` may be earlier than the call: Slack may deliver the same action again.
@@ -100,8 +101,8 @@ pub(crate) async fn decide_with(
         let workspace = row.run.workspace.clone();
         store.prefetch(&[lock_key(&workspace), config_key(DocumentKind::Workspace, workspace.as_str())]).await?;
         let (_, spec, unchanged) = workspace_and_check(&store, &workspace).await?;
-        let distinct = spec.distinct_approver || row.run.excludes_proposers();
-        if let Some(refusal) = refusal(&row.run, caller, &decision, distinct, now).or(verified.err()) {
+        let rights = ApprovalRights::of(&row.run, Some(&spec));
+        if let Some(refusal) = refusal(&row.run, caller, &decision, rights, now).or(verified.err()) {
             record_without_effect(&store, &row.run, &decision, refusal.reason, now).await?;
             return Err(with_approvers(&store, caller, &row.run, refusal).await?.into());
         }
@@ -132,10 +133,10 @@ pub(crate) async fn decide_with(
         }
         let signature = signed_approvals::write(&store, run, &decision, signed).await?;
         if !row.run.required_approvals.is_empty() {
-            let count = Count::of(&store, &row.run, &decision, distinct).await?;
+            let count = Count::of(&store, &row.run, &decision, rights).await?;
             if !count.missing.is_empty() {
                 let agreed = count.record(&store, row, signature, now).await?;
-                return Ok(agreed.map(|(run, missing)| Taken::Agreed { run, missing, distinct }));
+                return Ok(agreed.map(|(run, missing)| Taken::Agreed { run, missing }));
             }
             row.run.agreements = count.earlier;
         }
@@ -147,8 +148,8 @@ pub(crate) async fn decide_with(
     .map_err(hide_missing_run)?;
     let (decided, token) = match taken {
         Taken::Decided(run, token) => (run, token),
-        Taken::Agreed { run, missing, distinct } => {
-            return Err(agreements::refusal(store, caller, &run, &missing, distinct).await?.into());
+        Taken::Agreed { run, missing } => {
+            return Err(agreements::refusal(store, caller, &run, &missing).await?.into());
         }
     };
     if let Some(token) = &token {
@@ -306,17 +307,22 @@ fn not_decidable(run: &Run, from: Status, projection: Digest, now: Timestamp) ->
     None
 }
 
-/// Why this decision is not effective, if so. `distinct` is whether the workspace requires another approver than the proposer.
-fn refusal(run: &Run, caller: &Caller, decision: &DecisionRecord, distinct: bool, now: Timestamp) -> Option<Refusal> {
+/// Why this decision is not effective, if so.
+fn refusal(
+    run: &Run,
+    caller: &Caller,
+    decision: &DecisionRecord,
+    rights: ApprovalRights<'_>,
+    now: Timestamp,
+) -> Option<Refusal> {
     if let Some(refusal) = not_decidable(run, Status::AwaitingApproval, decision.projection, now) {
         return Some(refusal);
     }
-    if caller.is_bot() && decision.choice == Choice::Approve {
-        let message = format!("`{}` is a bot, and only a person may approve", caller.person());
-        return Some(Refusal::new(Reason::DistinctApproverRequired, message));
+    if decision.choice == Choice::Reject {
+        return None;
     }
-    let conflict = run.conflict(caller.person()).filter(|_| distinct && decision.choice == Choice::Approve);
-    conflict.map(|message| Refusal::new(Reason::DistinctApproverRequired, message))
+    let message = rights.refusal(Approver { person: caller.person(), is_bot: caller.is_bot() })?;
+    Some(Refusal::new(Reason::DistinctApproverRequired, message))
 }
 
 /// Adds the persons who may approve the run to a refusal that asks for another one, if the caller may read the workspace.
@@ -324,8 +330,7 @@ async fn with_approvers(store: &dyn Store, caller: &Caller, run: &Run, refusal: 
     if refusal.reason != Reason::DistinctApproverRequired || !caller.may(Action::Read, Some(&run.workspace)) {
         return Ok(refusal);
     }
-    let mut persons = approvers(store, run, caller.identified_at()).await?;
-    persons.retain(|person| person != caller.person() && !run.proposer.includes(person));
+    let persons = candidates::awaited(store, run, caller.identified_at()).await?;
     Ok(refusal.with(serde_json::json!({ "approvers": persons })))
 }
 

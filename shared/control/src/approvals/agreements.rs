@@ -4,45 +4,19 @@
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
-use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
-use plangate_records::config::group::GroupSpec;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{MissingApproval, in_words, missing};
 use plangate_records::run::{Agreement, DecisionRecord, Run};
 use plangate_wire::Reason;
 
 use crate::access::{Caller, may_still_approve};
-use crate::documents::{StoredDocument, approvers, parse_spec};
+use crate::approvals::candidates::{self, Groups};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store, Write};
-use crate::table::keys::{agreement_key, config_key};
+use crate::table::keys::agreement_key;
 use crate::table::retry::Attempt;
 use crate::table::rows::{self, RunRow};
-
-/// The groups that the policy of a run asks for.
-pub(super) struct Groups(Vec<(DocumentId, GroupSpec)>);
-
-impl Groups {
-    pub(super) async fn load(store: &dyn Store, run: &Run) -> Result<Self, Error> {
-        let ids: Vec<DocumentId> = run.required_approvals.iter().filter_map(|one| one.group.clone()).collect();
-        if ids.is_empty() {
-            return Ok(Self(Vec::new()));
-        }
-        let keys: Vec<_> = ids.iter().map(|id| config_key(DocumentKind::Group, id.as_str())).collect();
-        let mut groups = Vec::new();
-        for (id, item) in ids.into_iter().zip(store.get_all(&keys).await?) {
-            let Some(item) = item else { continue };
-            let stored: StoredDocument = rows::read(&item)?;
-            groups.push((id, parse_spec("a group", stored.spec)?));
-        }
-        Ok(Self(groups))
-    }
-
-    /// The groups of a person.
-    pub(super) fn of(&self, person: &Person) -> Vec<DocumentId> {
-        self.0.iter().filter(|(_, group)| group.members.contains(person)).map(|(id, _)| id.clone()).collect()
-    }
-}
 
 /// A new approval of a run, together with the earlier ones.
 pub(crate) struct Count {
@@ -55,12 +29,12 @@ pub(crate) struct Count {
 }
 
 impl Count {
-    /// Counts the approvals of a run after `decision`. `distinct` is whether the approval of the proposer does not count.
+    /// Counts the approvals of a run after `decision`.
     pub(crate) async fn of(
         store: &dyn Store,
         run: &Run,
         decision: &DecisionRecord,
-        distinct: bool,
+        rights: ApprovalRights<'_>,
     ) -> Result<Self, Error> {
         let groups = Groups::load(store, run).await?;
         let agreement = |decision: &DecisionRecord| Agreement {
@@ -70,8 +44,9 @@ impl Count {
         let mut earlier = Vec::new();
         for Agreement { decision: one, .. } in &run.agreements {
             let Some(person) = one.by.person().filter(|person| Some(*person) != decision.by.person()) else { continue };
-            let excluded = distinct && run.proposer.includes(person);
-            if !excluded && may_still_approve(store, &one.by, &run.workspace, decision.at).await? {
+            if rights.allow(Approver::human(person))
+                && may_still_approve(store, &one.by, &run.workspace, decision.at).await?
+            {
                 earlier.push(agreement(one));
             }
         }
@@ -156,13 +131,12 @@ pub(crate) async fn are_enough(store: &dyn Store, run: &Run, now: Timestamp) -> 
 }
 
 /// The answer to an approval that was recorded and is not the decision. It names the people who can complete the number, if the
-/// caller may read the workspace. `distinct` is as in [`Count::of`].
+/// caller may read the workspace.
 pub(crate) async fn refusal(
     store: &dyn Store,
     caller: &Caller,
     run: &Run,
     missing: &[MissingApproval],
-    distinct: bool,
 ) -> Result<Refusal, Error> {
     let mut message = format!("your approval is recorded, and the run still needs approval by {}", in_words(missing));
     if run.proposer.has_unknown_author() {
@@ -170,14 +144,7 @@ pub(crate) async fn refusal(
     }
     let mut details = serde_json::json!({ "missing": missing });
     if caller.may(Action::Read, Some(&run.workspace)) {
-        let groups = Groups::load(store, run).await?;
-        let mut persons = approvers(store, run, caller.identified_at()).await?;
-        persons.retain(|person| {
-            let has_approved = run.agreements.iter().any(|one| one.decision.by.person() == Some(person));
-            let of = groups.of(person);
-            let fits = missing.iter().any(|one| one.group.as_ref().is_none_or(|group| of.contains(group)));
-            fits && !has_approved && !(distinct && run.proposer.includes(person))
-        });
+        let persons = candidates::awaited(store, run, caller.identified_at()).await?;
         if persons.is_empty() {
             message += ", and nobody else can give it: ask an administrator to change the group or the grants";
         }

@@ -8,20 +8,23 @@ use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::{Action, GrantSpec};
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_records::run::{Run, failure};
+use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 
 use crate::access::first_administrator;
-use crate::approvals::agreements::Groups;
-use crate::documents::{self, view};
+use crate::documents::{self, StoredDocument, parse_spec, view};
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::table::keys::config_list;
+use crate::table::keys::{config_key, config_list};
+use crate::table::rows;
 
-/// The people with a principal, without bots, and the grants that allow approvals.
+/// The people with a principal, without bots, and the grants that have not ended.
 #[derive(Debug)]
 pub struct Candidates {
     people: BTreeSet<Person>,
@@ -30,32 +33,56 @@ pub struct Candidates {
 }
 
 impl Candidates {
-    /// Reads the grants that hold at `now`.
+    /// Reads the grants that allow approvals at `now`.
     ///
     /// # Errors
     /// The table does not answer.
     pub async fn load(store: &dyn Store, now: Timestamp) -> Result<Self, Error> {
+        let mut grants: Vec<GrantSpec> = specs(store, DocumentKind::Grant).await?;
+        grants.retain(|grant| grant.actions.contains(&Action::Approve));
+        let groups = documents::groups_in(store, &grants).await?;
+        Self::with(store, grants, groups, now).await
+    }
+
+    /// The same for other grants and groups than those that are stored.
+    pub(crate) async fn with(
+        store: &dyn Store,
+        mut grants: Vec<GrantSpec>,
+        groups: BTreeMap<DocumentId, GroupSpec>,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
         let principals: Vec<PrincipalSpec> = specs(store, DocumentKind::Principal).await?;
         let mut people: BTreeSet<Person> =
             principals.into_iter().filter(|one| !one.bot).map(|one| one.person).collect();
         people.insert(first_administrator()?);
-        let mut grants: Vec<GrantSpec> = specs(store, DocumentKind::Grant).await?;
-        grants.retain(|grant| !grant.has_ended(now) && grant.actions.contains(&Action::Approve));
-        let groups = documents::groups_in(store, &grants).await?;
+        grants.retain(|grant| !grant.has_ended(now));
         Ok(Self { people, grants, groups })
     }
 
-    /// The people who may approve in a workspace.
+    /// The people whose grants allow `action` in a workspace.
+    pub(crate) fn granted(&self, action: Action, workspace: &WorkspaceId, namespace: &str) -> BTreeSet<Person> {
+        let grants = self.grants.iter().filter(|grant| grant.allows_on(action, workspace, namespace));
+        let named = grants.flat_map(|grant| grant.people(|id| self.groups.get(id)));
+        named.filter(|person| self.people.contains(*person)).cloned().collect()
+    }
+
+    /// Whether a person is a member of a group.
+    pub(crate) fn is_member(&self, person: &Person, group: &DocumentId) -> bool {
+        self.groups.get(group).is_some_and(|group| group.members.contains(person))
+    }
+
+    /// The people whose grants allow approvals in a workspace.
     ///
     /// # Errors
     /// The table does not answer.
     pub async fn of(&self, store: &dyn Store, workspace: &WorkspaceId) -> Result<BTreeSet<Person>, Error> {
         let document = documents::get(store, DocumentKind::Workspace, workspace.as_str()).await?;
-        let namespace = document.map(|document| document.namespace).unwrap_or_default();
-        let grants = self.grants.iter().filter(|grant| grant.allows_on(Action::Approve, workspace, &namespace));
-        let named = grants.flat_map(|grant| grant.people(|id| self.groups.get(id)));
-        Ok(named.filter(|person| self.people.contains(*person)).cloned().collect())
+        Ok(self.granted(Action::Approve, workspace, namespace_of(document.as_ref())))
     }
+}
+
+fn namespace_of(workspace: Option<&Document>) -> &str {
+    workspace.map_or("", |workspace| &workspace.namespace)
 }
 
 /// A corrupt document is left out, because it must not stop the runs of other people.
@@ -64,18 +91,63 @@ async fn specs<T: DeserializeOwned>(store: &dyn Store, kind: DocumentKind) -> Re
     Ok(items.iter().filter_map(|item| serde_json::from_value(view(item).ok()?.spec).ok()).collect())
 }
 
+/// The groups that the policy of a run asks for.
+pub(super) struct Groups(Vec<(DocumentId, GroupSpec)>);
+
+impl Groups {
+    pub(super) async fn load(store: &dyn Store, run: &Run) -> Result<Self, Error> {
+        let ids: Vec<DocumentId> = run.required_approvals.iter().filter_map(|one| one.group.clone()).collect();
+        if ids.is_empty() {
+            return Ok(Self(Vec::new()));
+        }
+        let keys: Vec<_> = ids.iter().map(|id| config_key(DocumentKind::Group, id.as_str())).collect();
+        let mut groups = Vec::new();
+        for (id, item) in ids.into_iter().zip(store.get_all(&keys).await?) {
+            let Some(item) = item else { continue };
+            let stored: StoredDocument = rows::read(&item)?;
+            groups.push((id, parse_spec("a group", stored.spec)?));
+        }
+        Ok(Self(groups))
+    }
+
+    /// The groups of a person.
+    pub(super) fn of(&self, person: &Person) -> Vec<DocumentId> {
+        self.0.iter().filter(|(_, group)| group.members.contains(person)).map(|(id, _)| id.clone()).collect()
+    }
+}
+
+/// The rights to approve a run, and the people with a grant for it, each with those of their groups that the run asks for.
+async fn of_run<'a>(
+    store: &dyn Store,
+    run: &'a Run,
+    now: Timestamp,
+) -> Result<(ApprovalRights<'a>, Vec<(Person, Vec<DocumentId>)>), Error> {
+    let candidates = Candidates::load(store, now).await?;
+    let document = documents::get(store, DocumentKind::Workspace, run.workspace.as_str()).await?;
+    let groups = Groups::load(store, run).await?;
+    let mut people = Vec::new();
+    for person in candidates.granted(Action::Approve, &run.workspace, namespace_of(document.as_ref())) {
+        let own_groups = groups.of(&person);
+        people.push((person, own_groups));
+    }
+    let workspace: Option<WorkspaceSpec> = document.and_then(|document| serde_json::from_value(document.spec).ok());
+    Ok((ApprovalRights::of(run, workspace.as_ref()), people))
+}
+
+/// The people whose approval would bring a run further, sorted. Only callers who may read the run may be told.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn awaited(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Person>, Error> {
+    let (rights, mut people) = of_run(store, run, now).await?;
+    people.retain(|(person, groups)| rights.awaits(Approver::human(person), groups));
+    Ok(people.into_iter().map(|(person, _)| person).collect())
+}
+
 /// Whether the run would be approved if everybody agreed.
 pub(crate) async fn can_be_approved(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
-    let mut people = Candidates::load(store, now).await?.of(store, &run.workspace).await?;
-    let distinct = run.excludes_proposers();
-    let signers = run.approvers().map(|listed| listed.people());
-    people.retain(|person| {
-        !(distinct && run.proposer.includes(person)) && signers.as_ref().is_none_or(|all| all.contains(person))
-    });
-    let groups = Groups::load(store, run).await?;
-    let people: Vec<_> = people.iter().map(|person| (person, groups.of(person))).collect();
-    let missing = missing(&run.required_approvals, people.iter().map(|(person, groups)| (*person, groups.as_slice())));
-    Ok(!people.is_empty() && missing.is_empty())
+    let (rights, people) = of_run(store, run, now).await?;
+    Ok(rights.are_enough(&people))
 }
 
 /// The failure of a run that cannot be approved.

@@ -33,10 +33,6 @@ pub(crate) fn verify(
 ) -> Result<Option<String>, Refusal> {
     let (Some(listed), Choice::Approve) = (run.approvers(), decision.choice) else { return Ok(None) };
     let person = caller.person();
-    if !listed.people().contains(person) {
-        let message = format!("`{person}` has no SSH key in this workspace's list of approvers");
-        return Err(Refusal::new(Reason::DistinctApproverRequired, message));
-    }
     let Some(signed) = signed else {
         let command = format!("plangate approve {}", run.id);
         let message = format!("this workspace requires signed approvals: `{command}`");

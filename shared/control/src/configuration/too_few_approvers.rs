@@ -1,19 +1,19 @@
 //! Warns when a document is written that leaves a workspace without the people whose approval its policy can ask for. Otherwise
 //! people would notice that during an incident.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::ids::{DocumentId, Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_guardrails::policy::Policy;
 use plangate_records::config::DocumentKind;
-use plangate_records::config::grant::{Action, GrantSpec};
-use plangate_records::config::group::GroupSpec;
+use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::approvers::{MissingApproval, in_words};
 use plangate_wire::Document;
 use serde::de::DeserializeOwned;
 
+use crate::approvals::candidates::Candidates;
 use crate::documents::{self, Pages};
 use crate::error::Error;
 use crate::ports::store::Store;
@@ -28,7 +28,7 @@ const WARNINGS: usize = 5;
 /// # Errors
 /// The table does not answer.
 pub async fn warnings(store: &dyn Store, written: Option<&Document>, now: Timestamp) -> Result<Vec<String>, Error> {
-    let policies: BTreeMap<String, Policy> = match written {
+    let policies: BTreeMap<DocumentId, Policy> = match written {
         Some(Document { kind: DocumentKind::Principal | DocumentKind::Profile, .. }) => return Ok(Vec::new()),
         Some(written) if written.kind == DocumentKind::Policy => specs(std::slice::from_ref(written)),
         Some(written) if written.kind == DocumentKind::Workspace => {
@@ -38,7 +38,7 @@ pub async fn warnings(store: &dyn Store, written: Option<&Document>, now: Timest
         }
         _ => specs(&all(store, DocumentKind::Policy, written).await?),
     };
-    let policies: BTreeMap<String, Policy> =
+    let policies: BTreeMap<DocumentId, Policy> =
         policies.into_iter().filter(|(_, policy)| !policy.approvals.is_empty()).collect();
     if policies.is_empty() {
         return Ok(Vec::new());
@@ -47,26 +47,21 @@ pub async fn warnings(store: &dyn Store, written: Option<&Document>, now: Timest
         Some(written) if written.kind == DocumentKind::Workspace => vec![written.clone()],
         _ => all(store, DocumentKind::Workspace, written).await?,
     };
-    let mut grants: BTreeMap<String, GrantSpec> = specs(&all(store, DocumentKind::Grant, written).await?);
-    grants.retain(|_, grant| !grant.has_ended(now));
-    let groups: BTreeMap<String, GroupSpec> = specs(&all(store, DocumentKind::Group, written).await?);
+    let grants = all(store, DocumentKind::Grant, written).await?.iter().filter_map(spec_of).collect();
+    let groups = specs(&all(store, DocumentKind::Group, written).await?);
+    let candidates = Candidates::with(store, grants, groups, now).await?;
     let mut warnings = Vec::new();
     for document in &workspaces {
         let Some(workspace) = spec_of::<WorkspaceSpec>(document) else { continue };
-        let (Some(policy), Ok(id)) = (policies.get(workspace.policy.as_str()), document.id.parse::<WorkspaceId>())
-        else {
+        let (Some(policy), Ok(id)) = (policies.get(&workspace.policy), document.id.parse::<WorkspaceId>()) else {
             continue;
         };
-        let who = |action: Action| -> BTreeSet<&Person> {
-            let allows = |grant: &&GrantSpec| grant.allows_on(action, &id, &document.namespace);
-            grants.values().filter(allows).flat_map(|grant| grant.people(|id| groups.get(id.as_str()))).collect()
-        };
-        let (approvers, proposers) = (who(Action::Approve), who(Action::Propose));
+        let approvers = candidates.granted(Action::Approve, &id, &document.namespace);
+        let proposers = candidates.granted(Action::Propose, &id, &document.namespace);
         for rule in &policy.approvals {
-            let group = rule.group.as_ref().and_then(|group| groups.get(group.as_str()));
             let is_meant =
-                |person: &Person| rule.group.is_none() || group.is_some_and(|group| group.members.contains(person));
-            let fit: Vec<&Person> = approvers.iter().copied().filter(|person| is_meant(person)).collect();
+                |person: &Person| rule.group.as_ref().is_none_or(|group| candidates.is_member(person, group));
+            let fit: Vec<&Person> = approvers.iter().filter(|person| is_meant(person)).collect();
             let asked = MissingApproval { group: rule.group.clone(), people: rule.people };
             let needed = format!(
                 "the policy `{}` can ask for approval by {}, and {} may approve runs of `{}`",
@@ -89,7 +84,9 @@ pub async fn warnings(store: &dyn Store, written: Option<&Document>, now: Timest
     warnings.dedup();
     let more = warnings.len().saturating_sub(WARNINGS);
     warnings.truncate(WARNINGS);
-    warnings.extend((more > 0).then(|| format!("{more} more workspaces or rules have too few approvers")));
+    if more > 0 {
+        warnings.push(format!("{more} more workspaces or rules have too few approvers"));
+    }
     Ok(warnings)
 }
 
@@ -108,8 +105,8 @@ async fn all(store: &dyn Store, kind: DocumentKind, written: Option<&Document>) 
 }
 
 /// The specs by the ids of their documents. Documents that are corrupt are left out, because they have other consequences.
-fn specs<T: DeserializeOwned>(documents: &[Document]) -> BTreeMap<String, T> {
-    documents.iter().filter_map(|document| Some((document.id.clone(), spec_of(document)?))).collect()
+fn specs<T: DeserializeOwned>(documents: &[Document]) -> BTreeMap<DocumentId, T> {
+    documents.iter().filter_map(|document| Some((document.id.parse().ok()?, spec_of(document)?))).collect()
 }
 
 fn spec_of<T: DeserializeOwned>(document: &Document) -> Option<T> {

@@ -101,22 +101,6 @@ impl Run {
         self.plan.as_ref()?.approvers.as_ref()
     }
 
-    /// Whether the proposers cannot approve the run. The workspace's present configuration can exclude them too.
-    #[must_use]
-    pub fn excludes_proposers(&self) -> bool {
-        self.urgent().is_some() || self.pinned.as_ref().is_some_and(|pinned| pinned.spec.distinct_approver)
-    }
-
-    /// Why `person` cannot approve the run if its proposers are excluded.
-    #[must_use]
-    pub fn conflict(&self, person: &Person) -> Option<String> {
-        let conflict = self.proposer.conflict(person)?;
-        Some(match self.urgent() {
-            Some(_) => format!("`{person}` is a proposer of this urgent run, which always requires another approver"),
-            None => conflict,
-        })
-    }
-
     /// The persons who have approved the run, without the one whose approval was the decision.
     pub fn agreed(&self) -> impl Iterator<Item = &str> {
         self.agreements.iter().map(|one| one.decision.by.name())

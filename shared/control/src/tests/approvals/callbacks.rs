@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::access::{Caller, identify_slack};
 use crate::actions::callbacks::{ActionResult, PrivateReply, decide_once, find_reply, is_first_delivery, store_reply};
-use crate::documents::approvers;
+use crate::approvals::candidates::awaited;
 use crate::error::Error;
 use crate::tests::world::{Faults, World, at};
 
@@ -88,8 +88,8 @@ async fn slack_gives_no_authority_that_the_person_does_not_have_elsewhere() {
     assert_eq!(refused(again), Reason::DistinctApproverRequired);
     let record = world.run(&run).await;
     assert_eq!(record.status, Status::AwaitingApproval);
-    let names: Vec<String> = approvers(&world, &record, at(1)).await.unwrap().iter().map(ToString::to_string).collect();
-    assert_eq!(names, ["ana", "bob", "cleo"]);
+    let names: Vec<String> = awaited(&world, &record, at(1)).await.unwrap().iter().map(ToString::to_string).collect();
+    assert_eq!(names, ["bob", "cleo"], "ana has a grant, and has proposed the run");
 }
 
 #[tokio::test]

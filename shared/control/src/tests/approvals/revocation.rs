@@ -79,7 +79,7 @@ async fn a_member_has_the_rights_of_the_group_until_leaving_it() {
 
     let run = world.propose(Kind::Applicable, 1).await;
     world.to_approval(&run).await;
-    let named = crate::documents::approvers(&world, &world.run(&run).await, at(7)).await.unwrap();
+    let named = crate::approvals::candidates::awaited(&world, &world.run(&run).await, at(7)).await.unwrap();
     assert_eq!(json!(named), json!(["bob", "dora"]));
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     for (kind, id, user) in
