@@ -46,13 +46,10 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
             found.sort_unstable();
             (!found.is_empty()).then(|| format!("{word} {}", found.join(", ")))
         };
-        let last = workspace.status.as_ref().and_then(|status| status.last_run.as_ref()).map(|run| {
-            format!(
-                "last run {} {} ago",
-                run.status.as_str().replace('_', " "),
-                age(run.proposed_at.seconds_until(now))
-            )
-        });
+        let last =
+            workspace.status.as_ref().and_then(|status| status.last_run.as_ref()).map(|run| {
+                format!("last run {} ago: {}", age(run.proposed_at.seconds_until(now)), run.status.in_words())
+            });
         let parts = [
             listed("after", Vec::from_iter(sources(workspace))),
             listed("before", readers.get(id).cloned().unwrap_or_default()),

@@ -9,8 +9,9 @@ use plangate_records::config::pull_requests::Requirement;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::{Stage, wrong_time};
-use plangate_records::pull_request::status::{Outcome, State, Summary, of_all, of_workspace};
+use plangate_records::pull_request::status::{Outcome, Summary, of_all, of_workspace};
 use plangate_records::run::Run;
+use plangate_records::run::wording::State;
 use serde_json::{Value, json};
 
 use crate::pull_requests::commands::FORK;

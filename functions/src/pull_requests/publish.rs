@@ -15,7 +15,7 @@ use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Sta
 use plangate_plan::projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::pull_request::status::{Outcome, QUEUED};
+use plangate_records::pull_request::status::{Outcome, says_queued};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_wire::{QueueView, RunView};
@@ -163,8 +163,8 @@ impl Publisher<'_> {
             // What is in progress can have any text, but a wait in the queue can be long.
             let is_running = |present: &ShownStatus| {
                 [present.state, wanted.status.state] == [State::Running; 2]
-                    && present.summary != QUEUED
-                    && wanted.status.summary != QUEUED
+                    && !says_queued(&present.summary)
+                    && !says_queued(&wanted.status.summary)
             };
             if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
                 continue;

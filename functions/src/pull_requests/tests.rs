@@ -133,7 +133,7 @@ async fn a_push_ends_the_runs_that_it_replaces_and_nothing_that_is_being_applied
         &commit('b'),
         &format!("plangate/{}", if applies[0].workspace == workspace(1) { "test" } else { "production" }),
     );
-    assert_eq!(shown, "The change is being applied");
+    assert_eq!(shown, "Being applied");
 
     // The end of the pull request ends the plans of its newest commit, too.
     world.forge.page().facts.is_open = false;

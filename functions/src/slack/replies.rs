@@ -1,5 +1,6 @@
 //! The texts of private replies in Slack.
 
+use plangate_base::display::capital;
 use plangate_base::ids::RunId;
 use plangate_control::access::Caller;
 use plangate_control::approvals::candidates::awaited;
@@ -84,9 +85,4 @@ async fn other_approvers(store: &dyn Store, caller: &Caller, run: &RunId) -> Res
         (false, 0) => Some(format!("Approvers: {named}.")),
         (false, more) => Some(format!("Approvers: {named} and {more} more.")),
     })
-}
-
-fn capital(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }

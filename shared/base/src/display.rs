@@ -40,3 +40,10 @@ pub fn is_active(c: char) -> bool {
 pub fn moment_utc(at: Timestamp) -> String {
     at.to_string().replace('T', " ").replace('Z', " UTC")
 }
+
+/// The text with its first letter in upper case.
+#[must_use]
+pub fn capital(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
+}

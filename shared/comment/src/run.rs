@@ -41,7 +41,7 @@ pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
 fn head(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&Overview>) -> String {
     let run = &view.run;
     let name = inert(run.workspace_name());
-    let mut text = format!("{}\n### plangate: {} {}\n\n", marker(run), code(&name), title(run.status));
+    let mut text = format!("{}\n### plangate: {}, {}\n\n", marker(run), code(&name), run.status.in_words());
     if let Some(overview) = overview {
         let summary = overview.summary.trim_start_matches("Plan: ").trim_end_matches('.');
         text += &format!("{summary}\n\n");
@@ -81,21 +81,6 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
     };
     let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
     format!("- {}: {text}\n", fact.label)
-}
-
-/// The status in the title of the comment.
-const fn title(status: Status) -> &'static str {
-    match status {
-        Status::AwaitingApproval => "waits for approval",
-        Status::Planned => "was planned, and cannot be applied",
-        Status::NoChanges => "has no changes",
-        Status::Applied => "was applied",
-        Status::Failed => "failed",
-        Status::Rejected => "was rejected",
-        Status::Expired => "expired",
-        Status::Canceled => "was canceled",
-        _ => "is in progress",
-    }
 }
 
 /// The change in a block, which is folded if it is long.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-pub use plangate_records::pull_request::status::State;
+pub use plangate_records::run::wording::State;
 
 /// The longest summary, in characters. Statuses of commits on GitHub have no more.
 const LONGEST: usize = 140;

@@ -5,6 +5,7 @@ use plangate_base::time::Timestamp;
 use plangate_overview::{Fact, Weight, facts};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::wording::State;
 
 use crate::markup::Html;
 use crate::{Page, RunPart};
@@ -13,7 +14,7 @@ use crate::{Page, RunPart};
 pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
     html.raw("<header>\n<h1>").text(&inert(page.heading)).raw("</h1>\n");
     if let Some(RunPart { run, .. }) = &page.run {
-        html.raw("<p class=").raw(tone(run.status)).raw(">").text(&run.status.as_str().replace('_', " ")).raw("\n");
+        html.raw("<p class=").raw(tone(run.status)).raw(">").text(run.status.in_words()).raw("\n");
     }
     html.raw("<p class=tally>").text(&page.tally()).raw("\n");
     for note in &page.overview.notes {
@@ -29,10 +30,10 @@ pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
 }
 
 const fn tone(status: Status) -> &'static str {
-    match status {
-        Status::AwaitingApproval => "waits",
-        Status::Failed | Status::Rejected | Status::Expired | Status::Canceled => "ended",
-        _ => "status",
+    match status.state() {
+        State::Waiting => "waits",
+        State::Failed => "ended",
+        State::Running | State::Passed => "status",
     }
 }
 

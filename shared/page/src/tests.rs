@@ -148,14 +148,17 @@ fn a_run_begins_with_the_facts_of_its_decision() {
         Page { heading: "payments", run: Some(part), overview: &overview, projection: Digest::of(b"") }.html()
     };
     let html = of(&run);
-    let expected = "<h1>payments</h1>\n<p class=waits>awaiting approval\n<p class=tally>No changes.\n";
+    let expected = "<h1>payments</h1>\n<p class=waits>waits for approval\n<p class=tally>No changes.\n";
     assert!(html.contains(expected), "{html}");
     assert!(html.contains("<dt>why<dd>Open port 443 for the shop\n"), "{html}");
     assert!(html.contains(&format!("<pre>plangate approve {} --projection {}\n", run.id, Digest::of(b""))), "{html}");
     assert!(html.contains("<time datetime=\"2026-11-30T10:01:12Z\">2026-11-30 10:01:12 UTC</time>"), "{html}");
     // Nobody can decide any more.
     let ended = of(&Run { status: Status::Expired, ended_at: Some(run.updated_at), ..run });
-    assert!(ended.contains("<p class=ended>expired\n") && !ended.contains("plangate approve"), "{ended}");
+    assert!(
+        ended.contains("<p class=ended>expired without a decision\n") && !ended.contains("plangate approve"),
+        "{ended}"
+    );
 }
 
 #[test]

@@ -13,6 +13,7 @@ pub mod provenance;
 pub mod shadow_review;
 pub mod state_lock;
 pub mod state_tracker;
+pub mod wording;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person, RunId, WorkspaceId};

@@ -1,9 +1,10 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
+use plangate_base::display::capital;
 use plangate_overview::{Fact, Weight};
 use serde_json::{Value, json};
 
-use crate::text::{capital, cut, date, length};
+use crate::text::{cut, date, length};
 
 /// The most characters of a fact: the first number with which all facts together fit into [`ROOM`].
 const LENGTHS: [usize; 3] = [600, 200, 60];

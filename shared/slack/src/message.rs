@@ -117,21 +117,12 @@ pub(crate) fn fits(blocks: &[Value]) -> bool {
     blocks.len() <= BLOCKS && characters <= CHARACTERS
 }
 
-pub(crate) const fn headline(status: Status) -> &'static str {
-    match status {
-        Status::AwaitingApproval => "a change waits for approval",
-        Status::Approved => "approved",
-        Status::Applying => "being applied",
-        Status::Applied => "applied",
-        Status::Rejected => "rejected",
-        Status::Expired => "expired without a decision",
-        Status::Failed => "failed",
-        Status::Canceled => "canceled",
-        Status::NoChanges => "no changes",
-        Status::Planned => "planned",
-        Status::Proposed | Status::Queued | Status::Planning | Status::Evaluating | Status::Reviewing => {
-            "being planned"
-        }
+/// The status after the name of a workspace. In a channel, a request for approval says what it is about.
+pub(crate) fn headline(status: Status) -> String {
+    if status == Status::AwaitingApproval {
+        format!("a change {}", status.in_words())
+    } else {
+        status.in_words().to_owned()
     }
 }
 

@@ -48,11 +48,6 @@ pub(crate) fn date(at: Timestamp) -> Value {
     json!({ "type": "date", "timestamp": at.unix_seconds(), "format": "{date_pretty} at {time}", "fallback": at.to_string() })
 }
 
-pub(crate) fn capital(label: &str) -> String {
-    let mut letters = label.chars();
-    letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
-}
-
 /// The first `most` characters of a text, with a sign if it has more.
 pub(crate) fn cut(text: &str, most: usize) -> String {
     match text.char_indices().nth(most) {

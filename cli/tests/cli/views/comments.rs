@@ -84,7 +84,7 @@ fn a_comment_shows_the_change_and_how_to_decide_on_it() {
     let text = comment(Status::AwaitingApproval, &["hello".to_owned()], |_| ());
     let (id, workspace) = (run_id(), workspace_id());
     assert!(
-        text.starts_with(&format!("<!-- plangate {workspace} -->\n### plangate: `{workspace}` waits for approval\n"))
+        text.starts_with(&format!("<!-- plangate {workspace} -->\n### plangate: `{workspace}`, waits for approval\n"))
     );
     for part in [
         "\n1 to add, 0 to change, 0 to destroy, 0 to replace\n",
@@ -98,10 +98,7 @@ fn a_comment_shows_the_change_and_how_to_decide_on_it() {
         assert!(text.contains(part), "`{part}` is not in\n{text}");
     }
     let planned = comment(Status::Planned, &["hello".to_owned()], |_| ());
-    assert!(
-        planned.contains("was planned, and cannot be applied") && !planned.contains("plangate approve"),
-        "{planned}"
-    );
+    assert!(planned.contains("planned, and cannot be applied") && !planned.contains("plangate approve"), "{planned}");
 }
 
 #[test]

@@ -7,6 +7,7 @@ use plangate_base::types::{Counts, Kind};
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::wording::State;
 use plangate_wire::RunView;
 
 use super::{Section, SectionContent, TEXT, shortened};
@@ -15,30 +16,19 @@ use crate::markdown::{code, length, link, sentences};
 /// What the last line needs, if workspaces are left out.
 const LAST_LINE: usize = 200;
 
-/// How a workspace is, the most urgent first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Urgency {
-    Failed,
-    Waiting,
-    Running,
-    Passed,
-}
-
-impl Urgency {
-    const fn sign(self) -> &'static str {
-        match self {
-            Self::Failed => "❌",
-            Self::Waiting => "🟡",
-            Self::Running => "⏳",
-            Self::Passed => "✅",
-        }
+const fn sign(state: State) -> &'static str {
+    match state {
+        State::Failed => "❌",
+        State::Waiting => "🟡",
+        State::Running => "⏳",
+        State::Passed => "✅",
     }
 }
 
 /// The lines of all workspaces. Without enough room for the next steps they have only the states, and then only the most urgent
 /// workspaces have a line.
 pub(super) fn of_all(sections: &[Section<'_>], room: usize) -> String {
-    let states: Vec<(Urgency, String)> = sections.iter().map(state).collect();
+    let states: Vec<(State, String)> = sections.iter().map(state).collect();
     let lines = sections.iter().zip(&states);
     let whole: String = lines.clone().map(|(section, state)| whole_line(section, state)).collect();
     // The details need room, too.
@@ -65,20 +55,20 @@ pub(super) fn of_all(sections: &[Section<'_>], room: usize) -> String {
     text
 }
 
-fn whole_line(section: &Section<'_>, (urgency, state): &(Urgency, String)) -> String {
+fn whole_line(section: &Section<'_>, (urgency, state): &(State, String)) -> String {
     let folder =
         if section.folder.is_empty() { String::new() } else { format!(" in {}", code(&inert(section.folder))) };
     let next: String = next(section).iter().map(|sentence| format!(" {sentence}")).collect();
     format!(
         "- {} **{}**{folder}: {state}.{next}{}\n",
-        urgency.sign(),
+        sign(*urgency),
         code(&inert(section.name)),
         source(section, true)
     )
 }
 
-fn short_line(section: &Section<'_>, (urgency, state): &(Urgency, String)) -> String {
-    format!("- {} {}: {state}{}\n", urgency.sign(), code(&inert(section.name)), source(section, false))
+fn short_line(section: &Section<'_>, (urgency, state): &(State, String)) -> String {
+    format!("- {} {}: {state}{}\n", sign(*urgency), code(&inert(section.name)), source(section, false))
 }
 
 /// Where to read more.
@@ -89,63 +79,52 @@ fn source(section: &Section<'_>, with_page: bool) -> String {
     format!(" ({})", parts.join(", "))
 }
 
-pub(super) fn urgency(section: &Section<'_>) -> Urgency {
+pub(super) fn urgency(section: &Section<'_>) -> State {
     state(section).0
 }
 
 /// The state in a few words.
-fn state(section: &Section<'_>) -> (Urgency, String) {
+fn state(section: &Section<'_>) -> (State, String) {
     match &section.content {
-        SectionContent::Waiting => (Urgency::Running, "waits for the pipeline".to_owned()),
+        SectionContent::Waiting => (State::Running, "waits for the pipeline".to_owned()),
         SectionContent::Failed(why) => {
             let first = why.lines().find(|line| !line.trim().is_empty()).unwrap_or("the pipeline gave no reason");
-            (Urgency::Failed, format!("not planned: {}", sentences(&shortened(first, 200))))
+            (State::Failed, format!("not planned: {}", sentences(&shortened(first, 200))))
         }
         SectionContent::Deferred(sources) => {
-            let urgency = if section.can_apply { Urgency::Waiting } else { Urgency::Passed };
+            let urgency = if section.can_apply { State::Waiting } else { State::Passed };
             (urgency, format!("planned after the apply of {}, for its outputs", sentences(&shortened(sources, 200))))
         }
-        SectionContent::AppliedWith(run) => (Urgency::Passed, format!("applied with {}", run.short_name())),
+        SectionContent::AppliedWith(run) => (State::Passed, format!("applied with {}", run.short_name())),
         SectionContent::Undone(run) => {
-            (Urgency::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
+            (State::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
         }
         SectionContent::Run { view, .. } => state_of_run(&view.run, section.folder, section.can_apply),
     }
 }
 
-fn state_of_run(run: &Run, folder: &str, can_apply: bool) -> (Urgency, String) {
+fn state_of_run(run: &Run, folder: &str, can_apply: bool) -> (State, String) {
+    let words = run.status.in_words();
     let text = match run.status {
-        Status::NoChanges => "no changes".to_owned(),
-        Status::Planned if can_apply => format!("{}, not applied yet", changes(run)),
+        Status::Planned if can_apply => return (State::Waiting, format!("{}, not applied yet", changes(run))),
         Status::Planned => changes(run),
-        Status::Applied => format!("applied: {}", changes(run)),
-        Status::AwaitingApproval => format!("{}, waits for approval{}", changes(run), deadline(run)),
-        Status::Queued => "waits for its turn".to_owned(),
-        Status::Proposed if !run.after.is_empty() => format!("waits for {}", sentences(&run.earlier_names())),
-        Status::Proposed | Status::Planning => "the plan is being made".to_owned(),
-        Status::Evaluating | Status::Reviewing => "the plan is being checked".to_owned(),
-        Status::Approved | Status::Applying => format!("{}, being applied", changes(run)),
-        Status::Rejected => {
-            let by = run.decision.as_ref().map(|decision| format!(" by {}", code(&inert(decision.by.name()))));
-            format!("rejected{}", by.unwrap_or_default())
-        }
-        Status::Expired => "expired before a decision".to_owned(),
-        Status::Canceled => "canceled".to_owned(),
-        Status::Failed => {
-            let detail = run.failure.as_ref().map(|failure| {
-                format!(": {}", sentences(&from_top(&failure.detail, folder).unwrap_or_else(|| failure.detail.clone())))
-            });
-            format!("failed{}", detail.unwrap_or_default())
-        }
+        Status::Applied => format!("{words}: {}", changes(run)),
+        Status::AwaitingApproval => format!("{}, {words}{}", changes(run), deadline(run)),
+        Status::Approved | Status::Applying => format!("{}, {}", changes(run), run.status_in_words()),
+        Status::Rejected => match &run.decision {
+            Some(decision) => format!("{words} by {}", code(&inert(decision.by.name()))),
+            None => words.to_owned(),
+        },
+        Status::Failed => match &run.failure {
+            Some(failure) => {
+                let detail = from_top(&failure.detail, folder).unwrap_or_else(|| failure.detail.clone());
+                format!("{words}: {}", sentences(&detail))
+            }
+            None => words.to_owned(),
+        },
+        _ => sentences(&run.status_in_words()),
     };
-    let urgency = match run.status {
-        Status::Failed | Status::Rejected | Status::Expired | Status::Canceled => Urgency::Failed,
-        Status::AwaitingApproval => Urgency::Waiting,
-        Status::Planned if can_apply => Urgency::Waiting,
-        Status::Planned | Status::NoChanges | Status::Applied => Urgency::Passed,
-        _ => Urgency::Running,
-    };
-    (urgency, text)
+    (run.status.state(), text)
 }
 
 /// A failure with the path of its file in the repository. The engine begins at the planned folder.

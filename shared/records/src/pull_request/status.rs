@@ -1,6 +1,6 @@
 //! The state of each workspace in a pull request, for the statuses of its newest commit.
 
-use plangate_base::display::inert;
+use plangate_base::display::{capital, inert};
 use plangate_base::types::{Counts, Kind};
 
 use crate::config::pull_requests::ApplyTime;
@@ -8,25 +8,10 @@ use crate::pull_request::requirements::Stage;
 use crate::review::cut;
 use crate::run::Run;
 use crate::run::lifecycle::Status;
+use crate::run::wording::State;
 
 /// The longest summary, in characters. GitHub allows 140.
 const LONGEST: usize = 140;
-
-/// The summary of a run in the queue.
-pub const QUEUED: &str = "Waits for the lock of the workspace";
-
-/// The state of a workspace, or of all together.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum State {
-    /// Something has failed, or was refused.
-    Failed,
-    /// A person has to do something first.
-    Waiting,
-    /// Work is in progress.
-    Running,
-    /// All is well.
-    Passed,
-}
 
 /// The result for a workspace.
 #[derive(Debug, Clone, Copy)]
@@ -66,6 +51,12 @@ impl Summary {
     }
 }
 
+/// Whether a summary is that of a run in the queue.
+#[must_use]
+pub fn says_queued(summary: &str) -> bool {
+    summary.eq_ignore_ascii_case(Status::Queued.in_words())
+}
+
 /// The state of a workspace. `apply` and `stage` tell whether an apply has to come before the merge.
 #[must_use]
 pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Summary {
@@ -92,43 +83,38 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
         Kind::PlanOnly => "`/plangate plan` repeats it",
         Kind::Applicable => "`/plangate apply` proposes it again",
     };
-    let what = if run.kind == Kind::PlanOnly { "plan" } else { "apply" };
-    match run.status {
-        Status::NoChanges => Summary::new(State::Passed, "No changes"),
-        Status::Applied => Summary::new(State::Passed, format!("Applied: {}", changes(run))),
-        Status::Planned => match (apply, stage) {
-            (ApplyTime::BeforeMerge, Stage::Open) => {
-                Summary::new(State::Waiting, format!("{}. Apply before merging", changes(run)))
-            }
-            (ApplyTime::AfterMerge, Stage::Open) => {
-                Summary::new(State::Passed, format!("{}. Apply after merging", changes(run)))
-            }
-            (_, Stage::Merged) => Summary::new(State::Passed, format!("{}. Not applied yet", changes(run))),
-            _ => Summary::new(State::Passed, changes(run)),
-        },
-        Status::AwaitingApproval => Summary::new(State::Waiting, format!("{}. Waits for approval", changes(run))),
-        Status::Queued => Summary::new(State::Running, QUEUED),
-        Status::Planning | Status::Applying if run.waits_for_capacity.is_some() => {
-            Summary::new(State::Running, "Waits for capacity of Fargate")
-        }
-        Status::Proposed if !run.after.is_empty() => {
-            Summary::new(State::Running, format!("Waits for {}", run.earlier_names()))
-        }
-        Status::Proposed | Status::Planning => Summary::new(State::Running, "The plan is being made"),
-        Status::Evaluating | Status::Reviewing => Summary::new(State::Running, "The plan is being checked"),
-        Status::Approved => Summary::new(State::Running, "Approved"),
-        Status::Applying => Summary::new(State::Running, "The change is being applied"),
+    let words = capital(&run.status_in_words());
+    let text = match run.status {
+        Status::Planned => return of_plan(run, apply, stage),
+        Status::Applied => format!("{words}: {}", changes(run)),
+        Status::AwaitingApproval => format!("{}. {words}", changes(run)),
         // The reason can be about anything, and everybody who sees the repository could read it.
         Status::Rejected => {
             let by = run.decision.as_ref().map_or("somebody", |decision| decision.by.name());
-            Summary::new(State::Failed, format!("Rejected by {by}"))
+            format!("{words} by {by}")
         }
-        Status::Expired => Summary::new(State::Failed, format!("Expired before a decision. {again}")),
-        Status::Canceled => Summary::new(State::Failed, format!("Canceled. {again}")),
+        Status::Expired | Status::Canceled => format!("{words}. {again}"),
         Status::Failed => {
+            let what = if run.kind == Kind::PlanOnly { "plan" } else { "apply" };
             let detail = run.failure.as_ref().map_or("no reason recorded", |failure| failure.detail.as_str());
-            Summary::new(State::Failed, format!("The {what} failed: {detail}"))
+            format!("The {what} {}: {detail}", run.status.in_words())
         }
+        _ => words,
+    };
+    Summary::new(run.status.state(), text)
+}
+
+/// A plan with changes, which an apply has to follow.
+fn of_plan(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
+    match (apply, stage) {
+        (ApplyTime::BeforeMerge, Stage::Open) => {
+            Summary::new(State::Waiting, format!("{}. Apply before merging", changes(run)))
+        }
+        (ApplyTime::AfterMerge, Stage::Open) => {
+            Summary::new(State::Passed, format!("{}. Apply after merging", changes(run)))
+        }
+        (_, Stage::Merged) => Summary::new(State::Passed, format!("{}. Not applied yet", changes(run))),
+        _ => Summary::new(State::Passed, changes(run)),
     }
 }
 

@@ -1,0 +1,82 @@
+//! The status of a run in words for people. Every surface says the same, and adds its own details and markup.
+
+use crate::run::Run;
+use crate::run::lifecycle::Status;
+
+/// How something stands, the most urgent first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum State {
+    /// Something has failed, or was refused.
+    Failed,
+    /// A person has to do something first.
+    Waiting,
+    /// Work is in progress.
+    Running,
+    /// All is well.
+    Passed,
+}
+
+impl Status {
+    /// The status in a few words, in lower case. Programs get [`Self::as_str`].
+    #[must_use]
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::Queued => "waits for the lock of the workspace",
+            Self::Proposed | Self::Planning => "being planned",
+            Self::Evaluating | Self::Reviewing => "being checked",
+            Self::AwaitingApproval => "waits for approval",
+            Self::Approved => "approved",
+            Self::Applying => "being applied",
+            Self::NoChanges => "no changes",
+            Self::Planned => "planned, and cannot be applied",
+            Self::Applied => "applied",
+            Self::Rejected => "rejected",
+            Self::Expired => "expired without a decision",
+            Self::Failed => "failed",
+            Self::Canceled => "canceled",
+        }
+    }
+
+    /// How a run with this status stands.
+    #[must_use]
+    pub const fn state(self) -> State {
+        match self {
+            Self::Failed | Self::Rejected | Self::Expired | Self::Canceled => State::Failed,
+            Self::AwaitingApproval => State::Waiting,
+            Self::Proposed
+            | Self::Queued
+            | Self::Planning
+            | Self::Evaluating
+            | Self::Reviewing
+            | Self::Approved
+            | Self::Applying => State::Running,
+            Self::NoChanges | Self::Planned | Self::Applied => State::Passed,
+        }
+    }
+}
+
+impl Run {
+    /// As [`Status::in_words`], or what the run waits for if its status does not say that. The text is not escaped.
+    #[must_use]
+    pub fn status_in_words(&self) -> String {
+        match self.status {
+            Status::Planning | Status::Applying if self.waits_for_capacity.is_some() => {
+                "waits for capacity of Fargate".to_owned()
+            }
+            Status::Proposed if !self.after.is_empty() => format!("waits for {}", self.earlier_names()),
+            status => status.in_words().to_owned(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_run_that_has_ended_has_passed_or_failed() {
+        for status in Status::ALL {
+            assert_eq!(matches!(status.state(), State::Passed | State::Failed), status.is_terminal(), "{status}");
+        }
+    }
+}
