@@ -14,7 +14,7 @@ use plangate_wire::KnownView;
 use serde::{Deserialize as _, Serialize};
 
 use super::layers::Layers;
-use super::member::{Member, Setup, by_location, listed};
+use super::local_workspace::{LocalWorkspace, Setup, by_location, listed};
 use super::pull::pull;
 use super::selection::Selection;
 use crate::api::parallel::in_parallel;
@@ -40,7 +40,7 @@ const BY_HAND: &str =
 /// A workspace, as the repository and the control plane know it.
 #[derive(Debug)]
 struct Workspace {
-    member: Member,
+    local: LocalWorkspace,
     id: WorkspaceId,
     spec: WorkspaceSpec,
     known: Option<KnownView>,
@@ -86,7 +86,7 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
     let found = in_parallel(&assigned, |(folder, assignment)| {
         Workspace::read(api, &top, folder, assignment, selection.covers(folder))
     });
-    let owners = by_location(found.iter().flatten().map(|workspace| &workspace.member));
+    let owners = by_location(found.iter().flatten().map(|workspace| &workspace.local));
     let chosen: Vec<_> = assigned.iter().zip(&found).filter(|((folder, _), _)| selection.covers(folder)).collect();
     let outcomes = in_parallel(&chosen, |&((folder, assignment), workspace)| {
         let done = workspace.as_ref().map_err(ToString::to_string).and_then(|one| {
@@ -94,7 +94,7 @@ pub(crate) fn adopt(api: &Api<'_>, console: &Console, args: &RepoAdopt) -> Resul
             if let Some(other) = found.iter().flatten().find(is_twice) {
                 return Err(format!(
                     "it is also assigned to `{}`: correct `plangate.yaml`",
-                    shown(&other.member.folder)
+                    shown(&other.local.folder)
                 ));
             }
             one.adopt(api, &top, &owners)
@@ -125,8 +125,9 @@ impl Workspace {
         let document = configuration::document(api, DocumentKind::Workspace, id.as_str())?.document;
         let unreadable = |_| CliError::unexpected_response("an unknown field of a workspace");
         let spec = WorkspaceSpec::deserialize(&document.spec).map_err(unreadable)?;
-        let member = Member::read(top, folder, assignment.clone(), Setup::of(&spec, is_chosen.then(local_terragrunt)))?;
-        Ok(Self { member, id, spec, known: document.known })
+        let local =
+            LocalWorkspace::read(top, folder, assignment.clone(), Setup::of(&spec, is_chosen.then(local_terragrunt)))?;
+        Ok(Self { local, id, spec, known: document.known })
     }
 
     fn is_complete(&self) -> bool {
@@ -137,7 +138,7 @@ impl Workspace {
         &self,
         api: &Api<'_>,
         top: &Path,
-        owners: &BTreeMap<String, Vec<&Member>>,
+        owners: &BTreeMap<String, Vec<&LocalWorkspace>>,
     ) -> Result<(Status, String), String> {
         let (from, state) = match self.old_state(top, owners) {
             // The old backend can be gone by then.
@@ -164,8 +165,12 @@ impl Workspace {
     }
 
     /// The state that its folder has outside of plangate, with its location.
-    fn old_state(&self, top: &Path, owners: &BTreeMap<String, Vec<&Member>>) -> Result<(String, StateFile), String> {
-        let from = match self.member.location() {
+    fn old_state(
+        &self,
+        top: &Path,
+        owners: &BTreeMap<String, Vec<&LocalWorkspace>>,
+    ) -> Result<(String, StateFile), String> {
+        let from = match self.local.location() {
             Ok(location) => location,
             Err(Unlocated::Kind(kind)) => kind,
             Err(cause) => {
@@ -189,7 +194,7 @@ impl Workspace {
     }
 
     fn pulled(&self, top: &Path, location: &str) -> Result<Option<Vec<u8>>, String> {
-        let backend = &self.member.root.backend;
+        let backend = &self.local.root.backend;
         if backend.kind == "local" {
             let file = Some(top.join(location)).filter(|file| file.exists());
             return file
@@ -202,9 +207,8 @@ impl Workspace {
         }
         let program = local_engine(Some(self.spec.engine.name))
             .ok_or("no engine found to read its backend: install `tofu` or `terraform`, or set PLANGATE_ENGINE")?;
-        let workspace = self.member.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
-        pull(&program, &top.join(&self.member.folder), backend, workspace)
-            .map_err(|cause| format!("{cause}: {BY_HAND}"))
+        let workspace = self.local.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
+        pull(&program, &top.join(&self.local.folder), backend, workspace).map_err(|cause| format!("{cause}: {BY_HAND}"))
     }
 }
 
@@ -222,7 +226,7 @@ impl NextSteps {
     fn of(top: &Path, all: &[&Workspace], outcomes: &[Outcome<'_>]) -> Self {
         let open: BTreeMap<&WorkspaceId, &Workspace> =
             all.iter().filter(|one| !one.is_complete()).map(|one| (&one.id, *one)).collect();
-        let name = |workspace: &&Workspace| workspace.member.name().to_owned();
+        let name = |workspace: &&Workspace| workspace.local.name().to_owned();
         let sources =
             |one: &Workspace| one.spec.reads.iter().filter_map(|read| open.get(&read.workspace)).map(name).collect();
         let graph: Graph<String> = open.values().map(|one| (name(one), sources(one))).collect();
@@ -232,8 +236,8 @@ impl NextSteps {
         let current = std::env::current_dir().unwrap_or_default();
         for layer in layers {
             let mut commands = Vec::new();
-            for Workspace { member, .. } in layer.iter().filter_map(|own| open.values().find(|one| name(one) == *own)) {
-                let name = member.name();
+            for Workspace { local, .. } in layer.iter().filter_map(|own| open.values().find(|one| name(one) == *own)) {
+                let name = local.name();
                 if !has_state(name)
                     || graph.get(name).into_iter().flatten().any(|source| stuck.contains(source.as_str()))
                 {
@@ -241,7 +245,7 @@ impl NextSteps {
                     stuck.insert(name);
                     continue;
                 }
-                let folder = top.join(&member.folder);
+                let folder = top.join(&local.folder);
                 let folder = folder.strip_prefix(&current).unwrap_or(&folder).to_string_lossy();
                 let (folder, name) = (shell_word(shown(&folder)), shell_word(name));
                 commands.push(format!(

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::json_object::JsonObject;
-use super::member::Member;
+use super::local_workspace::LocalWorkspace;
 use super::readers::Readers;
 use super::selection::Selection;
 use crate::error::CliError;
@@ -86,25 +86,25 @@ impl<'p> Deployment<'p> {
         self.known.region.is_some()
     }
 
-    /// The text with the settings of `members`. `None` if nothing is missing.
+    /// The text with the settings of `workspaces`. `None` if nothing is missing.
     pub(super) fn with(
         &self,
-        members: &[&Member],
+        workspaces: &[&LocalWorkspace],
         readers: &Readers,
         common: &Common<'_>,
     ) -> Result<Option<String>, CliError> {
         let (mut content, mut engines) = (self.content.clone(), self.engines());
-        for member in members {
-            let name = member.name();
+        for workspace in workspaces {
+            let name = workspace.name();
             let is_new = !self.known.workspaces.contains_key(name);
-            let engine = is_new.then(|| engine_for(member.root.engine, &mut engines)).transpose()?;
+            let engine = is_new.then(|| engine_for(workspace.root.engine, &mut engines)).transpose()?;
             let reads = readers.reads.get(name).into_iter().flatten().map(|read| json!(read)).collect();
             let own = readers.reads.iter().filter(|(_, reads)| reads.iter().any(|read| read.workspace == name));
             let change = |settings: &mut JsonObject| {
                 if let Some(engine) = &engine {
                     settings.add("engine", engine);
                     settings.add("policy", &"default");
-                    member.engine_workspace.iter().for_each(|name| settings.add("engine_workspace", name));
+                    workspace.engine_workspace.iter().for_each(|name| settings.add("engine_workspace", name));
                     common
                         .repository
                         .iter()
@@ -112,7 +112,7 @@ impl<'p> Deployment<'p> {
                 }
                 settings.change("parameters", |parameters| {
                     self.plan_policy().filter(|_| is_new).iter().for_each(|arn| parameters.add("PlanPolicyArns", arn));
-                    if common.selection.covers(&member.folder) {
+                    if common.selection.covers(&workspace.folder) {
                         common.parameters.iter().for_each(|(name, value)| parameters.add(name, value));
                     }
                     Ok(())

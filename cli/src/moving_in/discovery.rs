@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use plangate_bundle::{DEFAULT_WORKSPACE, Unlocated};
 use plangate_records::config::repository::{self, Assignment};
 
+use super::local_workspace::{LocalWorkspace, Setup};
 use super::location::LOCAL_WORKSPACES;
-use super::member::{Member, Setup};
 
 /// Words in the paths of value files that name no environment.
 const FILLERS: [&str; 19] = [
@@ -43,100 +43,142 @@ pub(super) struct Hints {
     pub(super) engine_workspaces: Vec<String>,
 }
 
-/// The workspaces of `folder`, each named by what tells it from the others. None for a folder that looks like a module, unless
-/// the person has named it.
+/// The workspaces of `folder`, each named by what distinguishes it from the others. None for a folder that looks like a module,
+/// unless the person has named it.
 ///
 /// # Errors
 /// What is not known, and how to give it.
-pub(super) fn workspaces(top: &Path, folder: &str, hints: &Hints, is_named: bool) -> Result<Vec<Member>, String> {
-    let read = |assignment: &Assignment, workspace: &str| {
-        let setup = Setup::of_engine_workspace(workspace);
-        Member::read(top, folder, assignment.clone(), setup).map_err(|error| error.to_string())
-    };
+pub(super) fn workspaces(
+    top: &Path,
+    folder: &str,
+    hints: &Hints,
+    is_named: bool,
+) -> Result<Vec<LocalWorkspace>, String> {
     let paths = |files: &[PathBuf]| files.iter().map(|file| relative(folder, file)).collect::<Vec<_>>();
     let backend_config = [paths(&hints.backend_files), hints.backend_settings.clone()].concat();
     let given = Assignment { var_files: paths(&hints.var_files), backend_config, ..Assignment::default() };
-    let plain = read(&given, DEFAULT_WORKSPACE)?;
+    let default = read(top, folder, given, DEFAULT_WORKSPACE)?;
     let has_state = ["terraform.tfstate", LOCAL_WORKSPACES].iter().any(|name| top.join(folder).join(name).exists());
-    if !(is_named || has_state || plain.root.stands_alone || !plain.root.remote_states.is_empty()) {
+    let is_root_module = is_named || has_state || default.root.stands_alone || !default.root.remote_states.is_empty();
+    if !is_root_module {
         return Ok(Vec::new());
     }
     if repository::plain(folder) != folder || folder.contains('*') {
         return Err("`plangate.yaml` cannot name a folder with `*` or with a space at an end: rename it".to_owned());
     }
-    let mut backends = Vec::new();
-    if plain.unit_sources.is_some() {
-        // Terragrunt gives the settings, and tells them at the adoption.
-        backends.push((String::new(), plain.clone()));
-    } else if given.backend_config.is_empty() && plain.root.backend.kind != "local" {
-        // A folder above is only asked for what the block lacks.
-        let levels = if lacks(&plain).is_some() { usize::MAX } else { 1 };
-        for level in Path::new(folder).ancestors().take(levels) {
-            for file in value_files(top, level).iter().filter(|file| is_backend_file(file)) {
-                let assignment = Assignment { backend_config: vec![relative(folder, file)], ..given.clone() };
-                let member = read(&assignment, DEFAULT_WORKSPACE)?;
-                backends.extend(lacks(&member).is_none().then(|| (label(file, level), member)));
+    let backends = backends(top, default)?;
+    let own_files = value_files(top, Path::new(folder));
+    let mut found = Vec::new();
+    for backend in &backends {
+        for engine_workspace in engine_workspaces(top, &backend.workspace, hints, is_named)? {
+            let mut assignment = backend.workspace.assignment.clone();
+            let environments = [backend.environment.clone(), words(&engine_workspace).collect::<Vec<_>>().join("-")];
+            for file in own_files.iter().filter(|file| is_variable_file(file)) {
+                let environment = environment_of(file, Path::new(folder));
+                if !environment.is_empty() && environments.contains(&environment) {
+                    assignment.var_files.push(relative(folder, file));
+                }
             }
-            if !backends.is_empty() {
-                break;
+            let mut name = Vec::new();
+            if backends.len() > 1 {
+                name.push(backend.environment.as_str());
             }
-        }
-    }
-    if backends.is_empty() {
-        if let Some(cause) = lacks(&plain) {
-            return Err(format!("its backend names no state, because {cause}: give it with `--backend-config`"));
-        }
-        backends.push((String::new(), plain));
-    }
-    let (own_files, mut found) = (value_files(top, Path::new(folder)), Vec::new());
-    for (backend_label, member) in &backends {
-        for workspace in engine_workspaces(top, member, hints, is_named)? {
-            let mut assignment = member.assignment.clone();
-            let labels = [backend_label.clone(), words(&workspace).collect::<Vec<_>>().join("-")];
-            let fits = |file: &&PathBuf| {
-                let label = label(file, Path::new(folder));
-                is_variable_file(file) && !label.is_empty() && labels.contains(&label)
-            };
-            assignment.var_files.extend(own_files.iter().filter(fits).map(|file| relative(folder, file)));
-            let names = [(backends.len() > 1, backend_label), (workspace != DEFAULT_WORKSPACE, &workspace)];
-            let names = names.into_iter().filter(|(tells, _)| *tells).map(|(_, name)| name.as_str());
-            assignment.workspace = Vec::from_iter(names).join("-");
-            found.push(read(&assignment, &workspace)?);
+            if engine_workspace != DEFAULT_WORKSPACE {
+                name.push(engine_workspace.as_str());
+            }
+            assignment.workspace = name.join("-");
+            found.push(read(top, folder, assignment, &engine_workspace)?);
         }
     }
     Ok(found)
 }
 
-/// The setting that its backend lacks to name a state.
-fn lacks(member: &Member) -> Option<Unlocated> {
-    member.location().err().filter(|cause| matches!(cause, Unlocated::Setting(_)))
+fn read(top: &Path, folder: &str, assignment: Assignment, engine_workspace: &str) -> Result<LocalWorkspace, String> {
+    let setup = Setup::of_engine_workspace(engine_workspace);
+    LocalWorkspace::read(top, folder, assignment, setup).map_err(|error| error.to_string())
+}
+
+/// One set of settings for the backend of a folder.
+struct Backend {
+    /// The environment in the path of the file with the settings. Empty without such a file.
+    environment: String,
+    /// The folder with these settings, in the default engine workspace.
+    workspace: LocalWorkspace,
+}
+
+/// The backends of a folder: one for each file that completes its settings, or else the one that it has already.
+fn backends(top: &Path, default: LocalWorkspace) -> Result<Vec<Backend>, String> {
+    // Terragrunt gives the settings of a unit, and tells them at the adoption.
+    if default.unit_sources.is_none() {
+        if default.assignment.backend_config.is_empty() && default.root.backend.kind != "local" {
+            let found = backends_in_files(top, &default)?;
+            if !found.is_empty() {
+                return Ok(found);
+            }
+        }
+        if let Some(cause) = missing_backend_setting(&default) {
+            return Err(format!("its backend names no state, because {cause}: give it with `--backend-config`"));
+        }
+    }
+    Ok(vec![Backend { environment: String::new(), workspace: default }])
+}
+
+/// The backends in the files of the nearest folder that has any.
+fn backends_in_files(top: &Path, default: &LocalWorkspace) -> Result<Vec<Backend>, String> {
+    let folder = &default.folder;
+    // A folder above is only asked for what the block lacks.
+    let levels = if missing_backend_setting(default).is_some() { usize::MAX } else { 1 };
+    let mut found = Vec::new();
+    for level in Path::new(folder).ancestors().take(levels) {
+        for file in value_files(top, level).iter().filter(|file| is_backend_file(file)) {
+            let assignment = Assignment { backend_config: vec![relative(folder, file)], ..default.assignment.clone() };
+            let workspace = read(top, folder, assignment, DEFAULT_WORKSPACE)?;
+            if missing_backend_setting(&workspace).is_none() {
+                found.push(Backend { environment: environment_of(file, level), workspace });
+            }
+        }
+        if !found.is_empty() {
+            break;
+        }
+    }
+    Ok(found)
+}
+
+/// The setting without which the backend names no state.
+fn missing_backend_setting(workspace: &LocalWorkspace) -> Option<Unlocated> {
+    match workspace.location() {
+        Err(cause @ Unlocated::Setting(_)) => Some(cause),
+        _ => None,
+    }
 }
 
 /// The engine workspaces of a folder. Only its backend has their list, unless that is `local`.
 pub(super) fn engine_workspaces(
     top: &Path,
-    member: &Member,
+    workspace: &LocalWorkspace,
     hints: &Hints,
     is_named: bool,
 ) -> Result<Vec<String>, String> {
-    let (config, folder) = (&member.root.backend.config, top.join(&member.folder));
-    let mut local =
-        if member.root.backend.kind == "local" { names_in(&folder.join(LOCAL_WORKSPACES)) } else { Vec::new() };
-    local.retain(|name| folder.join(LOCAL_WORKSPACES).join(name).is_dir());
-    let has_several = member.root.reads_workspace
-        || !local.is_empty()
-        || config.contains_key("workspace_key_prefix")
-        || config.get("workspaces").is_some_and(|workspaces| workspaces.get("name").is_none());
+    let backend = &workspace.root.backend;
+    let folder = top.join(&workspace.folder);
+    let mut names = if backend.kind == "local" { names_in(&folder.join(LOCAL_WORKSPACES)) } else { Vec::new() };
+    names.retain(|name| folder.join(LOCAL_WORKSPACES).join(name).is_dir());
+    let has_several = workspace.root.reads_workspace
+        || !names.is_empty()
+        || backend.config.contains_key("workspace_key_prefix")
+        || backend.config.get("workspaces").is_some_and(|workspaces| workspaces.get("name").is_none());
     if !hints.engine_workspaces.is_empty() && (has_several || is_named) {
         return Ok(hints.engine_workspaces.clone());
     }
-    if has_several && local.is_empty() {
+    if has_several && names.is_empty() {
         let next =
             "name each that `tofu workspace list` shows and that has a state with `--engine-workspace`, also `default`";
         return Err(format!("it uses engine workspaces: {next}"));
     }
-    let has_default = local.is_empty() || folder.join("terraform.tfstate").exists();
-    Ok(has_default.then(|| DEFAULT_WORKSPACE.to_owned()).into_iter().chain(local).collect())
+    if names.is_empty() || folder.join("terraform.tfstate").exists() {
+        names.insert(0, DEFAULT_WORKSPACE.to_owned());
+    }
+    Ok(names)
 }
 
 fn names_in(folder: &Path) -> Vec<String> {
@@ -149,7 +191,8 @@ fn names_in(folder: &Path) -> Vec<String> {
 
 /// The files in a folder and two levels below it, relative to the top. Those of other root modules are left out.
 fn value_files(top: &Path, folder: &Path) -> Vec<PathBuf> {
-    let (mut found, mut open) = (Vec::new(), vec![(folder.to_owned(), 0)]);
+    let mut found = Vec::new();
+    let mut open = vec![(folder.to_owned(), 0)];
     while let Some((folder, depth)) = open.pop() {
         let names = names_in(&top.join(&folder));
         let is_configuration = |name: &String| {
@@ -198,7 +241,7 @@ fn is_automatic(file: &Path) -> bool {
 }
 
 /// The environment in the path of a file below `folder`: `production` for `backends/production.s3.tfbackend`.
-fn label(file: &Path, folder: &Path) -> String {
+fn environment_of(file: &Path, folder: &Path) -> String {
     let path = file.strip_prefix(folder).unwrap_or(file).to_string_lossy();
     words(&path).filter(|word| !FILLERS.contains(&word.as_str())).collect::<Vec<_>>().join("-")
 }
@@ -210,8 +253,10 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = String> {
 
 /// The path from `folder` to `file`. Both are relative to the top.
 fn relative(folder: &str, file: &Path) -> String {
-    let mut around = Path::new(folder).ancestors().enumerate();
-    let (steps, rest) =
-        around.find_map(|(steps, above)| Some((steps, file.strip_prefix(above).ok()?))).unwrap_or((0, file));
-    format!("{}{}", "../".repeat(steps), rest.display())
+    for (steps, above) in Path::new(folder).ancestors().enumerate() {
+        if let Ok(rest) = file.strip_prefix(above) {
+            return format!("{}{}", "../".repeat(steps), rest.display());
+        }
+    }
+    file.display().to_string()
 }

@@ -18,7 +18,7 @@ use super::assignments;
 use super::deployment::{Common, Deployment};
 use super::discovery::{self, Hints, words};
 use super::layers::Layers;
-use super::member::{Member, Setup, by_location, listed};
+use super::local_workspace::{LocalWorkspace, Setup, by_location, listed};
 use super::readers::Readers;
 use super::selection::{Selection, in_repository};
 use crate::args::repo::RepoInit;
@@ -38,8 +38,8 @@ const NAME: usize = 80;
 #[derive(Debug, Default)]
 struct Survey {
     /// The workspaces that `plangate.yaml` has.
-    assigned: Vec<Member>,
-    new: Vec<Member>,
+    assigned: Vec<LocalWorkspace>,
+    new: Vec<LocalWorkspace>,
     /// The folders that get no workspace or no settings yet, with the causes.
     left_out: BTreeMap<String, String>,
     /// The folders that nothing calls, and that look like modules.
@@ -62,13 +62,13 @@ pub(crate) fn init(console: &Console, args: &RepoInit) -> Result<Exit, CliError>
     let own = repository.as_ref().and_then(|name| name.as_str().rsplit('/').next()).unwrap_or(&own);
     survey.name_workspaces(own, &file, &deployment);
 
-    let members = [survey.assigned.as_slice(), &survey.new].concat();
-    let mut readers = Readers::of(&members);
+    let workspaces = [survey.assigned.as_slice(), &survey.new].concat();
+    let mut readers = Readers::of(&workspaces);
     // The settings have workspaces by name. One that is assigned by its id exists, and is written elsewhere.
-    let (by_id, by_name): (Vec<&Member>, Vec<&Member>) =
-        members.iter().partition(|member| member.name().parse::<WorkspaceId>().is_ok());
+    let (by_id, by_name): (Vec<&LocalWorkspace>, Vec<&LocalWorkspace>) =
+        workspaces.iter().partition(|workspace| workspace.name().parse::<WorkspaceId>().is_ok());
     let graph = readers.graph();
-    for (name, sources) in by_id.iter().filter_map(|member| graph.get_key_value(member.name())) {
+    for (name, sources) in by_id.iter().filter_map(|workspace| graph.get_key_value(workspace.name())) {
         if !sources.is_empty() || graph.values().any(|sources| sources.contains(name)) {
             let note = format!("`{name}` is assigned by its id: write `reads` and `output_readers` into its document");
             readers.notes.insert((file.name.clone(), note));
@@ -127,14 +127,14 @@ impl Survey {
             if let Some(rule) = file.settings.rule(folder).map_err(|error| CliError::Usage(error.to_string()))? {
                 for assignment in rule.assignments {
                     match assigned(top, folder, assignment, deployment, hints) {
-                        Ok(member) => survey.assigned.push(member),
+                        Ok(workspace) => survey.assigned.push(workspace),
                         Err(cause) => leave_out(cause),
                     }
                 }
             } else if selection.names(folder) || selection.covers(folder) && !called.contains(folder) {
                 match discovery::workspaces(top, folder, hints, selection.names(folder)) {
-                    Ok(members) if members.is_empty() => survey.modules.push(folder.clone()),
-                    Ok(members) => survey.new.extend(members),
+                    Ok(workspaces) if workspaces.is_empty() => survey.modules.push(folder.clone()),
+                    Ok(workspaces) => survey.new.extend(workspaces),
                     Err(cause) => leave_out(cause),
                 }
             }
@@ -153,8 +153,8 @@ impl Survey {
             shared
                 .extend(owners.iter().filter(|_| owners.len() > 1).map(|owner| (owner.folder.clone(), cause.clone())));
         }
-        for member in self.new.extract_if(.., |member| shared.contains_key(&member.folder)) {
-            self.left_out.extend(shared.get(&member.folder).map(|cause| (member.folder, cause.clone())));
+        for workspace in self.new.extract_if(.., |workspace| shared.contains_key(&workspace.folder)) {
+            self.left_out.extend(shared.get(&workspace.folder).map(|cause| (workspace.folder, cause.clone())));
         }
     }
 
@@ -162,28 +162,28 @@ impl Survey {
     fn name_workspaces(&mut self, repository: &str, file: &SettingsFile, deployment: &Deployment<'_>) {
         let rules = file.settings.folders.keys().filter_map(|folder| file.settings.rule(folder).ok().flatten());
         let mut taken: BTreeSet<String> = rules.flat_map(|rule| rule.assignments).map(|one| one.workspace).collect();
-        taken.extend(self.assigned.iter().map(|member| member.name().to_owned()).chain(["try-out".to_owned()]));
+        taken.extend(self.assigned.iter().map(|workspace| workspace.name().to_owned()).chain(["try-out".to_owned()]));
         let joined = |parts: &[&str]| Vec::from_iter(parts.iter().flat_map(|part| words(part))).join("-");
-        for member in &mut self.new {
+        for workspace in &mut self.new {
             let folder = joined(&Vec::from_iter(
-                member.folder.split('/').filter(|name| !["terraform", "terragrunt"].contains(name)),
+                workspace.folder.split('/').filter(|name| !["terraform", "terragrunt"].contains(name)),
             ));
             let folder: String = folder.chars().skip(folder.chars().count().saturating_sub(NAME)).collect();
-            let own = joined(&[if folder.is_empty() { repository } else { &folder }, member.name()]);
-            let long = joined(&[repository, &folder, member.name()]);
+            let own = joined(&[if folder.is_empty() { repository } else { &folder }, workspace.name()]);
+            let long = joined(&[repository, &folder, workspace.name()]);
             let numbered = (2..).map(|number| format!("{long}-{number}"));
             let is_free = |name: &String| !taken.contains(name) && deployment.engine_workspace(name).is_none();
-            member.assignment.workspace =
+            workspace.assignment.workspace =
                 [own, long.clone()].into_iter().chain(numbered).find(is_free).unwrap_or_default();
-            taken.insert(member.name().to_owned());
+            taken.insert(workspace.name().to_owned());
         }
     }
 
     /// The text of `plangate.yaml` with the new workspaces, if there are any.
     fn assignments(&self, top: &Path, file: &SettingsFile) -> Result<Option<String>, CliError> {
         let mut folders: BTreeMap<String, Vec<Assignment>> = BTreeMap::new();
-        for member in &self.new {
-            folders.entry(shown(&member.folder).to_owned()).or_default().push(member.assignment.clone());
+        for workspace in &self.new {
+            folders.entry(shown(&workspace.folder).to_owned()).or_default().push(workspace.assignment.clone());
         }
         let path = top.join(&file.name);
         let text = if path.exists() { read_text(&path, settings::LIMIT)? } else { Vec::new() };
@@ -198,10 +198,10 @@ fn assigned(
     assignment: Assignment,
     deployment: &Deployment<'_>,
     hints: &Hints,
-) -> Result<Member, String> {
+) -> Result<LocalWorkspace, String> {
     let read = |workspace: &str| {
         let setup = Setup::of_engine_workspace(workspace);
-        Member::read(top, folder, assignment.clone(), setup).map_err(|error| error.to_string())
+        LocalWorkspace::read(top, folder, assignment.clone(), setup).map_err(|error| error.to_string())
     };
     if let Some(workspace) = deployment.engine_workspace(&assignment.workspace) {
         return read(workspace);

@@ -6,8 +6,8 @@ use plangate_base::ordering::Graph;
 use plangate_records::config::reads::RemoteState;
 use serde::Serialize;
 
+use super::local_workspace::{LocalWorkspace, by_location, listed};
 use super::location::location;
-use super::member::{Member, by_location, listed};
 
 /// An entry of `reads` in the settings of a deployment.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -39,17 +39,17 @@ pub(super) struct Readers {
 }
 
 impl Readers {
-    pub(super) fn of(members: &[Member]) -> Self {
-        let (mut found, owners) = (Self::default(), by_location(members));
-        for member in members {
+    pub(super) fn of(workspaces: &[LocalWorkspace]) -> Self {
+        let (mut found, owners) = (Self::default(), by_location(workspaces));
+        for workspace in workspaces {
             let mut reads = Vec::new();
-            for block in &member.root.remote_states {
+            for block in &workspace.root.remote_states {
                 let mut is_mapped = true;
                 for state in &block.states {
                     let state = state.as_ref().map_err(|cause| {
                         format!("{cause}: give the values under `var_files` in `plangate.yaml`, or write the entry of `reads` yourself")
                     });
-                    match state.and_then(|state| read(member, state, &owners)) {
+                    match state.and_then(|state| read(workspace, state, &owners)) {
                         Ok(read) => reads.extend((!reads.contains(&read)).then_some(read)),
                         Err(note) => {
                             found.notes.insert((block.place.clone(), note));
@@ -64,16 +64,16 @@ impl Readers {
                     (_, false) => unmapped,
                 } += 1;
             }
-            for folder in member.unit_sources.iter().flatten() {
-                match Vec::from_iter(members.iter().filter(|source| source.folder == *folder)).as_slice() {
+            for folder in workspace.unit_sources.iter().flatten() {
+                match Vec::from_iter(workspaces.iter().filter(|source| source.folder == *folder)).as_slice() {
                     [source] => reads.push(Read { workspace: source.name().to_owned(), remote_state: None }),
                     _ => {
                         let note = format!("its dependency `{folder}` needs exactly one workspace in `plangate.yaml`");
-                        found.notes.insert((member.folder.clone(), note));
+                        found.notes.insert((workspace.folder.clone(), note));
                     }
                 }
             }
-            found.reads.insert(member.name().to_owned(), reads);
+            found.reads.insert(workspace.name().to_owned(), reads);
         }
         found
     }
@@ -85,7 +85,11 @@ impl Readers {
     }
 }
 
-fn read(reader: &Member, state: &RemoteState, owners: &BTreeMap<String, Vec<&Member>>) -> Result<Read, String> {
+fn read(
+    reader: &LocalWorkspace,
+    state: &RemoteState,
+    owners: &BTreeMap<String, Vec<&LocalWorkspace>>,
+) -> Result<Read, String> {
     let place = location(state, &reader.folder);
     let owner = match owners.get(&place).map(Vec::as_slice).unwrap_or_default() {
         [] => return Err(format!("no workspace here has the state `{place}`, so the block keeps reading it there")),

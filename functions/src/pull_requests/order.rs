@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
 use plangate_base::types::Kind;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
@@ -16,26 +17,42 @@ use crate::pull_requests::situation::{Situation, is_open};
 pub(crate) type Order = Vec<(WorkspaceId, Vec<WorkspaceId>)>;
 
 impl Situation {
-    /// Finds the plans that say nothing yet, because the pull request changes a workspace whose outputs they read.
+    /// Defers the plans that have to be made again, because the pull request changes a workspace whose outputs they read.
     pub(crate) fn defer(&mut self) {
         self.survey.deferred.clear();
+        // A deferred workspace may change, too, so each round can find further ones.
         loop {
-            let new = self.workspaces.iter().filter(|(id, _)| !self.survey.deferred.contains_key(*id));
-            let new = new.filter_map(|(id, spec)| {
-                let is_silent =
-                    |run: &&Run| run.kind == Kind::PlanOnly && run.status == Status::NoChanges || run.lacks_outputs();
-                let plan = self.newest_run(id).filter(is_silent)?;
-                let sources =
-                    spec.reads.iter().map(|read| &read.workspace).filter(|source| self.changes_after(source, plan));
-                let names: BTreeSet<&str> = sources.map(|source| self.name(source)).collect();
-                (!names.is_empty()).then(|| (id.clone(), listed(&Vec::from_iter(names))))
-            });
-            let new = Vec::from_iter(new);
-            if new.is_empty() {
+            let mut found = Vec::new();
+            for (id, spec) in &self.workspaces {
+                if self.survey.deferred.contains_key(id) {
+                    continue;
+                }
+                let sources = self.awaited_sources(id, spec);
+                if !sources.is_empty() {
+                    found.push((id.clone(), listed(&Vec::from_iter(sources))));
+                }
+            }
+            if found.is_empty() {
                 return;
             }
-            self.survey.deferred.extend(new);
+            self.survey.deferred.extend(found);
         }
+    }
+
+    /// The names of the workspaces whose apply has to come before the plan of `workspace` can show its changes.
+    fn awaited_sources<'a>(&'a self, workspace: &WorkspaceId, spec: &'a WorkspaceSpec) -> BTreeSet<&'a str> {
+        let mut names = BTreeSet::new();
+        let Some(plan) = self.newest_run(workspace) else { return names };
+        let is_empty_plan = plan.kind == Kind::PlanOnly && plan.status == Status::NoChanges;
+        if !is_empty_plan && !plan.lacks_outputs() {
+            return names;
+        }
+        for read in &spec.reads {
+            if self.changes_after(&read.workspace, plan) {
+                names.insert(self.name(&read.workspace));
+            }
+        }
+        names
     }
 
     /// Whether the pull request may change a workspace, or has done so since `plan` was proposed.

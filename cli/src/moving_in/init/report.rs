@@ -9,7 +9,7 @@ use super::Survey;
 use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::format::{count, inert, shell_word, table};
-use crate::moving_in::member::{Member, listed};
+use crate::moving_in::local_workspace::{LocalWorkspace, listed};
 use crate::moving_in::readers::{Blocks, Readers};
 use crate::output::console::Console;
 use crate::output::style::Tone;
@@ -47,15 +47,15 @@ struct Note<'a> {
 
 impl<'a> Report<'a> {
     pub(super) fn new(survey: &'a Survey, readers: &'a Readers, written: &'a [PathBuf]) -> Self {
-        let workspace = |member: &'a Member, new| Workspace {
-            folder: shown(&member.folder),
-            name: member.name(),
+        let workspace = |local: &'a LocalWorkspace, new| Workspace {
+            folder: shown(&local.folder),
+            name: local.name(),
             new,
-            state: member.location().ok(),
-            reads: readers.reads.get(member.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
+            state: local.location().ok(),
+            reads: readers.reads.get(local.name()).into_iter().flatten().map(|read| read.workspace.as_str()).collect(),
         };
-        let assigned = survey.assigned.iter().map(|member| workspace(member, false));
-        let mut workspaces: Vec<_> = assigned.chain(survey.new.iter().map(|member| workspace(member, true))).collect();
+        let assigned = survey.assigned.iter().map(|local| workspace(local, false));
+        let mut workspaces: Vec<_> = assigned.chain(survey.new.iter().map(|local| workspace(local, true))).collect();
         workspaces.sort_by_key(|workspace| workspace.folder);
         Self {
             workspaces,

@@ -86,7 +86,11 @@ impl<'a> Parser<'a> {
 
     /// Takes `token` if it stands exactly here.
     fn take(&mut self, token: &str) -> bool {
-        self.rest.starts_with(token.as_bytes()) && !self.advance(token.len()).is_empty()
+        if !self.rest.starts_with(token.as_bytes()) {
+            return false;
+        }
+        self.advance(token.len());
+        true
     }
 
     /// Skips spaces and comments, and line ends if `lines`.
@@ -136,16 +140,18 @@ impl<'a> Parser<'a> {
     }
 
     fn number(&mut self) -> Parsed<String> {
-        let start = *self;
+        let mut start = *self;
         loop {
             self.advance_while(|byte| byte.is_ascii_digit());
             let point = usize::from(self.rest.starts_with(b"."));
             match self.rest.get(point..).unwrap_or_default() {
                 [b'0'..=b'9', ..] | [b'e' | b'E', b'0'..=b'9', ..] => self.advance(point + 1),
                 [b'e' | b'E', b'+' | b'-', b'0'..=b'9', ..] => self.advance(point + 2),
-                _ => return self.text({ start }.advance(self.offset - start.offset)).map(str::to_owned),
+                _ => break,
             };
         }
+        let digits = start.advance(self.offset - start.offset);
+        Ok(self.text(digits)?.to_owned())
     }
 
     fn end_of_item(&self) -> Parsed<()> {
@@ -157,32 +163,39 @@ impl<'a> Parser<'a> {
         if self.depth >= DEPTH {
             return self.fail("at most 128 levels inside each other");
         }
-        let outer = (self.depth, self.joins_lines);
-        (self.depth, self.joins_lines) = (self.depth + 1, joins_lines);
-        let read = read(self);
-        (self.depth, self.joins_lines) = outer;
-        read
+        let outer = *self;
+        self.depth += 1;
+        self.joins_lines = joins_lines;
+        let result = read(self);
+        self.depth = outer.depth;
+        self.joins_lines = outer.joins_lines;
+        result
     }
 }
 
 /// Bodies and expressions.
 impl Parser<'_> {
     fn body(&mut self) -> Parsed<Body> {
-        let (mut body, mut keys) = (Body::default(), BTreeSet::new());
+        let mut body = Body::default();
+        let mut keys = BTreeSet::new();
         loop {
             self.skip(true);
             if matches!(self.rest, [] | [b'}', ..]) {
                 return Ok(body);
             }
-            let (line, start, name) = (self.line, self.offset, self.name()?);
+            let line = self.line;
+            let start = self.offset;
+            let name = self.name()?;
             if self.eat("=") {
                 if !keys.insert(name.clone()) {
                     return self.fail("each argument only once");
                 }
-                let (start, value) = (self.ahead().offset, self.expression()?);
-                body.attributes.push(Attribute { key: name, value, line, span: start..self.offset });
+                let value_start = self.ahead().offset;
+                let value = self.expression()?;
+                body.attributes.push(Attribute { key: name, value, line, span: value_start..self.offset });
             } else {
-                let (labels, inner) = (self.labels()?, self.nested(false, Self::body)?);
+                let labels = self.labels()?;
+                let inner = self.nested(false, Self::body)?;
                 self.require("`}`")?;
                 body.blocks.push(Block { kind: name, labels, body: inner, line, span: start..self.offset });
             }
@@ -201,7 +214,8 @@ impl Parser<'_> {
     }
 
     fn expression(&mut self) -> Parsed<Expression> {
-        let (first, mut rest) = (self.operand()?, Vec::new());
+        let first = self.operand()?;
+        let mut rest = Vec::new();
         loop {
             let mut next = self.ahead();
             let Some(operator) = OPERATORS.into_iter().find(|operator| next.take(operator)) else { break };
@@ -215,44 +229,65 @@ impl Parser<'_> {
         self.nested(self.joins_lines, |parser| {
             let then = parser.expression()?;
             parser.require("`:`")?;
-            Ok(Expression::Conditional(Box::new([condition, then, parser.expression()?])))
+            let otherwise = parser.expression()?;
+            Ok(Expression::Conditional(Box::new([condition, then, otherwise])))
         })
     }
 
     fn operand(&mut self) -> Parsed<Expression> {
         *self = self.ahead();
-        if let [sign @ (b'!' | b'-'), ..] = self.rest {
-            self.advance(1);
-            return Ok(match (sign, self.nested(self.joins_lines, Self::operand)?) {
-                (b'!', operand) => Expression::Operation(Operator::Not, vec![operand]),
-                (_, Expression::Number(digits)) if !digits.starts_with('-') => Expression::Number(format!("-{digits}")),
-                (_, operand) => Expression::Operation(Operator::Other, vec![operand]),
+        if self.take("!") {
+            let operand = self.nested(self.joins_lines, Self::operand)?;
+            return Ok(Expression::Operation(Operator::Not, vec![operand]));
+        }
+        if self.take("-") {
+            return Ok(match self.nested(self.joins_lines, Self::operand)? {
+                Expression::Number(digits) if !digits.starts_with('-') => Expression::Number(format!("-{digits}")),
+                operand => Expression::Operation(Operator::Other, vec![operand]),
             });
         }
-        let (offset, start, keys) = (self.offset, self.term()?, self.keys()?);
-        Ok(if keys.is_empty() { start } else { Expression::Traversal(Box::new(start), keys, offset) })
+        let offset = self.offset;
+        let term = self.term()?;
+        let keys = self.keys()?;
+        Ok(if keys.is_empty() { term } else { Expression::Traversal(Box::new(term), keys, offset) })
     }
 
+    /// The steps of a traversal, such as `.name` and `[0]`. A splat is `None`.
     fn keys(&mut self) -> Parsed<Vec<Option<Expression>>> {
         let mut keys = Vec::new();
         while !self.ahead().rest.starts_with(b"...") {
-            keys.push(if self.eat("[") {
-                self.nested(true, |parser| {
-                    let key = if parser.eat("*") { None } else { Some(parser.expression()?) };
-                    parser.require("`]`").map(|()| key)
-                })?
-            } else if !self.eat(".") {
-                break;
-            } else if self.eat("*") {
-                None
-            } else if self.ahead().rest.first().is_some_and(u8::is_ascii_digit) {
-                *self = self.ahead();
-                Some(Expression::Number(self.number()?))
+            if self.eat("[") {
+                keys.push(self.nested(true, Self::key_in_brackets)?);
+            } else if self.eat(".") {
+                keys.push(self.key_after_dot()?);
             } else {
-                Some(Expression::String(self.name()?))
-            });
+                break;
+            }
         }
         Ok(keys)
+    }
+
+    fn key_in_brackets(&mut self) -> Parsed<Option<Expression>> {
+        let key = if self.eat("*") { None } else { Some(self.expression()?) };
+        self.require("`]`")?;
+        Ok(key)
+    }
+
+    fn key_after_dot(&mut self) -> Parsed<Option<Expression>> {
+        if self.eat("*") {
+            return Ok(None);
+        }
+        *self = self.ahead();
+        if self.rest.first().is_some_and(u8::is_ascii_digit) {
+            return Ok(Some(Expression::Number(self.number()?)));
+        }
+        Ok(Some(Expression::String(self.name()?)))
+    }
+
+    fn in_parentheses(&mut self) -> Parsed<Expression> {
+        let inner = self.expression()?;
+        self.require("`)`")?;
+        Ok(inner)
     }
 
     fn term(&mut self) -> Parsed<Expression> {
@@ -261,7 +296,7 @@ impl Parser<'_> {
         } else if self.take("<<") {
             self.heredoc()
         } else if self.take("(") {
-            self.nested(true, |parser| parser.expression().and_then(|inner| parser.require("`)`").map(|()| inner)))
+            self.nested(true, Self::in_parentheses)
         } else if self.take("[") {
             self.nested(true, Self::array)
         } else if self.take("{") {
@@ -276,7 +311,8 @@ impl Parser<'_> {
     }
 
     fn variable_or_call(&mut self) -> Parsed<Expression> {
-        let (line, mut name) = (self.line, self.name()?);
+        let line = self.line;
+        let mut name = self.name()?;
         while self.eat("::") {
             name = if name == "core" { self.name()? } else { name + "::" + &self.name()? };
         }
@@ -298,7 +334,8 @@ impl Parser<'_> {
             items.push(self.expression()?);
             if !self.eat(",") {
                 let expands = self.eat("...");
-                return self.require(end).map(|()| (items, expands));
+                self.require(end)?;
+                return Ok((items, expands));
             }
         }
         Ok((items, false))
@@ -319,11 +356,12 @@ impl Parser<'_> {
             if self.take("}") {
                 return Ok(Expression::Object(fields));
             }
-            let key = match (self.rest.starts_with(b"("), self.expression()?) {
-                (false, Expression::Variable(name)) => Expression::String(name),
-                (false, Expression::Null) => Expression::String("null".to_owned()),
-                (_, Expression::Bool(flag)) => Expression::String(flag.to_string()),
-                (_, key) => key,
+            let is_in_parentheses = self.rest.starts_with(b"(");
+            let key = match self.expression()? {
+                Expression::Variable(name) if !is_in_parentheses => Expression::String(name),
+                Expression::Null if !is_in_parentheses => Expression::String("null".to_owned()),
+                Expression::Bool(flag) => Expression::String(flag.to_string()),
+                key => key,
             };
             if !self.eat(":") {
                 self.require("`=`")?;
@@ -337,10 +375,15 @@ impl Parser<'_> {
 
     /// The names and the collection behind `for`.
     fn for_head(&mut self) -> Parsed<Box<For>> {
-        let first = self.name()?;
-        let (key_name, value_name) = if self.eat(",") { (Some(first), self.name()?) } else { (None, first) };
+        let mut key_name = None;
+        let mut value_name = self.name()?;
+        if self.eat(",") {
+            key_name = Some(value_name);
+            value_name = self.name()?;
+        }
         self.require("`in`")?;
-        let (collection, value) = (self.expression()?, Expression::Null);
+        let collection = self.expression()?;
+        let value = Expression::Null;
         Ok(Box::new(For { key_name, value_name, collection, key: None, value, groups: false, condition: None }))
     }
 
@@ -349,13 +392,15 @@ impl Parser<'_> {
         self.require("`:`")?;
         each.value = self.expression()?;
         if self.eat("=>") {
-            each.key = Some(std::mem::replace(&mut each.value, self.expression()?));
+            each.key = Some(each.value);
+            each.value = self.expression()?;
         }
         each.groups = self.eat("...");
         if self.eat("if") {
             each.condition = Some(self.expression()?);
         }
-        self.require(end).map(|()| Expression::For(each))
+        self.require(end)?;
+        Ok(Expression::For(each))
     }
 }
 
@@ -364,14 +409,7 @@ fn grouped(first: Expression, rest: Vec<(&str, Expression)>) -> Expression {
     if rest.is_empty() {
         return first;
     }
-    let count = |sign: &str| rest.iter().filter(|(operator, _)| *operator == sign).count();
-    let (weakest, operator) = match (count("||"), count("&&"), count("=="), count("!=")) {
-        (1.., ..) => ("||", Operator::Or),
-        (_, 1.., ..) => ("&&", Operator::And),
-        (.., 1, 0) => ("==", Operator::Equal),
-        (.., 0, 1) => ("!=", Operator::NotEqual),
-        _ => ("", Operator::Other),
-    };
+    let (weakest, operator) = weakest_operator(&rest);
     let mut groups = vec![(first, Vec::new())];
     for (sign, operand) in rest {
         match groups.last_mut() {
@@ -382,6 +420,22 @@ fn grouped(first: Expression, rest: Vec<(&str, Expression)>) -> Expression {
     Expression::Operation(operator, groups.into_iter().map(|(first, rest)| grouped(first, rest)).collect())
 }
 
+/// The operator of a chain that binds last, with its sign. A chain that the analysis does not evaluate has `Other`.
+fn weakest_operator(chain: &[(&str, Expression)]) -> (&'static str, Operator) {
+    let count = |sign: &str| chain.iter().filter(|(operator, _)| *operator == sign).count();
+    if count("||") > 0 {
+        ("||", Operator::Or)
+    } else if count("&&") > 0 {
+        ("&&", Operator::And)
+    } else if count("==") == 1 && count("!=") == 0 {
+        ("==", Operator::Equal)
+    } else if count("!=") == 1 && count("==") == 0 {
+        ("!=", Operator::NotEqual)
+    } else {
+        ("", Operator::Other)
+    }
+}
+
 /// Strings and heredocs.
 impl Parser<'_> {
     fn quoted(&mut self) -> Parsed<Expression> {
@@ -390,7 +444,8 @@ impl Parser<'_> {
     }
 
     fn heredoc(&mut self) -> Parsed<Expression> {
-        let (is_indented, marker) = (self.take("-"), self.name()?);
+        let is_indented = self.take("-");
+        let marker = self.name()?;
         if !self.take("\n") && !self.take("\r\n") {
             return self.fail("the end of the line");
         }
@@ -409,26 +464,33 @@ impl Parser<'_> {
     }
 
     fn pieces(&mut self, end: End<'_>) -> Parsed<Vec<Piece>> {
-        let (mut pieces, mut begins_line, mut strips, depth) = (Vec::new(), true, false, self.depth);
+        let outer_depth = self.depth;
+        let mut pieces = Vec::new();
+        let mut begins_line = true;
+        // `~}` strips the spaces that follow.
+        let mut strips_next = false;
         while !self.takes_end(end, begins_line)? {
             let is_value = self.take("${");
             if !is_value && !self.take("%{") {
                 let text = self.literal(end == End::Quote)?;
                 begins_line = text.ends_with('\n');
-                pieces.push(Piece::Text(if std::mem::take(&mut strips) { text.trim_start().to_owned() } else { text }));
+                pieces.push(Piece::Text(if strips_next { text.trim_start().to_owned() } else { text }));
+                strips_next = false;
                 continue;
             }
-            if let (true, Some(Piece::Text(before))) = (self.take("~"), pieces.last_mut()) {
+            let strips_previous = self.take("~");
+            if strips_previous && let Some(Piece::Text(before)) = pieces.last_mut() {
                 before.truncate(before.trim_end().len());
             }
             let piece = self.nested(true, |parser| {
                 let piece = if is_value { Piece::Value(parser.expression()?) } else { parser.directive()? };
-                strips = parser.eat("~");
-                parser.require("`}`").map(|()| piece)
+                strips_next = parser.eat("~");
+                parser.require("`}`")?;
+                Ok(piece)
             })?;
             match piece {
                 Piece::If(_) | Piece::For(_) => self.depth += 1,
-                Piece::EndIf | Piece::EndFor if self.depth > depth => self.depth -= 1,
+                Piece::EndIf | Piece::EndFor if self.depth > outer_depth => self.depth -= 1,
                 _ => {}
             }
             pieces.push(piece);

@@ -21,7 +21,7 @@ use crate::table::rows::RunRow;
 #[cfg(test)]
 use crate::tests::schedule::sleep;
 use crate::waiting::apply_hours::run_must_wait;
-use crate::waiting::capacity::is_short;
+use crate::waiting::capacity::has_shortage;
 #[cfg(not(test))]
 use tokio::time::sleep;
 
@@ -96,7 +96,7 @@ pub async fn after_heartbeat(
         "the run has ended"
     } else if run_must_wait(store, &run, now).await? {
         "a freeze or the hours of applies"
-    } else if is_short(store, now).await? {
+    } else if has_shortage(store, now).await? {
         "Fargate has no room"
     } else if objects.get(key, None, RECEIPT_LIMIT as u64).await?.is_none_or(|beat| beat.bytes != definition.as_bytes())
     {

@@ -70,62 +70,102 @@ pub(crate) async fn apply_waits_since(store: &dyn Store, now: Timestamp) -> Resu
 }
 
 /// Whether Fargate has refused a task a moment ago.
-pub(crate) async fn is_short(store: &dyn Store, now: Timestamp) -> Result<bool, Error> {
-    let refused_at: Option<Timestamp> = store.get(&shortage_key()).await?.as_ref().map(read).transpose()?;
-    Ok(refused_at.is_some_and(|at| at.seconds_until(now) < PRECEDENCE))
+pub(crate) async fn has_shortage(store: &dyn Store, now: Timestamp) -> Result<bool, Error> {
+    was_refused_within(store.get(&shortage_key()).await?.as_ref(), PRECEDENCE, now)
 }
 
-/// The write that records a refusal for [`is_short`]. Of many runs that are refused together, only the first one writes.
+/// The write that records a refusal for [`has_shortage`]. Of many runs that are refused together, only the first one writes.
 async fn note_shortage(store: &dyn Store, now: Timestamp) -> Result<Option<Write>, Error> {
     let stored = store.get(&shortage_key()).await?;
-    let refused_at: Option<Timestamp> = stored.as_ref().map(read).transpose()?;
-    if refused_at.is_some_and(|at| at.seconds_until(now) < PRECEDENCE / 2) {
+    if was_refused_within(stored.as_ref(), PRECEDENCE / 2, now)? {
         return Ok(None);
     }
     let version = stored.map_or(0, |stored| stored.version);
     Ok(Some(Write::Put(Item { version, ..Item::new(shortage_key(), write("a refusal", &now)?) })))
 }
 
-/// The seconds until a run asks again, or 0 if it can start its task. `refusal` is missing after a pause.
+fn was_refused_within(shortage: Option<&Item>, seconds: u32, now: Timestamp) -> Result<bool, Error> {
+    let Some(shortage) = shortage else { return Ok(false) };
+    let refused_at: Timestamp = read(shortage)?;
+    Ok(refused_at.seconds_until(now) < seconds)
+}
+
+/// The write that makes plans stand back for an apply.
+async fn note_waiting_apply(store: &dyn Store, apply: &WaitingApply) -> Result<Write, Error> {
+    let mut item = Item::new(capacity_key(), write("a waiting apply", apply)?);
+    item.version = store.get(&capacity_key()).await?.map_or(0, |stored| stored.version);
+    Ok(Write::Put(item))
+}
+
+/// What a run does about its task.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum NextStep {
+    Start,
+    Wait { seconds: u32 },
+    GiveUp,
+}
+
+/// The answer for the state machine: the seconds until a run asks again, or 0 if it can start its task. `refusal` is missing
+/// after a pause.
 ///
 /// # Errors
 /// `NotReady` if waiting is of no use: `conclude` then ends the run with the recorded refusal. Or AWS does not answer.
 pub async fn pause(context: &StepContext<'_>, run: &RunId, refusal: Option<&TaskRefusal>) -> Result<u32, Error> {
     let StepContext { store, now, .. } = *context;
-    let (status, seconds) = commit(store, run.as_str(), async || {
+    let (status, next) = commit(store, run.as_str(), async || {
         let mut row = RunRow::load(store, run).await?;
         let status = row.run.status;
-        let ordered_at = match status {
-            Status::Planning if row.run.cancel.is_none() => row.run.plan_ordered_at,
-            Status::Applying => row.run.apply.as_ref().map(|apply| apply.ordered_at),
-            _ => None,
-        };
-        let ordered_at = ordered_at.ok_or_else(|| Error::not_ready(status))?;
-        let is_late =
-            ordered_at.seconds_until(now) >= LONGEST_WAIT || (status == Status::Applying && row.run.plan_expired(now));
-        let seconds = (!is_late && refusal.is_none_or(TaskRefusal::is_temporary)).then(|| jittered(&row.run, now));
-        if refusal.is_none() && (is_late || stands_back(store, &row.run, now).await?) {
-            return Ok(Attempt::Done((status, seconds)));
-        }
-        let seconds = if refusal.is_some() { seconds } else { Some(0) };
-        if !context.format.allows(Feature::CapacityWait) {
-            return Ok(Attempt::Done((status, seconds)));
+        let ordered_at = ordered_at(&row.run).ok_or_else(|| Error::not_ready(status))?;
+        let next = next_step(store, &row.run, ordered_at, refusal, now).await?;
+        // The record gets a refusal, and loses it when the task starts.
+        let changes_record = refusal.is_some() || next == NextStep::Start;
+        if !changes_record || !context.format.allows(Feature::CapacityWait) {
+            return Ok(Attempt::Done((status, next)));
         }
         row.run.waits_for_capacity = refusal.map(TaskRefusal::text);
         let mut writes = vec![row.put()?];
-        if refusal.is_some() && seconds.is_some() {
+        if let NextStep::Wait { .. } = next {
             writes.extend(note_shortage(store, now).await?);
+            if status == Status::Applying {
+                writes.push(note_waiting_apply(store, &WaitingApply { ordered_at, refused_at: now }).await?);
+            }
         }
-        if status == Status::Applying && refusal.is_some() && seconds.is_some() {
-            let apply = WaitingApply { ordered_at, refused_at: now };
-            let mut item = Item::new(capacity_key(), write("a waiting apply", &apply)?);
-            item.version = store.get(&capacity_key()).await?.map_or(0, |stored| stored.version);
-            writes.push(Write::Put(item));
-        }
-        Ok(Attempt::Write(writes, (status, seconds)))
+        Ok(Attempt::Write(writes, (status, next)))
     })
     .await?;
-    seconds.ok_or(Error::NotReady { status })
+    match next {
+        NextStep::Start => Ok(0),
+        NextStep::Wait { seconds } => Ok(seconds),
+        NextStep::GiveUp => Err(Error::NotReady { status }),
+    }
+}
+
+/// When the phase that needs a task was ordered. `None` if the run needs none.
+fn ordered_at(run: &Run) -> Option<Timestamp> {
+    match run.status {
+        Status::Planning if run.cancel.is_none() => run.plan_ordered_at,
+        Status::Applying => run.apply.as_ref().map(|apply| apply.ordered_at),
+        _ => None,
+    }
+}
+
+async fn next_step(
+    store: &dyn Store,
+    run: &Run,
+    ordered_at: Timestamp,
+    refusal: Option<&TaskRefusal>,
+    now: Timestamp,
+) -> Result<NextStep, Error> {
+    let has_waited_too_long = ordered_at.seconds_until(now) >= LONGEST_WAIT;
+    let has_expired = run.status == Status::Applying && run.plan_expired(now);
+    let is_refused_for_good = refusal.is_some_and(|refusal| !refusal.is_temporary());
+    if has_waited_too_long || has_expired || is_refused_for_good {
+        return Ok(NextStep::GiveUp);
+    }
+    if refusal.is_some() || stands_back(store, run, now).await? {
+        return Ok(NextStep::Wait { seconds: jittered(run, now) });
+    }
+    Ok(NextStep::Start)
 }
 
 /// Whether a run must not start its task now. A freeze and the hours of applies hold for a task that starts late, too.

@@ -29,13 +29,14 @@ impl Setup {
 
     /// That of a new workspace.
     pub(super) fn of_engine_workspace(name: &str) -> Self {
-        Self { engine_workspace: (name != DEFAULT_WORKSPACE).then(|| name.to_owned()), ..Self::default() }
+        let engine_workspace = if name == DEFAULT_WORKSPACE { None } else { Some(name.to_owned()) };
+        Self { engine_workspace, ..Self::default() }
     }
 }
 
 /// A folder with one of its workspaces.
 #[derive(Debug, Clone)]
-pub(super) struct Member {
+pub(super) struct LocalWorkspace {
     /// Relative to the top.
     pub(super) folder: String,
     pub(super) assignment: Assignment,
@@ -45,10 +46,11 @@ pub(super) struct Member {
     pub(super) unit_sources: Option<BTreeSet<String>>,
 }
 
-impl Member {
+impl LocalWorkspace {
     /// Evaluates the folder for a workspace.
     pub(super) fn read(top: &Path, folder: &str, assignment: Assignment, setup: Setup) -> Result<Self, CliError> {
-        let (limits, Setup { engine_workspace, var_files, variables, terragrunt }) = (Limits::default(), setup);
+        let limits = Limits::default();
+        let Setup { engine_workspace, var_files, variables, terragrunt } = setup;
         let source = Source::of_repository(top, folder, &limits)?;
         let backend_config = assignment.backend_config.iter().map(|entry| match entry.split_once('=') {
             Some((name, value)) => Ok(Value::Variable { name: name.trim().to_owned(), value: value.to_owned() }),
@@ -84,11 +86,15 @@ impl Member {
     }
 }
 
-/// The members by the locations of their states. Several at one location would manage the same resources.
-pub(super) fn by_location<'m>(members: impl IntoIterator<Item = &'m Member>) -> BTreeMap<String, Vec<&'m Member>> {
-    let mut found: BTreeMap<String, Vec<&Member>> = BTreeMap::new();
-    for member in members {
-        member.location().into_iter().for_each(|location| found.entry(location).or_default().push(member));
+/// The workspaces by the locations of their states. Several at one location would manage the same resources.
+pub(super) fn by_location<'m>(
+    workspaces: impl IntoIterator<Item = &'m LocalWorkspace>,
+) -> BTreeMap<String, Vec<&'m LocalWorkspace>> {
+    let mut found: BTreeMap<String, Vec<&LocalWorkspace>> = BTreeMap::new();
+    for workspace in workspaces {
+        if let Ok(location) = workspace.location() {
+            found.entry(location).or_default().push(workspace);
+        }
     }
     found
 }
