@@ -111,7 +111,7 @@ corpus-record: real-tools ## record these plans again, on the emulator
 	@$(REAL) $(PYTHON) -m tests.corpus.record
 
 .PHONY: test-upgrade
-test-upgrade: setup build provider ## build releases 0.1 and 0.2 from the history, update them to this one, and use their programs
+test-upgrade: setup build provider ## build releases 0.1, 0.2 and 0.3 from the history, update them to this one, and use their programs
 	@$(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
 
 .PHONY: test-deep

@@ -6,7 +6,7 @@ from . import DeployError, template
 from .release import Release
 
 # The first release that reads each format.
-READERS = {1: "0.1", 2: "0.2", 3: "0.3"}
+READERS = {1: "0.1", 2: "0.2", 3: "0.3", 4: "0.4"}
 
 
 def of_stack(parameters: dict[str, str]) -> int:
@@ -44,7 +44,9 @@ def require_readable(before: dict[str, str], release: Release) -> None:
 
 def way_back(old: int, new: int) -> str:
     """What raising the format does."""
-    return "closes the way back to release " + " and ".join(name for number, name in READERS.items() if old <= number < new)
+    *others, last = (name for number, name in READERS.items() if old <= number < new)
+    names = f"{', '.join(others)} and {last}" if others else last
+    return f"closes the way back to release {names}"
 
 
 def closes(before: dict[str, str], after: dict[str, str]) -> str | None:

@@ -1,4 +1,4 @@
-"""The documents of releases 0.1 and 0.2 open in this one. `tests/e2e/test_old_clients.py` tests the other direction."""
+"""The documents of earlier releases open in this one. `tests/e2e/test_old_clients.py` tests the other direction."""
 
 import json
 import pathlib
@@ -10,7 +10,7 @@ from test_schemas import WITHOUT_READER, problems, read, text
 RELEASES = pathlib.Path(__file__).resolve().parents[1] / "releases"
 
 
-@pytest.fixture(params=["0.1", "0.2"])
+@pytest.fixture(params=["0.1", "0.2", "0.3"])
 def examples(request):
     found = [(path.name, document) for path in sorted((RELEASES / request.param / "examples").iterdir()) for document in json.loads(path.read_text())]
     assert found

@@ -89,7 +89,7 @@ def test_five_commands_lead_from_the_clone_to_a_change_approved_in_slack(clone):
 
 def older(release):
     """As release 0.2: it knows no record format 3, and its workspaces are not isolated."""
-    release = edited(release, "gate.yaml", lambda text: text.replace('AllowedValues: ["1", "2", "3"]', 'AllowedValues: ["1", "2"]'))
+    release = edited(release, "gate.yaml", lambda text: text.replace('AllowedValues: ["1", "2", "3", "4"]', 'AllowedValues: ["1", "2"]'))
     return edited(release, "workspace.yaml", lambda text: re.sub(r"\n  IsolationPolicy:\n(    .*\n)+", "\n", text))
 
 
@@ -142,7 +142,7 @@ def test_one_command_upgrades_twenty_workspaces_and_continues_after_an_interrupt
     assert "the principal `carol`: another administrator has to accept it" in screen and "written again: self-made\n" in screen
     after = clone.stacks()
     gate, made = after["plangate"], after[f"plangate-{own}"]
-    assert all(isolated()) and gate["RecordFormat"] == "3" and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
+    assert all(isolated()) and gate["RecordFormat"] == "4" and gate["CodePrefix"] != before["plangate"]["CodePrefix"]
     for name, values in before.items():
         assert all(after[name][key] == value for key, value in values.items() if key.endswith(("Table", "Bucket", "KeyArn", "Days")))
     specs = {each["spec"]["name"]: each["spec"] for each in clone.plangate("workspace list")["documents"]}

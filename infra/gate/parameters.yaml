@@ -26,8 +26,8 @@ RunnerEngines:
 RecordFormat:
   Type: String
   Default: "1"
-  AllowedValues: ["1", "2", "3"]
-  Description: Newest format of records that the functions write. Release 0.1 reads format 1, release 0.2 also format 2, release 0.3 also format 3. Raising it closes the way back to a release that cannot read it. `make deploy` sets this.
+  AllowedValues: ["1", "2", "3", "4"]
+  Description: Newest format of records that the functions write. Release 0.1 reads format 1, 0.2 also format 2, 0.3 also format 3, and 0.4 also format 4. Raising it closes the way back to a release that cannot read it. `make deploy` sets this.
 OldestClient:
   Type: String
   Default: "0.2"

@@ -1,4 +1,4 @@
-"""Real answers and records against the frozen schemas of 0.1 and 0.2. `make test-upgrade` runs the programs of these releases."""
+"""Real answers and records against the frozen schemas of each release. `make test-upgrade` runs the programs of these releases."""
 
 import json
 
@@ -94,6 +94,8 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     oldest = runs[0]
     runs.insert(0, shop.waiting())
     assert "providers-recorded" in runs[0].happened() and "provider-changed" in str(runs[0].record["required_approvals"])
+    assert frozen.of_records("0.3", world) == []
+    assert problems(client(world, "0.3"), "0.3", runs) == []
     assert problems(unstated, "0.2", runs) == problems(client(world, "0.1"), "0.1", runs) == []
     assert unstated.ask("GET", f"/v1/runs/{runs[-1].id}")["run"]["proposer"]["unknown_person"]
 

@@ -13,9 +13,14 @@ import sys
 from local.programs import stripped
 from local.stack import ROOT
 
-COMMITS = {"0.1": "5492dec51109887b2292024bd91536e4bd16db38", "0.2": "8ed77ee86ab69e94fa28e2a1a1a06380f8e621bd"}
-# What cargo builds of each. Release 0.2 has one program with all functions.
-TARGETS = {"0.1": ["--bins"], "0.2": ["--bin", "plangate", "--bin", "plangate-runner", "--bin", "plangate-functions", "--example", "reader"]}
+COMMITS = {
+    "0.1": "5492dec51109887b2292024bd91536e4bd16db38",
+    "0.2": "8ed77ee86ab69e94fa28e2a1a1a06380f8e621bd",
+    "0.3": "f292ce6f2f9370ed135fe08eafc39d12debbc67b",
+}
+# What cargo builds. Since release 0.2, one program has all functions.
+ALL_PROGRAMS = ["--bins"]
+LAPTOP_PROGRAMS = ["--bin", "plangate", "--bin", "plangate-runner", "--bin", "plangate-functions", "--example", "reader"]
 TARGET = pathlib.Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target"))
 
 
@@ -42,7 +47,8 @@ def programs(name: str) -> pathlib.Path:
         for path in source.rglob("*.rs"):
             path.touch()
         environment = {**os.environ, "CARGO_TARGET_DIR": str(TARGET / "releases/target"), "CARGO_INCREMENTAL": "0"}
-        command = ["cargo", "build", "--locked", "--workspace", "--message-format", "json-render-diagnostics", *TARGETS[name]]
+        targets = ALL_PROGRAMS if name == "0.1" else LAPTOP_PROGRAMS
+        command = ["cargo", "build", "--locked", "--workspace", "--message-format", "json-render-diagnostics", *targets]
         built = subprocess.run(command, cwd=source, env=environment, stdout=subprocess.PIPE, check=True)
         fresh.mkdir(exist_ok=True)
         for line in built.stdout.splitlines():

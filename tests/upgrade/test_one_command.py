@@ -1,4 +1,4 @@
-"""`make install` upgrades what the commands of 0.1 and 0.2 have deployed."""
+"""`make install` upgrades what the commands of each published release have deployed."""
 
 import json
 import os
@@ -25,7 +25,8 @@ def test_make_install_takes_over_an_installation(old, tmp_path):
         people = {name: {"role": name, "actions": ["read", "propose", "approve"]} for name in ("alice", "bob")}
         path.write_text(json.dumps({**settings, "image": {"engines": [engine]}, "people": people}))
         screen = clone.types(f"make install SETTINGS={path} RELEASE={clone.publish('today')}", [("Carry this out?", "yes"), ("Close the way back?", "yes")])
-        assert "IsolationPolicy" in screen and installation.parameter("RecordFormat") == "3" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
+        assert ("IsolationPolicy" in screen) == (old < "0.3")
+        assert installation.parameter("RecordFormat") == "4" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
         for name, values in clone.stacks().items():
             assert all(values[key] == value for key, value in before[name].items() if key.endswith(("Table", "Bucket", "KeyArn")))
         clone.approves(clone.proposes("shop"))

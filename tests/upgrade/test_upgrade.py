@@ -1,5 +1,6 @@
-"""The programs of 0.1 and 0.2 judge an update to this release: `make test-upgrade`."""
+"""The programs of each published release judge an update to this release: `make test-upgrade`."""
 
+import json
 import os
 import subprocess
 
@@ -7,9 +8,11 @@ import pytest
 
 import frozen
 from auditor import Auditor
+from deploy import settings
 from local import deploy
 from local.stack import ROOT, Stack
 from mischief import configure_aws
+from patience import wait_until
 from runs import ACTIONS
 from tests.upgrade import history
 from tests.upgrade.installation import TODAY, Installation
@@ -79,6 +82,7 @@ class Story:
         self.projected_after = shop.propose().wait("queued")
         expired.wait("expired")
 
+        self.of_its_features = self.runs_with_features_of_0_3() if self.old == "0.3" else []
         self.approved = self.shop().waiting()
         self.token = self.approved.lose_token()
         self.approved.approve()
@@ -98,9 +102,20 @@ class Story:
             if self.old == "0.1":
                 assert "too old" in self.bob.cli("whoami", expect=3).out and "too old" in self.bob.cli("runs", "--waiting", expect=3).out
 
+    def runs_with_features_of_0_3(self):
+        """A run whose task waits for the approval, and a rollback."""
+        ahead = self.shop(spec={"apply_ahead_minutes": 30}).waiting()
+        wait_until(lambda: ahead.tasks("ahead"), "the task that waits")
+        shop = self.shop()
+        shop.applied()
+        shop.edit("replicas = 2", "replicas = 3")
+        shop.applied()
+        rollback = self.world.person("carol").cli("rollback", shop.id).json["run"]["id"]
+        return [ahead, shop.run(rollback).wait("awaiting_approval")]
+
     def update_with_runs_in_flight(self):
         assert f"closes the way back to release {self.old}" in self.installation.deploy(TODAY)
-        assert (self.installation.parameter("RecordFormat"), self.installation.parameter("OldestClient")) == (self.old[-1], self.old)
+        assert (self.installation.parameter("RecordFormat"), self.installation.parameter("OldestClient")) == (self.old[-1], min(self.old, "0.2"))
         # The wording of advice is no part of a record.
         before, after = ({name: {**run, "next_step": None} for name, run in runs.items()} for runs in (self.before, self.reads_everything()))
         assert after == before
@@ -108,9 +123,14 @@ class Story:
         self.approved.find_token(self.token)
         self.approved.wake(self.token)
         assert (self.applying.end(), self.approved.end()) == ("applied", "applied")
-        for run in (self.planning, self.waiting, self.queued, self.projected_before):
+        for run in (self.planning, self.waiting, self.queued, self.projected_before, *self.of_its_features):
             self.applies(run)
         run = self.projected_after
+        if self.old == "0.3":
+            # Its runner knows today's masking.
+            assert "purple-window" not in self.bob.cli("show", run.wait("awaiting_approval").id).out
+            run.cancel()
+            return
         assert run.end() == "failed" and "approval-requested" not in run.happened() and "projection" not in run.record
         assert "again" in run.record["failure"]["detail"] and "image" in run.record["failure"]["detail"]
 
@@ -135,7 +155,7 @@ class Story:
         self.installation.deploy(TODAY, image=self.old)
 
     def raise_the_format(self):
-        assert f"to 3, and closes the way back to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
+        assert f"to 4, and closes the way back to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
         prefix = self.installation.parameter("CodePrefix")
         assert f"release {self.old} cannot read them" in self.installation.deploy(self.old, expect=1)
         assert self.installation.parameter("CodePrefix") == prefix
@@ -152,7 +172,10 @@ class Story:
             with self.today():
                 runs.append(shop.propose())
         for run in runs:
-            assert run.end() == "failed" and "too old" in run.record["failure"]["detail"], run.story()
+            if self.old == "0.3":
+                self.applies(run)
+            else:
+                assert run.end() == "failed" and "too old" in run.record["failure"]["detail"], run.story()
         self.installation.deploy(TODAY)
 
     def old_programs_with_new_features(self):
@@ -196,6 +219,11 @@ class Story:
 def test_the_frozen_files_are_those_of_the_release(old):
     folder = ROOT / "releases" / old
     assert {str(path.relative_to(folder)): path.read_text() for path in folder.rglob("*.json")} == history.published(old)
+
+
+def test_the_example_settings_of_the_release_open(old):
+    example = history.checkout(old) / "deploy/example.json"
+    assert settings.load(example).workspaces.keys() == json.loads(example.read_text())["workspaces"].keys()
 
 
 def test_an_update_in_place_keeps_runs_records_and_programs(old, tmp_path):

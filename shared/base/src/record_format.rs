@@ -12,6 +12,8 @@ pub enum RecordFormat {
     V2,
     /// What release 0.3 reads.
     V3,
+    /// What release 0.4 reads.
+    V4,
 }
 
 /// Something that not every format can store.
@@ -93,7 +95,7 @@ pub struct FormatTooOld {
 
 impl RecordFormat {
     /// The format of this release.
-    pub const NEWEST: Self = Self::V3;
+    pub const NEWEST: Self = Self::V4;
 
     /// Reads the parameter. During an update, code can be newer than its settings (none: the first format) or older.
     #[must_use]
@@ -101,6 +103,7 @@ impl RecordFormat {
         match text.parse::<u32>() {
             Ok(0 | 1) | Err(_) => Self::V1,
             Ok(2) => Self::V2,
+            Ok(3) => Self::V3,
             Ok(_) => Self::NEWEST,
         }
     }
@@ -112,6 +115,7 @@ impl RecordFormat {
             Self::V1 => "0.1",
             Self::V2 => "0.2",
             Self::V3 => "0.3",
+            Self::V4 => "0.4",
         }
     }
 
@@ -136,7 +140,7 @@ mod tests {
 
     #[test]
     fn a_missing_parameter_is_the_first_format_and_a_later_one_the_newest() {
-        let read = ["", "x", "1", "2", "3", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
-        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.3"]);
+        let read = ["", "x", "1", "2", "3", "4", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
+        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.4"]);
     }
 }

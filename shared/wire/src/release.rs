@@ -14,8 +14,10 @@ impl Release {
     pub const V0_1: Self = Self(0, 1);
     /// Release 0.2, the last one whose programs state no release.
     pub const V0_2: Self = Self(0, 2);
+    /// Release 0.3.
+    pub const V0_3: Self = Self(0, 3);
     /// The release of this program.
-    pub const CURRENT: Self = Self(0, 3);
+    pub const CURRENT: Self = Self(0, 4);
 
     /// Reads `0.3`, or a version such as `0.3.1`.
     #[must_use]

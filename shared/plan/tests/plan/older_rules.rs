@@ -1,4 +1,4 @@
-//! Compares the projections of rules 1 and 2 with those of releases 0.1 and 0.2, whose runners confirm their digests.
+//! Compares the projections of each published version of the rules with those of its release, whose runners confirm their digests.
 
 use std::fs;
 
@@ -14,6 +14,11 @@ fn rules_1_give_the_bytes_of_release_0_1() {
 #[test]
 fn rules_2_give_the_bytes_of_release_0_2() {
     compare(Rules::V2, 2, include_str!("rules_2.txt"));
+}
+
+#[test]
+fn rules_3_give_the_bytes_of_release_0_3() {
+    compare(Rules::V3, 2, include_str!("rules_3.txt"));
 }
 
 /// Each line of `digests` has the name of a case of `vectors/`, and the digest that the release computed.

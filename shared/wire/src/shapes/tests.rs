@@ -1,3 +1,4 @@
+use plangate_base::record_format::RecordFormat;
 use plangate_records::failure::FailureReason;
 use plangate_records::review::Cause;
 use serde_json::json;
@@ -19,8 +20,18 @@ fn for_first_release(path: &[&str], mut answer: Value) -> Value {
 }
 
 #[test]
+fn each_record_format_before_the_newest_has_the_frozen_shapes_of_its_release() {
+    let formats = (1..).map(|number| RecordFormat::of_parameter(&format!("{number}")));
+    let earlier: Vec<Release> =
+        formats.take_while(|format| *format < RecordFormat::NEWEST).map(Release::of_format).collect();
+    assert_eq!(earlier, FROZEN.iter().rev().map(Shapes::release).collect::<Vec<_>>());
+    assert_eq!(Release::of_format(RecordFormat::NEWEST), Release::CURRENT);
+}
+
+#[test]
 fn what_a_release_knows_stays_as_it_is() {
-    for (shapes, folder) in [(&CURRENT, "docs/schemas"), (&FROZEN[0], "releases/0.2"), (&FROZEN[1], "releases/0.1")] {
+    let frozen = FROZEN.iter().map(|shapes| (shapes, format!("releases/{}", shapes.release())));
+    for (shapes, folder) in frozen.chain([(&CURRENT, "docs/schemas".to_owned())]) {
         for name in ["run", "audit-event", "workspace", "policy", "grant", "principal", "work-order"] {
             for example in file(&format!("{folder}/examples/{name}.v1.json")).as_array().unwrap() {
                 let mut fitted = example.clone();
