@@ -1,19 +1,40 @@
-"""Runs commands at the same time or one after the other, and lists the failed tests of all of them at the end.
+"""Runs commands at the same time, and ends with the failed tests of all of them, and with where the time went.
 
 The tests of the stack often wait, and other tests use that time. The output of the last command is shown as it comes.
 
     python -m tests.every_part "make test-rust" "make test-stack"
 """
 
+import dataclasses
 import os
 import re
 import shlex
 import subprocess
 import sys
+import time
 from concurrent.futures import ThreadPoolExecutor
+
+from tests import processor_time
 
 # A failed test as cargo test, cargo nextest and pytest name it.
 FAILED = re.compile(r"^(?:test (.+) \.\.\. FAILED| +(?:FAIL|TIMEOUT|SIG[A-Z]+) \[.*?\] (?:\(.*?\) )?(.+)|(?:FAILED|ERROR) (.+))$")
+# The time of a test under pytest and cargo nextest. cargo test has one only for all tests of a program.
+TIMES = [
+    re.compile(r"^(?P<seconds>[\d.]+)s (?:call|setup|teardown) +(?P<name>.+)$", re.MULTILINE),
+    re.compile(r"^ +PASS \[ *(?P<seconds>[\d.]+)s\] (?:\(.*?\) )?(?P<name>.+)$", re.MULTILINE),
+    re.compile(r"^ +Running [^\n]*/(?P<name>\w+)-[0-9a-f]+\)$.*?^test result: [^\n]* finished in (?P<seconds>[\d.]+)s$", re.MULTILINE | re.DOTALL),
+]
+SLOWEST = 10
+
+
+@dataclasses.dataclass
+class Result:
+    """How a command has ended."""
+
+    command: str
+    code: int
+    seconds: float
+    output: str
 
 
 def failures(output: str) -> list[str]:
@@ -22,9 +43,16 @@ def failures(output: str) -> list[str]:
     return list(dict.fromkeys(next(filter(None, match.groups())) for match in found if match))
 
 
-def run(command: str, live: bool) -> tuple[int, list[str]]:
-    """Runs a command and returns its exit code and the failed tests. Shows its output as it comes, or whole at its end."""
+def slowest(output: str) -> list[tuple[float, str]]:
+    """The slowest tests that the output of test runners names, with their seconds."""
+    found = [(float(match["seconds"]), match["name"]) for pattern in TIMES for match in pattern.finditer(output)]
+    return sorted(found, reverse=True)[:SLOWEST]
+
+
+def run(command: str, live: bool) -> Result:
+    """Runs a command. Shows its output as it comes, or whole at its end."""
     output = b""
+    started = time.monotonic()
     with subprocess.Popen(shlex.split(command), stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
         assert process.stdout is not None
         while part := os.read(process.stdout.fileno(), 65536):
@@ -33,7 +61,7 @@ def run(command: str, live: bool) -> tuple[int, list[str]]:
                 show(part)
     if not live:
         show(b"\n" + output)
-    return process.returncode, failures(output.decode(errors="replace"))
+    return Result(command, process.returncode, time.monotonic() - started, output.decode(errors="replace"))
 
 
 def show(output: bytes) -> None:
@@ -42,16 +70,30 @@ def show(output: bytes) -> None:
     sys.stdout.buffer.flush()
 
 
+def print_times(results: list[Result], kinds: dict[str, float]) -> None:
+    """Prints the slowest tests, and the processor time of each kind of program."""
+    if tests := slowest("\n".join(result.output for result in results)):
+        print("\nslowest tests")
+        for seconds, name in tests:
+            print(f"{seconds:7.0f} s  {name}")
+    print("\nprocessor time")
+    for kind, seconds in {**kinds, "all": sum(kinds.values())}.items():
+        print(f"{seconds:7.0f} s  {kind}")
+
+
 def main(commands: list[str], together: bool = True) -> int:
     """Runs all commands and returns the exit code of the whole."""
     live = [not together or command == commands[-1] for command in commands]
-    with ThreadPoolExecutor(len(commands) if together else 1) as pool:
-        results = list(zip(commands, pool.map(run, commands, live), strict=True))
+    with processor_time.measured() as meter, ThreadPoolExecutor(len(commands) if together else 1) as pool:
+        results = list(pool.map(run, commands, live))
+    print_times(results, meter.seconds())
     print()
-    for command, (code, failed) in results:
-        print(f"{command}: {'passed' if code == 0 else f'FAILED with exit code {code}'}")
-        print("".join(f"    {test}\n" for test in failed), end="")
-    return int(any(code for _, (code, _) in results))
+    for result in results:
+        verdict = "passed" if result.code == 0 else f"FAILED with exit code {result.code}"
+        print(f"{result.seconds:7.0f} s  {result.command}: {verdict}")
+        for test in failures(result.output):
+            print(f"    {test}")
+    return int(any(result.code for result in results))
 
 
 if __name__ == "__main__":
