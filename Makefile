@@ -58,7 +58,7 @@ as-alice as-bob as-administrator as-auditor: ## print the environment of this pe
 READY := -o setup -o build -o provider
 
 .PHONY: test
-test: setup build provider ## run the tests that each change has to pass, and list all failures at the end
+test: setup build provider ## run all Rust tests, the Python tests without a stack, and a story for each feature; list failures and times at the end
 	@$(PYTHON) -m tests.every_part "$(MAKE) --no-print-directory $(READY) test-rust" "$(MAKE) --no-print-directory $(READY) test-stack"
 
 .PHONY: test-rust
@@ -73,19 +73,23 @@ provider: prerequisites
 # Test processes. With three, two cores are always busy.
 WORKERS ?= 3
 REAL_WORKERS ?= 2
-PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests --ignore tests/real --ignore tests/upgrade
+# These need the real providers or Terragrunt.
+REAL_TESTS := tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_moving_units.py
+PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests $(addprefix --ignore ,$(REAL_TESTS) tests/upgrade)
 
 .PHONY: test-stack
 test-stack: setup build provider
-	@$(PYTEST) -m "not deep and not rare"
+	@$(PYTEST) -m "(story or not stack) and not deep"
 
 .PHONY: test-rare
-test-rare: setup build provider ## run the tests that `make test` leaves out to be quick: deployments, races, repairs. Each change has to pass them, too
-	@$(PYTEST) -m "rare and not deep"
+test-rare: setup build provider ## run the other tests on the stack: permissions, attacks, deployments, races, repairs. Each change has to pass them, too
+	@$(PYTEST) -m "stack and not story and not deep"
 
 # Where the machine allows it, the tests get a network that has only the loopback interface.
 OFFLINE = $(if $(shell unshare --net ip link set lo up 2>/dev/null && echo yes),unshare --net sh -c 'ip link set lo up && exec "$$@"' sh)
 IGNORED_RUNNER_TEST := cargo test --locked --workspace --test runner -- --ignored
+# Says why tests are left out. `.ci/run` sets NO_SKIPS=1, and then this is a failure.
+skip = echo "SKIPPED: $1"; test "$(NO_SKIPS)" != 1
 REAL_ENGINE = $(or $(PLANGATE_ENGINE),$(TOOLS)/bin/tofu)
 REAL = PLANGATE_ENGINE="$(REAL_ENGINE)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" \
 	PLANGATE_TERRAGRUNT="$(or $(PLANGATE_TERRAGRUNT),$(TOOLS)/terragrunt/terragrunt)" $(OFFLINE)
@@ -98,9 +102,14 @@ real-tools: setup
 .PHONY: test-real
 test-real: setup build real-tools ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
-	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_moving_units.py
-	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) encrypted)
-	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) another_user)
+	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile $(REAL_TESTS)
+	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))
+	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) the_engine_is_another_user,$(call skip,only root can start the engine as another user))
+
+.PHONY: test-access-analyzer
+test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/guides/findings.md)
+	@test -d "$(POLICY_SAMPLES)" || { echo "error: POLICY_SAMPLES must name a clone of AWS's samples: see docs/guides/findings.md" >&2; exit 2; }
+	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test overview -- --ignored access_analyzer_finds_new_access
 
 .PHONY: corpus
 corpus: setup command-line ## judge labelled plans of the real AWS provider with the default policy and rules, and fail below the goals
@@ -117,8 +126,8 @@ test-upgrade: setup build provider ## build releases 0.1, 0.2 and 0.3 from the h
 .PHONY: test-deep
 test-deep: setup build provider ## run long random searches: Rust tests, all engines, then the stack
 	@PLANGATE_DEEP=1 cargo test --locked --workspace
-	@cargo test --locked --workspace --test model -- --ignored changes_of_all_kinds_together
-	@cargo test --locked --workspace --test faults -- --ignored
+	@cargo test --locked --workspace --test model -- --ignored --test-threads 1 changes_of_all_kinds_together one_run_and_more two_runs_and_more
+	@cargo test --locked --workspace --test faults -- --ignored a_release_has_no_switch
 	@PLANGATE_DEEP=1 $(PYTHON) -m pytest tests/api
 	@$(PYTHON) -m tests.engines
 	@$(MAKE) --no-print-directory test-deep-stack
@@ -245,6 +254,10 @@ bench-run: setup build provider real-tools ## measure the calls and cost of a ru
 .PHONY: bench-page
 bench-page: setup build ## measure the size of the page with 3 to 5,000 changes, and the time until it can be used, in Chromium
 	@$(PYTHON) -m tests.page
+
+.PHONY: check-fuzzers
+check-fuzzers: prerequisites ## compile the fuzzers without running them
+	@cargo check --locked --manifest-path fuzz/Cargo.toml
 
 .PHONY: fuzz
 fuzz: prerequisites ## send arbitrary bytes to each reader of outside input, FUZZ_SECONDS (60) for each

@@ -29,6 +29,8 @@ def pytest_collection_modifyitems(items):
     for item in items:
         if item.nodeid.startswith(IN_ONE_PROCESS):
             item.add_marker(pytest.mark.xdist_group(item.nodeid.partition("/")[0]))
+        elif item.get_closest_marker("story") and "shared_world" in item.fixturenames:
+            item.add_marker(pytest.mark.xdist_group("stories"))
     deep = [item for item in items if item.get_closest_marker("deep")]
     random.Random(os.environ["DEEP_SEED"]).shuffle(deep)
     items[:] = [item for item in items if not item.get_closest_marker("deep")] + deep

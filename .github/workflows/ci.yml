@@ -13,9 +13,15 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  ci:
+  part:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [check, check-fuzzers, test, test-real, test-rare]
     runs-on: ubuntu-24.04
-    timeout-minutes: 105
+    timeout-minutes: 60
+    env:
+      PART: ${{ matrix.part }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -24,8 +30,39 @@ jobs:
         with:
           terraform_version: 1.11.4
           terraform_wrapper: false # the tests start the engine itself
+      - name: Choose the compiler
+        id: compiler
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          rustup toolchain install "$version" --profile minimal --component rustfmt,clippy
+          rustup default "$version"
+          echo "version=$(rustc --version | cut -d ' ' -f 2)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cargo/registry
+            .venv
+            fuzz/target
+            local/lint/.checkov
+            target
+          key: ${{ matrix.part }}-${{ steps.compiler.outputs.version }}-${{ hashFiles('**/Cargo.lock', 'Cargo.toml', 'local/**/*.txt', 'local/tools.py') }}
       - name: Install Terragrunt # this machine has conda, and no micromamba
+        if: matrix.part == 'test-real'
         run: |
           conda create --yes --quiet --override-channels --channel conda-forge --no-deps --prefix "$RUNNER_TEMP/terragrunt" terragrunt=1.0.6
           echo "PLANGATE_TERRAGRUNT=$RUNNER_TEMP/terragrunt/bin/terragrunt" >>"$GITHUB_ENV"
-      - run: .ci/run
+      - name: Run the part as root, for the tests of isolation
+        run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run "$PART"
+      - name: Let the cache read what root has written
+        run: sudo chown -R "$USER" . ~/.cargo
+
+  # The one status that a rule for branches has to require.
+  ci:
+    needs: part
+    if: always()
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    env:
+      RESULT: ${{ needs.part.result }}
+    steps:
+      - run: test "$RESULT" = success

@@ -17,7 +17,7 @@ from deploy import DeployError, command_line, dist, package
 from deploy.container import engines
 from deploy.release import ROOT, SCHEMA, Release, digest
 
-pytestmark = [pytest.mark.rare, pytest.mark.skipif(not all(map(shutil.which, ("gpg", "gpgv", "curl"))), reason="needs gpg, gpgv and curl")]
+pytestmark = pytest.mark.skipif(not all(map(shutil.which, ("gpg", "gpgv", "curl"))), reason="needs gpg, gpgv and curl")
 ENGINE = b"#!/bin/sh\necho the engine\n"
 ACTIONLINT = shutil.which("actionlint") or shutil.which(ROOT / "target/tools/actionlint/bin/actionlint")
 VERSION = re.search(r'^version = "(.*)"', (ROOT / "Cargo.toml").read_text(), re.MULTILINE)[1]

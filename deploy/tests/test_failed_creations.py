@@ -17,7 +17,7 @@ from local import deploy
 from local.stack import ACCOUNT, REGION, Stack
 from releases import built, release
 
-pytestmark = [pytest.mark.xdist_group("failed-creations"), pytest.mark.rare]
+pytestmark = [pytest.mark.xdist_group("failed-creations"), pytest.mark.stack]
 EVERY = 10
 
 

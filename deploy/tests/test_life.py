@@ -19,7 +19,7 @@ from local.stack import ACCOUNT, REGION, Stack
 from releases import built, edited, pack, programs, release
 from runs import ACTIONS, Workspace
 
-pytestmark = [pytest.mark.xdist_group("life"), pytest.mark.rare]
+pytestmark = pytest.mark.xdist_group("life")
 STACK = "lifelong"
 ADMINISTRATOR = f"arn:aws:iam::{ACCOUNT}:role/administrator"
 

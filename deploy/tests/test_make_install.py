@@ -16,7 +16,7 @@ from local.slack import CHANNEL, Slack
 from local.stack import ACCOUNT, REGION, ROOT, Stack
 from releases import edited
 
-pytestmark = [pytest.mark.rare, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
+pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
 AGREES = ("Carry this out?", "yes")
 BOUNDARY = "arn:aws:iam::aws:policy/AdministratorAccess"
 

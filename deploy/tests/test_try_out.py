@@ -30,7 +30,7 @@ def mirror(tmp_path: pathlib.Path) -> pathlib.Path:
     return pathlib.Path(shutil.copytree(built, tmp_path / "mirror"))
 
 
-@pytest.mark.rare
+@pytest.mark.stack
 def test_the_sample_run_says_what_works_and_what_does_not(
         tmp_path: pathlib.Path, mirror: pathlib.Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
     with Slack() as slack, Stack.start(f"try-out-{os.environ.get('PYTEST_XDIST_WORKER', 'main')}-{os.getpid()}") as stack:

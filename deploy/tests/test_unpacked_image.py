@@ -65,7 +65,7 @@ def test_a_base_image_has_to_be_the_one_of_its_digest(tmp_path):
         parse({"region": REGION, "stack": "gate", "parameters": {}, "image": {"base": "docker.io/library/python:3"}})
 
 
-@pytest.mark.rare
+@pytest.mark.stack
 def test_a_plan_runs_in_the_unpacked_image_as_its_user_with_a_read_only_root(tmp_path, monkeypatch):
     if not shutil.which("umoci") or subprocess.run(["unshare", "--mount", "true"], capture_output=True).returncode:
         pytest.skip("needs umoci, and the right to mount")

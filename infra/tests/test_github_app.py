@@ -70,7 +70,6 @@ def operator(gate: Gate, tmp_path: pathlib.Path) -> Operator:
     return Operator(gate, tmp_path)
 
 
-@pytest.mark.rare
 def test_the_printed_steps_lead_to_an_app_whose_private_key_can_be_replaced(operator: Operator) -> None:
     first, second = new_key(operator.folder / "first.pem"), new_key(operator.folder / "second.pem")
     assert "Run `make deploy` first" in operator.calls(refused=True)

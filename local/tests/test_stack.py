@@ -16,6 +16,7 @@ def name(part):
     return f"{part}-{os.getpid()}-{os.environ.get('PYTEST_XDIST_WORKER', 'main')}"
 
 
+@pytest.mark.stack
 def test_two_stacks_know_nothing_of_each_other():
     with Stack.start(name("one")) as one, Stack.start(name("two")) as two:
         assert one.port != two.port
@@ -25,6 +26,7 @@ def test_two_stacks_know_nothing_of_each_other():
     assert not one.directory.exists() and not two.directory.exists()
 
 
+@pytest.mark.stack
 def test_a_name_is_taken_once_and_a_stopped_stack_is_gone():
     with Stack.start(name("once")) as stack, pytest.raises(RuntimeError, match="running already"):
         Stack.start(stack.name)
@@ -87,6 +89,7 @@ def test_a_profile_of_the_caller_does_not_matter(stack, monkeypatch):
     assert stack.session().client("sts").get_caller_identity()["Account"] == ACCOUNT
 
 
+@pytest.mark.stack
 def test_the_command_line_starts_prints_the_way_and_stops():
     def local(*arguments):
         return subprocess.run([sys.executable, "-m", "local.stack", *arguments, name("cli")], cwd=ROOT, capture_output=True, text=True)

@@ -260,7 +260,7 @@ def one_at_each_call(faults):
 
 
 # Each part on a stack of its own, so that two workers share the work.
-@pytest.mark.parametrize("part", [pytest.param("slice", marks=pytest.mark.rare), *(pytest.param(number, marks=pytest.mark.deep) for number in range(PARTS))])
+@pytest.mark.parametrize("part", ["slice", *(pytest.param(number, marks=pytest.mark.deep) for number in range(PARTS))])
 def test_whatever_goes_wrong_at_whichever_call_nothing_is_lost_and_nothing_happens_twice(campaign, part):
     stage = campaign(WORKSPACES // 2 if part == "slice" else WORKSPACES)
     theatre, recording = Theatre(stage), Recording()

@@ -33,7 +33,6 @@ def play(campaign, seed, runs):
     return played.report
 
 
-@pytest.mark.rare
 def test_a_slice_of_the_campaign_leaves_nothing_lost_nothing_twice_nothing_unapproved(campaign):
     report = play(campaign, SEED, BATCH)
     assert report.runs == BATCH, report

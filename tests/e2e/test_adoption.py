@@ -60,6 +60,7 @@ def notes(person, run):
     return subprocess.run(command, env=person.environment, capture_output=True, text=True, timeout=120, check=True).stderr
 
 
+@pytest.mark.story
 def test_an_existing_state_is_adopted_once_and_the_first_plan_changes_nothing(world, shop, existing):
     shop.configure(CONFIGURATION)
     assert adopts(world, shop, existing, by=world.person("alice"), expect=3).reason == "not-permitted"

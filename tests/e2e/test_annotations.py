@@ -13,6 +13,7 @@ def ended(workspace):
     return run.ended_well("rejected")
 
 
+@pytest.mark.story
 def test_a_run_that_has_ended_is_corrected_by_notes_beside_it_and_stays_what_it_was(world, ended):
     run, bob, auditor = ended, world.person("bob"), Auditor(world)
     world.grant("carol", [run.workspace.id], ("read", "administer"))

@@ -3,9 +3,12 @@
 from collections.abc import Callable
 from typing import Any
 
+import pytest
+
 ACTIONS = ["read", "propose", "approve"]
 
 
+@pytest.mark.story
 def test_two_people_approve_and_one_of_them_belongs_to_a_group(world: Any, workspace: Callable[..., Any]) -> None:
     world.document("group", "security", {"members": ["carol"]})
     spec = {"schema": "plangate.policy.v1", "protect": [{"types": ["*"], "on": ["any"]}], "approvals": [{"people": 2}, {"group": "security"}]}

@@ -118,7 +118,7 @@ def test_a_state_changed_by_hand_is_noticed_and_told_once_with_what_to_ask_cloud
     assert identity(shown(shop)["known"]["seen"]) == (last.record["apply"]["state_after"]["serial"], shop.state()[1])
 
 
-@pytest.mark.rare
+@pytest.mark.story
 def test_drift_is_looked_for_by_the_schedule_and_told_once_until_it_is_another_or_gone(world, shop):
     assert shop.drift_runs() == []
     strikes(world)
@@ -162,7 +162,6 @@ def test_drift_is_looked_for_by_the_schedule_and_told_once_until_it_is_another_o
     assert (status, reason) == (400, "invalid-request")
 
 
-@pytest.mark.rare
 def test_a_closed_lock_says_why_what_is_known_and_what_to_do_in_which_order(world, workspace):
     shop, post = workspace(spec={"drift_hours": 1}), Post(world, "first")
     shop.applied()

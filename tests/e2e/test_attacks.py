@@ -90,7 +90,6 @@ def test_an_order_of_another_workspace_is_refused_though_the_gate_has_signed_it(
     nothing_applied(run)
 
 
-@pytest.mark.rare
 def test_an_old_order_is_refused_when_its_plan_has_expired(world, workspace):
     """Whoever holds a task back until later gains nothing by it."""
     shop = workspace()
@@ -109,7 +108,6 @@ def test_an_old_order_is_refused_when_its_plan_has_expired(world, workspace):
 # -- what runners say ----------------------------------------------------------------------------------------------
 
 
-@pytest.mark.rare
 @pytest.mark.parametrize("renamed", [False, True])
 def test_a_neighbour_s_roles_write_nothing_about_a_run_and_what_they_would_write_is_not_believed(world, workspace, renamed):
     shop, other = workspace(), workspace()

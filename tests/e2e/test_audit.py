@@ -45,6 +45,7 @@ def other_time(event):
     event["at"] = "2020-01-01T00:00:00Z"
 
 
+@pytest.mark.story
 def test_what_happened_is_archived_witnessed_and_verified_live_and_offline(world, auditor, estate):
     export, shop, applied, rejected = estate
     report = export.verify()
@@ -189,7 +190,6 @@ def test_what_the_stream_does_not_bring_is_filled_in(world, workspace, auditor):
     assert auditor.verify()["findings"] == []
 
 
-@pytest.mark.rare
 def test_an_event_that_cannot_be_written_is_a_transition_that_does_not_happen(world, workspace, faults, auditor):
     shop = workspace()
     run = shop.waiting()

@@ -13,10 +13,8 @@ from deploy import stack_parameters
 from local import deploy, otp
 from local.stack import ACCOUNT, REGION, ROOT
 
+pytestmark = pytest.mark.xdist_group("break-glass")  # one gate for all
 NAMED, OTHER, TRAVELLER = "nora", "oscar", "tara"
-
-
-pytestmark = pytest.mark.rare
 
 
 @pytest.fixture(scope="module")

@@ -10,8 +10,6 @@ from deploy.try_out import diagnosis
 from local.deploy import binary
 from patience import wait_until
 
-pytestmark = pytest.mark.rare
-
 
 @pytest.fixture
 def room(world):

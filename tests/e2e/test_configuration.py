@@ -118,7 +118,6 @@ def workspaces(person: Any) -> set[str]:
     return set(names)
 
 
-@pytest.mark.rare
 def test_a_folder_is_applied_changed_and_partly_deleted(world: Any, folder: list[Document], tmp_path: Path) -> None:
     write_files(tmp_path, folder)
     before, created = revision(world), {(each["kind"], each["id"]): "create" for each in folder}

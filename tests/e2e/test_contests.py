@@ -3,14 +3,10 @@
 import json
 import time
 
-import pytest
 from mischief import (
     abort, elsewhere, engine_held, exit_code, expiry, nothing_applied, said, short_lived, start_by_hand, state_versions, swept, task_held, together, untouched)
 
 from gate import wait_until
-
-
-pytestmark = pytest.mark.rare
 
 
 def kept(run):

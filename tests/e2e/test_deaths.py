@@ -11,7 +11,6 @@ from gate import wait_until
 from local.slack import CHANNEL
 
 # Two resources, one after the other: the first waits at a post while it is made.
-pytestmark = pytest.mark.rare
 TWO = """
 terraform {{
   required_version = ">= 1.9"

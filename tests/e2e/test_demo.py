@@ -50,7 +50,7 @@ class Telling:
         return found
 
 
-@pytest.mark.rare
+@pytest.mark.stack
 def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
     demo = Telling(tmp_path)
     assert demo.process.wait(300) == 0, demo.text
@@ -61,7 +61,7 @@ def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
     assert "Announce the autumn sale" in demo.text and "Move the orders database" in demo.text
 
 
-@pytest.mark.rare
+@pytest.mark.stack
 def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     demo = Telling(tmp_path, "--all")
     assert demo.process.wait(300) == 0, demo.text
@@ -75,6 +75,7 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     (signal.SIGINT, "alice$ plangate propose"),
     pytest.param(signal.SIGINT, "uploading the functions", marks=pytest.mark.deep),
     pytest.param(signal.SIGTERM, "bob$ plangate approve", marks=pytest.mark.deep)])
+@pytest.mark.stack
 def test_a_demo_that_is_broken_off_leaves_nothing(tmp_path, number, words):
     demo = Telling(tmp_path).reached(words)
     # As a terminal does it: to all of its processes. Something else than a terminal ends it alone.

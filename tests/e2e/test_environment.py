@@ -10,6 +10,8 @@ import subprocess
 import threading
 import zipfile
 
+import pytest
+
 from local import deploy, stores
 from local.search import Search
 from local.stack import REGION
@@ -73,6 +75,7 @@ def with_consul(shop, address):
     return passwords
 
 
+@pytest.mark.story
 def test_a_provider_reads_in_the_plan_and_writes_in_the_apply_and_no_token_is_kept(world, workspace):
     shop, search = workspace(template={"IdentityTokenAudiences": "consul"}), Search(world.stack)
     with consul() as (address, seen):

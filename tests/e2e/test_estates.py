@@ -2,11 +2,7 @@
 
 import json
 
-import pytest
-
 from local.stack import ACCOUNT, REGION, ROOT, SECOND_ACCOUNT
-
-pytestmark = pytest.mark.rare
 
 # What the plan reads in the estate. The engine's own data source takes the credentials that every provider takes.
 CONFIGURATION = """

@@ -104,6 +104,7 @@ def approved(workspace, freeze):
     return run, lift
 
 
+@pytest.mark.story
 def test_an_approved_run_waits_until_the_freeze_is_lifted(world, approved):
     run, lift = approved
     stays(run)

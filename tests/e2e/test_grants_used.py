@@ -3,7 +3,6 @@ templates is either used here or stands below with a reason. What a role asks fo
 """
 
 import grants
-import pytest
 from links import opened
 from mischief import Post, abort, engine_held, hold_in_configuration, kill_runner, swept
 from patience import wait_until
@@ -11,8 +10,6 @@ from test_outputs import LOCATION, NETWORK, OUTPUTS, OWNERS, using
 
 from local.slack import CHANNEL
 from local.stack import ACCOUNT
-
-pytestmark = pytest.mark.rare
 
 # Role (a pattern, without the gate's name), statement, actions (a pattern): why no life below uses it. Each must be a grant that there is.
 NOT_SEEN = {

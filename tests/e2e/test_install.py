@@ -4,14 +4,10 @@ import json
 import pathlib
 import subprocess
 
-import pytest
-
 from deploy import command_line
 from gate import World
 from local.deploy import binary
 from runs import Run, Workspace
-
-pytestmark = pytest.mark.rare
 
 
 class Installed:

@@ -9,9 +9,6 @@ from mischief import exit_code, nothing_applied, said, start_by_hand, task_held
 from local import deploy
 
 
-pytestmark = pytest.mark.rare
-
-
 @pytest.fixture
 def rotate(world):
     """Updates the gate to another choice of order keys, and its image with it; gives the ARN that signs then. Afterwards all is as before."""

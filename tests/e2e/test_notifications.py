@@ -123,6 +123,7 @@ def test_who_subscribes_is_told_of_each_change_in_the_documented_form_and_of_not
     assert deletes.of(run) == []
 
 
+@pytest.mark.story
 def test_what_the_bus_may_not_have_heard_is_told_again_under_the_same_id_and_nothing_is_missing(world, workspace, subscribe, faults):
     shop, everything = workspace(), subscribe({"source": ["plangate"]})
     # The SDK tries three times: then nobody knows whether the bus has heard it.

@@ -3,11 +3,7 @@
 import json
 from types import SimpleNamespace
 
-import pytest
-
 from deploy.onboard import update_roles
-
-pytestmark = pytest.mark.rare
 
 
 def callers(run):

@@ -96,6 +96,7 @@ def test_outputs_and_addresses_are_read_under_a_grant_and_without_secrets(world,
     world.scan_for_secrets()
 
 
+@pytest.mark.story
 def test_a_block_gets_the_published_outputs_in_every_form_and_needs_no_person_for_it(reader):
     (reader.folder / "inner").mkdir()
     reader.configure(json.dumps({

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 DENIES_SHOPS = """package main
 
 deny contains {"id": "no-shops", "address": r.address} if {
@@ -18,6 +20,7 @@ def judged(world, workspace, policy, rules):
     return run.record["guardrails"]
 
 
+@pytest.mark.story
 def test_a_rule_of_the_workspace_s_own_is_a_reason_with_its_name_and_the_resource(world, workspace):
     outcome = judged(world, workspace, "no-shops", DENIES_SHOPS)
     assert not outcome["eligible"] and outcome["own_rules"].startswith("sha256:")

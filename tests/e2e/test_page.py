@@ -9,6 +9,7 @@ from local.slack import CHANNEL
 from tests.page import chromium
 
 
+@pytest.mark.story
 def test_a_link_shows_the_change_until_the_run_has_ended(world, workspace):
     shop = workspace(spec={"slack": {"channel": CHANNEL}})
     run, bob = shop.waiting(), world.person("bob")

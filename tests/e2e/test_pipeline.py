@@ -148,6 +148,7 @@ def test_an_action_shows_its_plan_on_the_pull_request_and_the_next_one_in_its_pl
         assert json.dumps(forge.comments) == comments
 
 
+@pytest.mark.story
 def test_a_gitlab_job_does_the_same_with_a_note(world, workspace, role, tmp_path):
     shop = workspace(grants={"pipeline": ("read", "propose")})
     with Forge(SUBJECT) as forge:

@@ -40,7 +40,6 @@ def shell(person: str, command: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(["bash", "-c", f"{environment}\n{command}"], cwd=ROOT, capture_output=True, text=True)
 
 
-@pytest.mark.rare
 def test_a_newcomer_starts_plangate_and_adds_a_workspace(stack: None, capsys: pytest.CaptureFixture[str]) -> None:
     play.up()
     started = capsys.readouterr().out
@@ -64,7 +63,6 @@ def test_a_newcomer_starts_plangate_and_adds_a_workspace(stack: None, capsys: py
     assert verified.returncode == 0 and '"approved","bob"' in verified.stdout, verified
 
 
-@pytest.mark.rare
 def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None, tmp_path: pathlib.Path) -> None:
     play.up()
     play.require_review()

@@ -29,6 +29,7 @@ def registry(world, mirror):
             yield registry
 
 
+@pytest.mark.story
 def test_modules_and_providers_of_a_private_registry_need_its_token(world, workspace, registry):
     shop = workspace()
     shop.configure(f"""
@@ -74,7 +75,6 @@ resource "sample_thing" "one" {{
     assert not any(registry.token in line for line in run.log("plan"))
 
 
-@pytest.mark.rare
 def test_a_provider_is_downloaded_once_and_an_apply_needs_no_registry(world, workspace, registry):
     shop = workspace()
     provider = f"""
@@ -117,7 +117,6 @@ resource "sample_thing" "one" {{
     assert world.object(key, bucket) == good
 
 
-@pytest.mark.rare
 def test_a_private_mirror_replaces_the_registry(world, workspace, registry, mirror):
     shop = workspace()
     configure_provider(shop, mirror, 'resource "sample_thing" "one" {\n  name = "one"\n}')

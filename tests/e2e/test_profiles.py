@@ -54,6 +54,7 @@ def shop(team: Team, workspace: Callable[..., Any]) -> Any:
         spec={"name": f"{team.name}-shop"}, grants={"yolanda": ["read"]}, write=lambda shop: team.put(shop.id, team.own(shop.spec))["etag"])
 
 
+@pytest.mark.story
 def test_a_team_creates_a_workspace_and_changes_infrastructure_there(world: Any, team: Team, shop: Any) -> None:
     assert world.person("alice").refused("GET", f"/v1/workspaces/{shop.id}") == (403, "not-permitted")
     team.grant("alice", "read", "propose", until="2099-12-31")

@@ -243,6 +243,7 @@ def test_a_merge_request_on_gitlab_is_planned_applied_and_merged(world, team):
 # -- who and what counts -------------------------------------------------------------------------------------------
 
 
+@pytest.mark.story
 def test_the_buttons_of_a_check_do_what_the_commands_do(world, production):
     github, change = world.github, production.opens(AUTHOR, "larger", larger(2))
     production.has_status(change, production="waiting")
@@ -338,7 +339,6 @@ NOT_SEEN = {
 }
 
 
-@pytest.mark.rare
 def test_every_grant_of_the_functions_for_pull_requests_is_used(world, team):
     with grants.noted(world) as journal:
         shop, github = team(environments=("production",), rules={"require": [], "decide": True}), world.github

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from auditor import Auditor
 from mischief import replace
 
@@ -18,6 +20,7 @@ def purge(person, run, expect=0):
     return person.cli("purge-bundle", run.id, "--reason", REASON, expect=expect)
 
 
+@pytest.mark.story
 def test_a_bundle_is_purged_by_the_administrator_alone_and_the_record_says_so(world, workspace):
     shop = workspace()
     run = shop.waiting()

@@ -23,7 +23,7 @@ from local.stack import ACCOUNT, ROOT
 sys.path.insert(0, str(ROOT / "infra/tests"))
 from templates import of_type, template  # noqa: E402
 
-pytestmark = [pytest.mark.xdist_group("queries"), pytest.mark.rare]  # what they are about is played once
+pytestmark = pytest.mark.xdist_group("queries")  # what they are about is played once
 TYPES = {"string": "VARCHAR", "bigint": "BIGINT"}
 
 

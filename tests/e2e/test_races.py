@@ -9,7 +9,6 @@ from mischief import archive, digest_of, propose, together, upload
 
 from gate import TERMINAL, Run, wait_until
 
-pytestmark = pytest.mark.rare
 HOLDS = {"planning", "evaluating", "reviewing", "awaiting_approval", "approved", "applying"}
 CONFIGURATION = """
 terraform {

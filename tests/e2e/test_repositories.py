@@ -5,6 +5,8 @@ import os
 import shutil
 import subprocess
 
+import pytest
+
 from deploy.release import ROOT
 from local.deploy import binary, find_engine
 
@@ -44,6 +46,7 @@ def test_tokens_in_variables_stay_hidden_and_the_rest_of_a_text_is_approved(worl
         assert "made-up" not in shown and shop.secret not in shown
 
 
+@pytest.mark.story
 def test_an_environment_beside_shared_modules_is_planned_and_applied(workspace, tmp_path):
     shutil.copytree(ROOT / "examples/environments", tmp_path / "repository")
     shop = workspace()

@@ -12,7 +12,7 @@ from gate import gate_of_its_own, wait_until
 from local import deploy
 from local.stack import ROOT
 
-pytestmark = pytest.mark.rare
+pytestmark = pytest.mark.xdist_group("restore")  # one gate for all
 GUIDE = (ROOT / "docs/operate/recovery.md").read_text()
 
 

@@ -29,6 +29,7 @@ def reviewed(workspace, models):  # the models have to be there, whoever looks a
     return make
 
 
+@pytest.mark.story
 def test_an_eligible_change_that_the_reviewer_has_nothing_against_is_applied_without_a_person(models, reviewed):
     ours = reviewed("approves")
     run = ours.propose().ended_well("applied")

@@ -116,6 +116,7 @@ def test_one_administrator_loosens_nothing_alone(world: Any, ines: Administrator
     assert not ines.applies_alone()
 
 
+@pytest.mark.story
 def test_a_second_administrator_reads_and_accepts_a_change(world: Any, ines: Administrator, tmp_path: Path) -> None:
     author, ben = ines.first, world.person("ben")
     file = tmp_path / "policy.json"

@@ -3,12 +3,15 @@
 import pathlib
 from typing import Any
 
+import pytest
+
 from auditor import Auditor
 from signers import Signers
 
 WITH_CAROL = dict.fromkeys(("alice", "bob", "carol"), ("read", "propose", "approve"))
 
 
+@pytest.mark.story
 def test_people_sign_approvals_and_changes_of_their_list_and_the_audit_names_them(world: Any, workspace: Any, tmp_path: pathlib.Path) -> None:
     shop = workspace(grants=WITH_CAROL)
     signers, bob, carol = Signers(shop, tmp_path, ["alice", "bob"]), world.person("bob"), world.person("carol")

@@ -119,6 +119,7 @@ def shows(slack, message, headline):
 # -- deciding ------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.story
 def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_end(world, slack, waits):
     run, message = waits
     text = message.text

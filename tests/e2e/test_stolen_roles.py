@@ -20,7 +20,7 @@ from patience import moment
 from signers import Signers
 
 # The same act succeeds in a workspace without signed approvals, so nothing but signatures is missing in the other one.
-WITHOUT = pytest.param(False, id="without signed approvals", marks=pytest.mark.rare)
+WITHOUT = pytest.param(False, id="without signed approvals")
 EVERYWHERE = pytest.mark.parametrize("signed", [WITHOUT, pytest.param(True, id="with signed approvals")])
 THREE = dict.fromkeys(["alice", "bob", "carol"], ("read", "propose", "approve"))  # a run that too few may approve would not wait
 STRICT = {"schema": "plangate.policy.v1", "protect": [{"types": ["*"], "on": ["any"]}], "approvals": [{"people": 2}]}
@@ -218,7 +218,6 @@ class Thief:
         return str(started["tasks"][0]["taskArn"])
 
 
-@pytest.mark.rare
 def test_whoever_signs_orders_and_starts_tasks_applies_a_plan_that_nobody_has_approved(world: Any, workspace: Any) -> None:
     shop = workspace()
     run = shop.waiting()

@@ -3,12 +3,15 @@
 import contextlib
 import json
 
+import pytest
+
 from mischief import engine_held
 
 PLANNED = ["run-proposed", "run-admitted", "plan-ordered", "plan-received", "plan-projected"]
 ASKED = [*PLANNED, "guardrails-evaluated", "approval-requested"]
 
 
+@pytest.mark.story
 def test_what_another_person_approves_is_applied_and_the_record_shows_all_of_it(world, workspace):
     shop = workspace()
     run = shop.waiting()

@@ -9,9 +9,6 @@ from mischief import abort, nothing_applied, order_key, said, swept, task_held, 
 
 from gate import wait_until
 
-pytestmark = pytest.mark.rare
-
-
 # -- executions, their inputs and their tokens ---------------------------------------------------------------------
 
 

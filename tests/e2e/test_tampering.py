@@ -16,7 +16,6 @@ def world():
         yield world
 
 
-@pytest.mark.rare
 def test_tampering_with_the_stores_themselves_is_noticed_archived_and_found(world, workspace):
     auditor, shop = Auditor(world), workspace()
     run = shop.waiting()

@@ -29,6 +29,7 @@ def kill(run):
     shutil.rmtree(run.world.stack.directory / "work" / f"{run.id}-ahead")
 
 
+@pytest.mark.story
 def test_the_waiting_task_applies_and_a_plan_only_run_starts_none(world, workspace):
     shop = workspace(spec=AHEAD)
     look = shop.propose("--plan-only")
@@ -41,7 +42,6 @@ def test_the_waiting_task_applies_and_a_plan_only_run_starts_none(world, workspa
     assert started(look.ended_well("planned"), "ahead") == []
 
 
-@pytest.mark.rare
 def test_it_ends_at_a_rejection_a_freeze_and_a_full_fargate_and_the_run_goes_on_without_it(world, workspace):
     (rejected, first), (frozen, second), (crowded, third) = (waiting_task(workspace(spec=AHEAD)) for _ in range(3))
     rejected.reject()
@@ -66,7 +66,6 @@ def test_it_ends_at_a_rejection_a_freeze_and_a_full_fargate_and_the_run_goes_on_
         assert len(started(run.ended_well("applied"), "apply")) == 1
 
 
-@pytest.mark.rare
 def test_a_run_ends_whenever_its_waiting_task_dies(world, workspace):
     shop, post = workspace(spec=AHEAD), Post(world, "ahead")
     run, _ = waiting_task(shop)

@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 CONFIGURATION = """
 variable "database_password" {
   type      = string
@@ -15,6 +17,7 @@ resource "terraform_data" "shop" {
 """
 
 
+@pytest.mark.story
 def test_a_workspace_fixes_values_and_is_destroyed_by_those_who_may(world, workspace):
     shop = workspace(spec={
         "variables": {"size": 3}, "var_files": ["values/zones.tfvars"], "apply_minutes": 90, "task_size": {"cpu": 2048, "memory": 8192}})

@@ -47,7 +47,6 @@ def world() -> Iterator[World]:
         yield world
 
 
-@pytest.mark.rare
 def test_copies_in_another_account_show_that_a_witness_was_removed_or_rewritten(world: World, tmp_path: pathlib.Path) -> None:
     auditor = Auditor(world)
     auditor.call("Witness")

@@ -14,6 +14,7 @@ from tests.upgrade.installation import NAME, Installation, source
 
 
 @pytest.mark.parametrize("old", history.COMMITS)
+@pytest.mark.stack
 def test_make_install_takes_over_an_installation(old, tmp_path):
     with Stack.start(f"one-command-{os.getpid()}") as stack, served.serve(tmp_path / "served") as url:
         installation, clone, path = Installation(stack, tmp_path, old), Clone(stack, tmp_path, url), tmp_path / "deploy.json"

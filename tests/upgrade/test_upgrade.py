@@ -226,6 +226,7 @@ def test_the_example_settings_of_the_release_open(old):
     assert settings.load(example).workspaces.keys() == json.loads(example.read_text())["workspaces"].keys()
 
 
+@pytest.mark.stack
 def test_an_update_in_place_keeps_runs_records_and_programs(old, tmp_path):
     with Stack.start(f"upgrade-{os.getpid()}") as stack:
         story = Story(Installation(stack, tmp_path, old), old)

@@ -45,16 +45,14 @@ explored! {
     a_line_and_the_hours: HOURS_LINE;
 }
 
-/// Wider, and minutes long: `cargo test -p plangate-model -- --ignored`.
 #[test]
-#[ignore = "takes minutes and gigabytes"]
+#[ignore = "takes minutes and gigabytes: `make test-deep` runs it"]
 fn one_run_and_more() {
     holds("one_run_and_more", bounds::ONE_AND_MORE, 20_000_000);
 }
 
-/// See above.
 #[test]
-#[ignore = "takes minutes and gigabytes"]
+#[ignore = "takes minutes and gigabytes: `make test-deep` runs it"]
 fn two_runs_and_more() {
     holds("two_runs_and_more", bounds::TWO_AND_MORE, 20_000_000);
 }

@@ -15,7 +15,7 @@ fn pages(clone: &str) -> Vec<(String, String)> {
 }
 
 #[test]
-#[ignore = "needs a clone of AWS's examples: see docs/guides/findings.md"]
+#[ignore = "needs a clone of AWS's samples: `make test-access-analyzer` runs it"]
 fn nothing_passes_in_which_access_analyzer_finds_new_access() {
     let (mut wider, mut pairs, mut narrower, mut passed) = (0, 0, 0, 0);
     for (name, page) in pages(&std::env::var("POLICY_SAMPLES").unwrap()) {
