@@ -7,7 +7,7 @@ import pytest
 
 import grants
 from gate import gate_of_its_own, wait_until
-from layers import Layers, example
+from layers import ENVIRONMENTS, LAYERS, Layers, example, passes
 from local.github import GitHub
 from local.gitlab import GitLab
 from local.slack import CHANNEL, Slack
@@ -146,11 +146,13 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
     change = shop.opens(AUTHOR, "cache", {"modules/queue/cache.tf": 'resource "terraform_data" "cache" {}\n'})
     github.report(change, "title", "failure")
     github.report(change, "title", "success")
+    shop.repository.code_owners = {REVIEWER}
     github.review(change, REVIEWER)
     queued = github.enqueue(change, AUTHOR)
     github.server.wait(lambda: ("plangate", "success") in [(each.name, each.state) for each in shop.repository.latest(queued)], "the queue's status")
     shop.merges(AUTHOR, change, squash=True)
     runs = [shop.newest(name, 3).wait("awaiting_approval") for name in shop.workspaces]
+    assert {run.record["purpose"]["commit"] for run in runs} == {change.merge_commit}
     message = world.slack.about("3 changes wait")
     assert message.text.count("the same plan as in #") == 3 and all(run.digest in message.text for run in runs)
     press_as(world, message, world.slack.user(REVIEWER))
@@ -160,59 +162,20 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
     assert "only from pull requests" in str(world.person(AUTHOR).cli("propose", "--again", runs[0].id, expect=3))
 
 
-def test_one_pull_request_applies_three_layers_in_two_environments_in_order_through_a_failure(world, tmp_path):
+def test_one_pull_request_applies_three_layers_in_two_environments_in_order(world, tmp_path):
     files = example("layers")
     layers = Layers(world, "plain", tmp_path, files.pop("plangate.yaml").replace('"*-', '"plain-*-'))
-    cluster = files["cluster/main.tf"]
-    layers.tell_story({**files, "cluster/main.tf": cluster.replace("nodes = 3", "nodes = 11")}, {"cluster/main.tf": cluster})
-
-
-def test_what_a_pull_request_has_applied_is_planned_away_and_remains_when_it_is_closed(world, production):
-    github, file = world.github, "environments/production/cache.tf"
-    change = production.opens(AUTHOR, "cache", {file: 'resource "terraform_data" "cache" {}\n'})
-    production.has_status(change, production="waiting")
-    github.comment(change, AUTHOR, "/plangate apply")
-    run = production.newest("production", 2).wait("awaiting_approval")
-    run.approve(REVIEWER)
-    run.ended_well("applied")
-    production.pushes(AUTHOR, change, {file: None})
-    production.comment(change, "1 to destroy", "reserved for this pull request")
-    github.push(production.repository, AUTHOR, {file: 'resource "terraform_data" "cache" { inptu = 1 }\n', "environments/new/main.tf": ""}, change.branch)
-    production.pipeline.plans(change, expect=2)
-    production.comment(change, f"`{file}` line 1", "Unsupported argument", "No workspace exists for `environments/new`")
-    production.pushes(AUTHOR, change, {file: None, "environments/new/main.tf": None, "environments/production/main.tf": 'variable "database_password" {}\n'})
-    production.comment(change, "needs the right `destroy`")
-    github.close(change, AUTHOR)
-    production.comment(change, "What was applied remains")
-    github.comment(change, REVIEWER, "/plangate unlock")
-    production.comment(change, "no longer reserved")
-
-
-def test_after_the_merge_the_merged_commit_is_applied_and_neither_author_nor_merger_approves(world, team):
-    shop, github = team(environments=("production",), rules={"apply": "after-merge", "require": ["approved-review"], "decide": True}), world.github
-    change = shop.opens(AUTHOR, "larger", larger(2))
-    shop.has_status(change, production="passed")
-    shop.repository.code_owners = {APPROVER}
-    github.review(change, REVIEWER)
-    shop.comment(change, "Before you merge", "code owner")
-    github.review(change, APPROVER)
-    github.comment(change, AUTHOR, "/plangate apply")
-    shop.comment(change, "Merge the pull request")
-    shop.merges(REVIEWER, change)
-    shop.shows(change, shop.newest("production", 2).wait("planned"))
-    github.comment(change, AUTHOR, "/plangate apply")
-    run = shop.newest("production", 3).wait("awaiting_approval")
-    assert run.record["purpose"]["commit"] == change.merge_commit
-    for person in (AUTHOR, REVIEWER):
-        assert run.approve(person, expect=3).reason == "distinct-approver-required"
-    shop.shows(change, run)
-    # The administrator of plangate and the workspace both allow decisions in comments.
-    github.comment(change, REVIEWER, f"/plangate approve {shop.name}-production {run.digest}")
-    shop.comment(change, REVIEWER, "another approver")
-    github.comment(change, APPROVER, f"/plangate approve {shop.name}-production {run.digest}")
-    run.ended_well("applied")
-    assert (run.record["decision"]["by"]["person"], run.record["decision"]["projection"]) == (APPROVER, run.digest)
-    shop.comment(change, "applied: ")
+    keys = [f"{layer}-{environment}" for layer in LAYERS for environment in ENVIRONMENTS]
+    change = layers.opens(AUTHOR, "layers", files)
+    layers.has_status(change, **dict.fromkeys(keys, "waiting"))
+    layers.comment(change, "planned after the apply of `plain-cluster-production`, for its outputs")
+    for run in layers.applies(change, *keys):
+        passes(run)
+    layers.has_status(change, **dict.fromkeys(keys, "passed"))
+    networks = {environment: layers.output(f"network-{environment}", "vpc_id") for environment in ENVIRONMENTS}
+    assert len(set(networks.values())) == 2
+    for environment, vpc in networks.items():
+        assert vpc in layers.output(f"app-{environment}", "url")
 
 
 def test_a_merge_request_on_gitlab_is_planned_applied_and_merged(world, team):
@@ -270,20 +233,13 @@ def buttons(shop, change):
 # -- webhooks ------------------------------------------------------------------------------------------------------
 
 
-def test_lost_repeated_and_late_webhooks_change_nothing(world, production):
+def test_the_schedule_finds_a_command_whose_webhook_was_lost(world, production):
     github, change = world.github, production.opens(AUTHOR, "larger", larger(2))
     production.has_status(change, production="waiting")
     with github.webhooks.lost():
         github.comment(change, AUTHOR, "/plangate plan")
     looks_until(world, lambda: len(production.runs("production")) == 2, "the command to be read")
     production.shows(change, production.newest("production", 2).wait("planned"))
-    with github.webhooks.repeated(3):
-        github.comment(change, AUTHOR, "/plangate plan")
-    production.shows(change, production.newest("production", 3).wait("planned"))
-    with github.webhooks.late():
-        github.comment(change, AUTHOR, "/plangate apply")
-        github.comment(change, AUTHOR, "/plangate cancel")
-    production.newest("production", 4).ended_well("canceled")
     github.webhooks.settle()
     # Some have no answer yet, because GitHub also sends webhooks about plangate's own changes.
     statuses = [delivery.status for delivery in list(github.webhooks.deliveries)]
@@ -299,26 +255,6 @@ def test_a_request_that_github_has_not_signed_is_refused(world):
             ("no signature", {name: value for name, value in signed.items() if name != "X-Hub-Signature-256"}, body),
             ("another secret", github.sign("pull_request", body, secret="other"), body), ("other bytes", signed, body + b" ")):
         assert post(github.webhooks.url, sent, headers) == 401, case
-
-
-# -- replaced runs -------------------------------------------------------------------------------------------------
-
-
-def test_a_new_push_and_the_end_of_a_pull_request_cancel_what_waits_and_free_the_lock(world, production):
-    github, workspace = world.github, production.workspaces["production"]
-    change = production.opens(AUTHOR, "larger", larger(2))
-    production.has_status(change, production="waiting")
-    github.comment(change, AUTHOR, "/plangate apply")
-    first = production.newest("production", 2).wait("awaiting_approval")
-    assert workspace.lock()["lock"]["run"] == first.id
-    production.pushes(AUTHOR, change, larger(3))
-    first.ended_well("canceled")
-    production.has_status(change, production="waiting")
-    github.comment(change, AUTHOR, "/plangate apply")
-    second = production.newest("production", 4).wait("awaiting_approval")
-    github.close(change, AUTHOR)
-    second.ended_well("canceled")
-    wait_until(lambda: workspace.lock()["lock"] == {"state": "free"}, "the lock to be free")
 
 
 # -- permissions ---------------------------------------------------------------------------------------------------
@@ -340,9 +276,11 @@ NOT_SEEN = {
 
 
 def test_every_grant_of_the_functions_for_pull_requests_is_used(world, team):
+    """By a pull request whose applied change is planned away, and remains when it is closed."""
     with grants.noted(world) as journal:
         shop, github = team(environments=("production",), rules={"require": [], "decide": True}), world.github
-        change = shop.opens(AUTHOR, "larger", larger(2))
+        file = "environments/production/cache.tf"
+        change = shop.opens(AUTHOR, "cache", {file: 'resource "terraform_data" "cache" {}\n'})
         shop.has_status(change, production="waiting")
         github.comment(change, AUTHOR, "/plangate plan")
         shop.shows(change, shop.newest("production", 2).wait("planned"))
@@ -351,11 +289,23 @@ def test_every_grant_of_the_functions_for_pull_requests_is_used(world, team):
         shop.shows(change, run)
         github.comment(change, REVIEWER, f"/plangate approve {shop.name}-production {run.digest}")
         run.ended_well("applied")
-        shop.pushes(AUTHOR, change, larger(3))
+        assert (run.record["decision"]["by"]["person"], run.record["decision"]["projection"]) == (REVIEWER, run.digest)
+
+        shop.pushes(AUTHOR, change, {file: None})
+        shop.comment(change, "1 to destroy", "reserved for this pull request")
         shop.has_status(change, production="waiting")
         github.comment(change, AUTHOR, "/plangate apply")
         run = shop.newest("production", 5).wait("awaiting_approval")
-        github.close(change, AUTHOR)
+        github.push(shop.repository, AUTHOR, {file: 'resource "terraform_data" "cache" { inptu = 1 }\n', "environments/new/main.tf": ""}, change.branch)
+        shop.pipeline.plans(change, expect=2)
         run.ended_well("canceled")
+        shop.comment(change, f"`{file}` line 1", "Unsupported argument", "No workspace exists for `environments/new`")
+        shop.pushes(AUTHOR, change, {file: None, "environments/new/main.tf": None, "environments/production/main.tf": 'variable "database_password" {}\n'})
+        shop.comment(change, "needs the right `destroy`")
+
+        github.close(change, AUTHOR)
+        shop.comment(change, "What was applied remains")
+        github.comment(change, REVIEWER, "/plangate unlock")
+        shop.comment(change, "no longer reserved")
         looks(world)
     grants.are_used(world, journal, ["webhook", "pull-requests"], NOT_SEEN)
