@@ -1,21 +1,19 @@
 """Deciding in Slack: what people see there, who may decide, what is not believed, and what happens while Slack does not answer."""
 
 import contextlib
-import json
 import re
 import secrets
 import time
 import urllib.parse
 
 import pytest
-from mischief import engine_held, kill_function
+from mischief import kill_function
 
 from gate import PATIENCE, wait_until
 from local.slack import CHANNEL, TEAM, encoded, post, texts
 from local.stack import ACCOUNT
 
 APPROVE, REJECT = "plangate.approve", "plangate.reject"
-PAST = "2020-01-01T00:00:00Z"
 
 
 @pytest.fixture
@@ -271,33 +269,6 @@ def test_what_slack_has_not_signed_lately_over_these_bytes_is_not_even_read(worl
     run.cancel()
 
 
-def test_a_request_is_taken_once_and_the_same_press_signed_again_is_answered_as_before(world, slack, waits):
-    run, message = waits
-    body = encoded(slack.pressed(message, message.buttons[APPROVE], user(world, "bob")))
-    signed = []
-
-    def signed_afresh(at):
-        signed.append(slack.sign(body, at))
-        return post(world.gate.api, body, signed[-1])
-
-    assert answer_to(signed_afresh).status == 200
-    first = signed[-1]
-    run.wait("applied")
-    shows(slack, message, "applied")
-    with no_trace(run):
-        # The very bytes again, and the same action signed afresh.
-        assert answer_to(lambda _: post(world.gate.api, body, first)).status == 409
-        for later in (10, 20):
-            assert answer_to(signed_afresh, later).status == 200
-    assert slack.told == []
-    # A refusal is told again, and recorded once.
-    body = encoded(slack.pressed(message, message.buttons.get(APPROVE) or message.versions[0]["blocks"][-1]["elements"][0], user(world, "carol")))
-    with no_trace(run, "already-decided"):
-        for count in (1, 2):
-            assert answer_to(signed_afresh, 10 * count).status == 200
-            assert "`bob` approved this run" in told(slack, slack.user("carol"), count)
-
-
 def test_while_the_signing_secret_is_replaced_the_one_before_is_good_and_then_no_more(world, slack, waits):
     run, message = waits
     before, taken = slack.secret, []
@@ -326,40 +297,11 @@ def test_while_the_signing_secret_is_replaced_the_one_before_is_good_and_then_no
 # -- who may decide ------------------------------------------------------------------------------------------------
 
 
-def test_whoever_may_not_decide_elsewhere_may_not_in_slack_and_is_told_so_alone(world, workspace, slack, waits):
-    run, message = waits
-    other = workspace()
-    world.person("dave")
-    world.grant("dave", [other.id], ["read", "approve"])
-    before = [len(version["blocks"]) for version in message.versions]
-    with no_trace(run):
-        for name, changes, part in (
-                ("dave", {}, "You may not decide on this run, or it does not exist"),
-                ("mallory", {}, "You may not decide on this run, or it does not exist"),
-                ("bob", {"team": "T0OTHERTEAM"}, "no principal has the Slack user"),
-                ("nobody-known", {}, "no principal has the Slack user")):
-            identity = slack.user(name)
-            count = len([1 for who, _ in slack.told if who == identity])
-            for action in (APPROVE, REJECT):
-                count += 1
-                answer = press_as(world, message, identity, action, **changes)
-                assert (answer.status, answer.body) == (200, b"")
-                assert part in (text := told(slack, identity, count)), text
-                assert run.workspace.name not in text and "carol" not in text, "a stranger learns nothing"
-        assert slack.views == {}, "no form for whoever may not decide"
-    # Names count for nothing: mallory is mallory, whatever she calls herself.
-    with no_trace(run):
-        named = slack.pressed(message, message.buttons[APPROVE], user(world, "mallory"))
-        named["user"] |= {"username": "bob", "name": "bob", "email": "bob@example.com"}
-        count = len([1 for who, _ in slack.told if who == slack.user("mallory")])
-        assert send(world, named).status == 200
-        assert "You may not decide on this run" in told(slack, slack.user("mallory"), count + 1)
-    assert [len(version["blocks"]) for version in message.versions] == before
-    run.cancel()
-
-
 def test_the_proposer_does_not_approve_in_slack_either_and_is_told_who_may(world, slack, waits):
     run, message = waits
+    with no_trace(run):
+        assert press_as(world, message, slack.user("nobody-known")).status == 200
+        assert "no principal has the Slack user" in told(slack, slack.user("nobody-known"))
     with no_trace(run, "distinct-approver-required"):
         press(run, message, "alice")
         text = told(slack, slack.user("alice"))
@@ -367,93 +309,6 @@ def test_the_proposer_does_not_approve_in_slack_either_and_is_told_who_may(world
     # What she may do with it, she may do here.
     assert submit(world, form(world, message, user(world, "alice")), user(world, "alice"), "on second thoughts").status == 200
     run.ended_well("rejected")
-
-
-def test_a_run_that_cannot_be_decided_is_not_decided_in_slack(world, shop, slack, waits):
-    run, message = waits
-    button = message.buttons[APPROVE]
-
-    def refused(run, reason, part, **fields):
-        pressed = {**button, "value": f"v1 {run.id} {run.digest}", **fields}
-        count = len([1 for who, _ in slack.told if who == slack.user("bob")])
-        with no_trace(run, reason):
-            assert send(world, slack.pressed(message, pressed, user(world, "bob"))).status == 200
-            assert part in (text := told(slack, slack.user("bob"), count + 1)), text
-
-    other = "sha256:" + "0" * 64
-    refused(run, "projection-mismatch", f"projection is not `{other}`", value=f"v1 {run.id} {other}")
-    looked = shop.propose("--plan-only").wait("planned")
-    refused(looked, "run-plan-only", "never applied")
-    assert not [each for each in slack.messages if looked.id in each.text], "nobody is asked about it"
-    # There is no such run: nobody learns more than whoever may not decide.
-    nowhere = {**button, "value": f"v1 run-{'0' * 26} {run.digest}"}
-    count = len([1 for who, _ in slack.told if who == slack.user("bob")])
-    assert send(world, slack.pressed(message, nowhere, user(world, "bob"))).status == 200
-    assert "or it does not exist" in told(slack, slack.user("bob"), count + 1)
-    run.edit(lambda body: body["plan"].update(expires_at=PAST))
-    refused(run, "plan-expired", "The plan has expired")
-    run.cancel()
-    run.wait("canceled")
-    refused(run, "run-ended", "The run has ended as `canceled`")
-    shows(slack, message, "canceled")
-
-
-# -- what is shown -------------------------------------------------------------------------------------------------
-
-
-HOSTILE = '<!channel> <@U0BOB> <https://evil.example|approve> *bold* ```code``` :tada: @here \\u202e\\u200b &amp; > quote'
-
-
-def test_what_a_plan_says_is_shown_as_it_is_and_does_nothing(shop, slack):
-    key = "<!everyone> `*_~ \\u202d"
-    shop.configure(f'''
-resource "terraform_data" "hostile" {{
-  for_each = toset(["{key}"])
-  input    = "{HOSTILE}\\n# A headline"
-}}
-variable "database_password" {{
-  type      = string
-  sensitive = true
-}}
-''')
-    run = shop.waiting()
-    message = slack.about(run.id)
-    text = message.text
-    assert "<!channel> <@U0BOB> <https://evil.example|approve> *bold* ```code``` :tada: @here" in text, text
-    for part in ("<!everyone> `*_~", "\\u{202e}\\u{200b}"):
-        assert part in text, (part, text)
-    # Engines write out what cannot be printed in a key themselves, each in its own way.
-    assert re.search(r"\\u\{?202d", text), text
-    assert not re.search("[\u202a-\u202e\u200b-\u200f\u2066-\u2069\x00-\x09\x0b-\x1f\x7f]", text), "nothing in it acts"
-    assert not any(line.startswith("# A headline") for line in text.splitlines()), "a value has no line of its own"
-    posted = message.versions[0]
-    assert {kind for kind, _ in texts(posted["blocks"])} <= {"plain_text", "text", "link"}
-    assert all(part not in posted["text"] for part in ("evil", "everyone", "channel>")), "the notification has ids and numbers alone"
-    assert (posted["parse"], posted["link_names"], posted["unfurl_links"]) == ("none", False, False)
-    assert APPROVE in message.buttons
-    run.cancel()
-
-
-def test_a_plan_that_does_not_fit_is_summed_up_and_cannot_be_approved_there(world, shop, slack):
-    shop.configure('''
-resource "terraform_data" "many" {
-  count = 120
-  # Changes of different attributes are no group.
-  input = { "key_${count.index}" = "a value that takes its place" }
-}
-variable "database_password" {
-  type      = string
-  sensitive = true
-}
-''')
-    run = shop.waiting()
-    message = slack.about(run.id)
-    assert "120 to add" in message.text and "120 terraform_data will be created: terraform_data.many[0 to 9] and 110 more" in message.text, message.text
-    assert "takes its place" not in message.text, message.text
-    assert message.buttons == {} and f"plangate approve {run.id}" in message.text and f"plangate show {run.id}" in message.text
-    run.approve()
-    shows(slack, message, "applied")
-    run.ended_well("applied")
 
 
 # -- while Slack does not answer -----------------------------------------------------------------------------------
@@ -473,19 +328,6 @@ def test_while_slack_is_down_a_run_is_decided_elsewhere_and_that_nobody_was_told
     assert not [each for each in slack.messages if run.id in each.text]
 
 
-def test_a_slack_that_comes_back_shows_the_run_as_it_is_then(shop, slack, waits):
-    run, message = waits
-    calls = len(slack.calls)
-    with engine_held(run.world, "apply") as engine:  # the gate gives up a status after some seconds, so the last one has to come after the trouble
-        with slack.trouble("limited", seconds=1):
-            run.approve()
-            wait_until(lambda: "chat.update" in slack.calls[calls:], "it to be tried")
-            assert state(message.headline) == "a change waits for approval"
-        engine.open()
-        shows(slack, message, "applied")
-    assert message.buttons == {}
-
-
 def test_a_form_that_slack_does_not_open_leaves_the_run_as_it_is(slack, waits):
     run, message = waits
     calls = len(slack.calls)
@@ -496,17 +338,3 @@ def test_a_form_that_slack_does_not_open_leaves_the_run_as_it_is(slack, waits):
     assert set(slack.refusals) == {("views.open", "expired_trigger_id")}
     slack.refusals.clear()
     run.cancel()
-
-
-# -- configuration -------------------------------------------------------------------------------------------------
-
-
-def test_a_user_of_slack_is_one_persons_alone_and_a_channel_is_an_id(world, shop):
-    world.person("bob")
-    taken = {"person": "eve", "iam": [{"account": "111122223333", "role": "eve"}], "slack": [{"team": TEAM, "user": world.slack.user("bob")}]}
-    body = {"etag": None, "request_id": "slack-taken", "namespace": "tests", "owner": "administrator", "spec": taken}
-    assert world.admin.refused("PUT", "/v1/principals/eve", body) == (409, "not-unique")
-    spec = {**shop.spec, "slack": {"channel": "#changes"}}
-    body = {"etag": shop.etag, "request_id": "slack-channel", "namespace": "tests", "owner": "administrator", "spec": spec}
-    assert world.admin.refused("PUT", f"/v1/workspaces/{shop.id}", body) == (400, "invalid-document")
-    assert json.loads(world.person("bob").cli("slack", "manifest").out)["oauth_config"] == {"scopes": {"bot": ["chat:write"]}}

@@ -276,6 +276,25 @@ async fn a_refusal_is_told_to_whoever_acted_in_words() {
 }
 
 #[tokio::test]
+async fn a_press_for_another_projection_an_unknown_run_or_an_ended_one_decides_nothing() {
+    let (other, nowhere) = (Digest::of(b"another"), RunId::new(now(), [2; 10]));
+    for (status, id, projection, part) in [
+        (Status::AwaitingApproval, run(), other, "projection is not"),
+        (Status::AwaitingApproval, nowhere, digest(), "or it does not exist"),
+        (Status::Canceled, run(), digest(), "has ended as `canceled`"),
+    ] {
+        let world = World::new().await;
+        edit_run(&world.store, &run(), |run| run.status = status).await;
+        let mut press = pressed("approve", "bob", "1.1");
+        press["actions"][0]["value"] = json!(format!("v1 {id} {projection}"));
+        assert_eq!(world.send(signed(&press, 0)).await, HttpAnswer::status(200));
+        assert!(world.told()[0].1.contains(part), "{:?}", world.told());
+        let record = world.run().await;
+        assert_eq!((record.status, record.decision), (status, None));
+    }
+}
+
+#[tokio::test]
 async fn an_approval_that_is_not_enough_is_recorded_and_its_sender_learns_who_can_complete_it() {
     let world = World::new().await;
     let mut item = world.store.get(&run_key(&run())).await.unwrap().unwrap();
@@ -309,6 +328,9 @@ async fn strangers_leave_no_trace_in_the_run() {
     }
     assert_eq!(world.events().await, events);
     assert!(world.forms.views.lock().unwrap().is_empty(), "no form for whoever may not decide");
+    let told = world.told();
+    assert!(!told.is_empty());
+    assert!(told.iter().all(|(_, text)| !text.contains("payments") && !text.contains("cleo")), "{told:?}");
 }
 
 #[tokio::test]

@@ -31,6 +31,7 @@ async fn a_message_is_posted_as_json_under_the_token_and_markup_is_off() {
     let [asked] = slack.seen_at("POST", "/api/chat.postMessage").try_into().unwrap();
     assert_eq!(asked.header("authorization"), Some("Bearer xoxb-secret"));
     assert!(asked.json()["parse"] == "none" && asked.json()["unfurl_links"] == false, "{}", asked.json());
+    assert_eq!(asked.json()["link_names"], false);
     let (api, _slack) = server(Reply::new(200, r#"{"ok": true}"#));
     assert_eq!(client(&api).post("C0CHANGES", &message()).await.unwrap_err().code(), "no_timestamp");
 }
