@@ -4,7 +4,7 @@ import dataclasses
 import json
 
 import pytest
-from mischief import elsewhere, engine_held, exit_code, nothing_applied, order_key, replace, said, start_by_hand, swept, task_held
+from mischief import elsewhere, engine_held, exit_code, nothing_applied, order_key, replace, said, start_by_hand, task_held
 
 from gate import wait_until
 from deploy.image import pem
@@ -196,40 +196,3 @@ def test_a_plan_only_run_whose_record_was_made_applicable_is_not_applied(world, 
         post.open()
         run.ended_well("failed", "receipt-invalid")
     assert "approval-requested" not in run.happened() and shop.state() is None
-
-
-def test_an_approved_run_whose_record_was_made_plan_only_is_not_applied_and_gives_its_lock_back(workspace):
-    shop = workspace()
-    run = shop.waiting()
-    second = shop.propose().wait("queued")
-    token = run.lose_token()
-    run.approve()
-    run.edit(lambda record: record.update(kind="plan-only"))
-    run.wake(token)
-    assert (run.end(), run.failure) == ("failed", "kind-mismatch")
-    assert run.one_terminal_status() == "failed" and shop.state() is None
-    second.wait("awaiting_approval").reject()
-    second.ended_well("rejected")
-
-
-def test_a_record_that_was_made_approved_without_a_decision_is_not_applied(workspace):
-    shop = workspace()
-    run = shop.waiting()
-    token = run.lose_token()
-    run.edit(lambda record: record.update(status="approved"))
-    run.wake(token)
-    swept(run).ended_well("failed", "gate-error")
-    nothing_applied(run)
-    assert shop.state() is None
-
-
-def test_a_run_that_lost_its_lock_is_not_applied(world, workspace):
-    shop = workspace()
-    run = shop.waiting()
-    token = run.lose_token()
-    run.approve()
-    world.edit(f"WS#{shop.id}", "LOCK", lambda lock: lock.update(fence=lock["fence"] + 1))
-    run.wake(token)
-    assert (run.end(), run.failure) == ("failed", "lock-lost")
-    nothing_applied(run)
-    assert shop.state() is None

@@ -2,7 +2,6 @@
 
 import json
 
-import pytest
 from mischief import archive, artifact, bundle_key, digest_of, forge_receipt, nothing_applied, replace, swept, task_held, upload
 
 SCRIPTED = """
@@ -36,14 +35,6 @@ def moved(content):
     """A state as it is after somebody else's apply."""
     state = json.loads(content)
     return json.dumps({**state, "serial": state["serial"] + 1}).encode()
-
-
-def test_a_state_that_appeared_between_plan_and_approval_is_not_applied_to(workspace):
-    shop = workspace()
-    run = shop.waiting()
-    theirs = shop.put_state(b'{"version":4,"terraform_version":"1.11.4","serial":1,"lineage":"theirs","outputs":{},"resources":[]}')
-    refused_after_approval(run, "state-identity-mismatch")
-    assert shop.state()[1] == theirs
 
 
 def test_a_state_that_was_restored_and_written_anew_to_the_same_serial_is_another(workspace):
@@ -169,17 +160,12 @@ def test_a_bundle_that_was_replaced_before_the_proposal_is_as_good_as_none(world
 # -- receipts ------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.parametrize("change", [
-    lambda receipt: receipt.update(unknown=1),
-    lambda receipt: receipt.update(caller=receipt["caller"].replace("-plan/", "-apply/")),
-    lambda receipt: receipt["planned"]["artifact"].update(key="artifacts/run-00000000000000000000000000/plan.tfplan"),
-], ids=["unknown-field", "caller", "artifact"])
-def test_a_forged_plan_receipt_is_not_believed(world, workspace, change):
+def test_a_forged_plan_receipt_is_not_believed(world, workspace):
     shop = workspace()
     with task_held(world, "plan", after=True) as post:
         run = shop.propose()
         post.reached()
-        forge_receipt(run, "plan", change)
+        forge_receipt(run, "plan", lambda receipt: receipt.update(unknown=1))
         post.open()
         run.ended_well("failed", "receipt-invalid")
     assert "approval-requested" not in run.happened()

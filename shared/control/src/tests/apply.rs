@@ -15,10 +15,10 @@ use crate::actions::acknowledge::acknowledge;
 use crate::actions::cancel::cancel;
 use crate::error::Error;
 use crate::ports::objects::{claim_key, order_key, signatures_key};
-use crate::ports::store::{Store, Write};
+use crate::ports::store::{Key, Store, Write};
 use crate::ports::tasks::TaskState;
 use crate::runs::receipts::verify_receipt;
-use crate::table::keys::run_key;
+use crate::table::keys::{lock_key, run_key};
 
 async fn to_applying(world: &World) -> RunId {
     let run = world.propose(Kind::Applicable, 1).await;
@@ -367,6 +367,56 @@ async fn cancel_is_refused_once_applying() {
     assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == Reason::AlreadyApplying));
 }
 
+/// Changes an item as somebody does who can write to the table.
+async fn tamper(world: &World, key: &Key, change: impl FnOnce(&mut Value)) {
+    let mut item = world.store.get(key).await.unwrap().unwrap();
+    let mut body: Value = serde_json::from_str(&item.body).unwrap();
+    change(&mut body);
+    item.body = body.to_string();
+    world.store.transact(vec![Write::Put(item)]).await.unwrap();
+}
+
+async fn is_refused_an_order(world: &World, run: &RunId) -> bool {
+    world.authorize(run, at(7)).await.is_err()
+        && !world.objects.keys().contains(&order_key(&world.workspace, run, Phase::Apply))
+}
+
+#[tokio::test]
+async fn an_approved_run_whose_record_was_made_plan_only_is_not_applied_and_passes_its_lock_on() {
+    let world = World::new().await;
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&run).await;
+    let next = world.propose(Kind::Applicable, 2).await;
+    world.admit(&next).await.unwrap();
+    world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+    tamper(&world, &run_key(&run), |record| record["kind"] = json!("plan-only")).await;
+    assert!(is_refused_an_order(&world, &run).await);
+    world.conclude(&run, None).await.unwrap();
+    assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::KindMismatch);
+    assert_eq!(world.lock().await, LockState::Held { run: next });
+}
+
+#[tokio::test]
+async fn a_record_that_was_made_approved_without_a_decision_is_not_applied() {
+    let world = World::new().await;
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&run).await;
+    tamper(&world, &run_key(&run), |record| record["status"] = json!("approved")).await;
+    assert!(is_refused_an_order(&world, &run).await);
+}
+
+#[tokio::test]
+async fn a_run_that_lost_its_lock_is_not_applied() {
+    let world = World::new().await;
+    let run = world.propose(Kind::Applicable, 1).await;
+    world.to_approval(&run).await;
+    world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
+    let later = world.run(&run).await.fence + 1;
+    tamper(&world, &lock_key(&world.workspace), |lock| lock["fence"] = json!(later)).await;
+    assert!(is_refused_an_order(&world, &run).await);
+    assert_eq!(world.run(&run).await.failure.unwrap().reason, FailureReason::LockLost);
+}
+
 #[tokio::test]
 async fn an_approval_outlived_by_its_plan_is_not_applied() {
     let world = World::new().await;
@@ -442,6 +492,10 @@ async fn a_forged_plan_receipt_fails_the_run() {
     for (number, forge) in [
         |r: &mut plangate_records::protocol::receipt::Receipt| {
             r.caller = "arn:aws:sts::111122223333:assumed-role/other/task".into()
+        },
+        |r: &mut plangate_records::protocol::receipt::Receipt| r.caller = r.caller.replace("-plan/", "-apply/"),
+        |r: &mut plangate_records::protocol::receipt::Receipt| {
+            r.planned.as_mut().unwrap().artifact.key = "artifacts/run-00000000000000000000000000/plan.tfplan".into()
         },
         |r: &mut plangate_records::protocol::receipt::Receipt| r.fence += 1,
         |r: &mut plangate_records::protocol::receipt::Receipt| r.engine.version = "1.0.0".into(),
