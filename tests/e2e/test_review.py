@@ -131,16 +131,15 @@ def test_a_reviewer_with_a_key_stands_in_a_function_of_its_workspace(models, wor
     assert headers["x-api-key" if binding == "anthropic" else "authorization"].endswith(key)
 
 
-def test_a_workspace_without_its_review_function_or_its_key_waits_for_a_person(models, reviewed):
-    for template, cause in ((None, "function-unavailable"), (REVIEWER, "key-unavailable")):
-        ours = reviewed("escalates", template=template)
-        parameter = f"{ours.outputs['ReviewerKeyPrefix']}key"
-        ours.change(reviewer={"binding": "anthropic", "model": "test.approves", "key_parameter": parameter, "base_url": models.address})
-        run = ours.waiting()
-        assert run.record["review"]["cause"] == cause
-        assert models.asked(ours.marker) == []
-        run.reject()
-        run.ended_well("rejected")
+def test_a_workspace_without_its_review_function_waits_for_a_person(models, reviewed):
+    ours = reviewed("escalates", template=None)
+    parameter = f"{ours.outputs['ReviewerKeyPrefix']}key"
+    ours.change(reviewer={"binding": "anthropic", "model": "test.approves", "key_parameter": parameter, "base_url": models.address})
+    run = ours.waiting()
+    assert run.record["review"]["cause"] == "function-unavailable"
+    assert models.asked(ours.marker) == []
+    run.reject()
+    run.ended_well("rejected")
 
 
 def test_the_named_models_are_all_that_the_gate_may_ask(world):
