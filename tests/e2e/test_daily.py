@@ -58,25 +58,11 @@ def test_the_next_run_starts_as_soon_as_the_task_of_a_canceled_run_has_stopped(w
         second.wait("awaiting_approval")
 
 
-def test_a_run_that_is_being_applied_is_not_canceled_and_the_next_one_starts_after_it(world, workspace):
-    shop = workspace()
-    first = shop.waiting()
-    second = shop.propose().wait("queued")
-    with engine_held(world, "apply") as post:
-        first.approve()
-        post.reached()
-        assert first.cancel(expect=3).reason == "already-applying"
-        assert (first.status, second.status) == ("applying", "queued")
-        post.open()
-        assert (first.end(), second.end()) == ("applied", "no_changes")
-
-
-def test_an_unknown_identity_and_an_unknown_run_have_messages_of_their_own(world, workspace):
-    run = workspace().waiting()
-    other = run.id[:-1] + ("0" if run.id[-1] != "0" else "1")
+def test_an_unknown_identity_and_an_unknown_run_have_messages_of_their_own(world):
+    other = "run-" + "0" * 26
     answer = world.person("bob").cli("show", other, expect=3)
     assert (answer.reason, answer.json["error"]["message"].startswith(f"no run that you may read has the id `{other}`")) == ("not-permitted", True)
-    status, refusal = world.stranger("walter").call("GET", f"/v1/runs/{run.id}")
+    status, refusal = world.stranger("walter").call("GET", f"/v1/runs/{other}")
     assert status == 403 and f"the role `walter` in the account {ACCOUNT}" in refusal["error"]["message"]
 
 

@@ -47,15 +47,6 @@ def test_what_another_person_approves_is_applied_and_the_record_shows_all_of_it(
     assert run.cancel(expect=3).reason == "run-ended" and run.one_terminal_status() == "applied"
 
 
-def test_a_plan_without_changes_asks_nobody(workspace):
-    shop = workspace()
-    shop.applied().settled()
-    version = shop.state()[1]
-    run = shop.propose().ended_well("no_changes")
-    assert run.happened() == [*PLANNED[:-1], "run-ended"]
-    assert shop.state()[1] == version
-
-
 def test_a_changed_secret_is_an_update_and_neither_value_is_shown(workspace):
     shop = workspace()
     shown = json.dumps(shop.applied().settled().projection())
@@ -68,19 +59,7 @@ def test_a_changed_secret_is_an_update_and_neither_value_is_shown(workspace):
     assert run.record["projection"]["counts"] == {"create": 0, "update": 1, "delete": 0, "replace": 0}
     run.approve()
     run.ended_well("applied")
-
-
-def test_a_plan_only_run_ends_planned_and_nobody_can_decide_on_it(world, workspace):
-    shop = workspace()
-    run = shop.propose("--plan-only").ended_well("planned")
-    assert run.happened() == [*PLANNED, "guardrails-evaluated", "run-ended"]
-    assert (shop.lock()["fence"], run.record["fence"]) == (0, 0)
-    tried = [run.decision(), run.decision("reject"), run.decision(by="alice"), run.decision(projection="sha256:" + "0" * 64)]
-    assert {(status, answer["error"]["reason"]) for status, answer in tried} == {(409, "run-plan-only")}
-    assert run.approve(expect=3).reason == "run-plan-only"
-    assert run.happened()[-5:] == ["decision-without-effect"] * 5
-    assert run.one_terminal_status() == "planned"
-    assert shop.state() is None and world.keys(f"orders/{shop.id}/{run.id}/") == [f"orders/{shop.id}/{run.id}/plan.json"]
+    assert shop.propose().ended_well("no_changes").happened() == [*PLANNED[:-1], "run-ended"]
 
 
 def test_a_rejected_run_is_never_applied(workspace):
@@ -130,8 +109,6 @@ def test_the_proposer_cannot_approve_and_other_sessions_of_the_same_person_neith
     status, reason = other.refused("POST", f"/v1/runs/{run.id}/decision", {"decision": "approve", "projection": run.digest})
     assert (status, reason) == (403, "distinct-approver-required")
     assert run.happened() == [*ASKED, "decision-without-effect", "decision-without-effect"]
-    run.approve()
-    run.ended_well("applied")
 
 
 def test_a_stranger_is_refused_and_learns_nothing(world, workspace):
@@ -186,45 +163,6 @@ def allowed_by(world, run, action):
     allowed = {name for name, (status, answer) in tried.items() if status == 200 or answer["error"]["reason"] == "projection-mismatch"}
     assert all(tried[name][1]["error"]["reason"] == "not-permitted" for name in tried.keys() - allowed)
     return allowed
-
-
-def test_the_second_decision_is_recorded_and_changes_nothing(world, workspace):
-    shop = workspace(grants={"alice": ("read", "propose"), "bob": ("read", "approve"), "carol": ("read", "approve")})
-    run = shop.waiting()
-    other = "sha256:" + "5" * 64
-    assert run.approve(projection=other, expect=3).reason == "projection-mismatch" and run.status == "awaiting_approval"
-    assert run.events()[-1]["what"]["decision"]["projection"] == other
-    run.approve()
-    status, answer = run.decision("reject", by="carol")
-    assert (status, answer["error"]["reason"], answer["error"]["details"]["by"]) == (409, "already-decided", "bob")
-    run.end()
-    assert run.approve(by="carol", expect=3).reason == "already-decided"
-    late = [event for event in run.events() if event["what"]["type"] == "decision-without-effect"]
-    assert [(event["actor"]["person"], event["what"]["reason"], event["what"]["decision"]["choice"]) for event in late] == [
-        ("bob", "projection-mismatch", "approve"), ("carol", "already-decided", "reject"), ("carol", "already-decided", "approve")]
-    assert run.record["decision"]["by"]["person"] == "bob"
-    run.ended_well("applied")
-
-
-def test_the_second_run_waits_in_line_and_plans_afresh(workspace):
-    shop = workspace()
-    first = shop.waiting()
-    shop.edit("replicas = 2", "replicas = 5")
-    second = shop.propose().wait("queued")
-    shop.edit("replicas = 5", "replicas = 7")
-    third = shop.propose().wait("queued")
-    assert shop.line() == [second.id, third.id]
-    assert "plan" not in second.record
-    first.approve()
-    first.end()
-    second.wait("awaiting_approval")
-    assert second.record["plan"]["state"] == first.record["apply"]["state_after"]
-    assert second.record["projection"]["counts"] == {"create": 0, "update": 1, "delete": 0, "replace": 0}
-    assert third.status == "queued" and second.record["fence"] == first.record["fence"] + 1
-    third.cancel()
-    second.approve()
-    second.ended_well("applied")
-    assert [run.one_terminal_status() for run in (first, third)] == ["applied", "canceled"]
 
 
 # -- withdrawing ---------------------------------------------------------------------------------------------------

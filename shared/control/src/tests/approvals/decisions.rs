@@ -94,6 +94,9 @@ async fn a_decision_on_another_projection_or_a_dead_plan_is_refused() {
     world.to_approval(&run).await;
     let other = Digest::of(b"another projection");
     assert_eq!(reason(world.decide_on("bob", &run, Choice::Approve, other, at(7)).await), Reason::ProjectionMismatch);
+    let chain = world.chain(Chain::Run(run.clone())).await;
+    assert!(matches!(chain.last(), Some(EventKind::DecisionWithoutEffect { decision, reason })
+        if decision.projection == other && reason == "projection-mismatch"));
     assert_eq!(reason(world.decide("bob", &run, Choice::Approve, at(4000)).await), Reason::PlanExpired);
     assert_eq!(world.run(&run).await.status, Status::AwaitingApproval);
     assert!(matches!(world.authorize(&run, at(4000)).await, Err(Error::Ended { status: Status::Expired })));
