@@ -26,7 +26,7 @@ use crate::steps::request_approval::request_approval;
 use crate::table::keys::global_freeze_key;
 use crate::table::rows::LockRow;
 use crate::tests::reviews::review::{APPROVES, StubReviewer, automatic, reviewing};
-use crate::waiting::freeze_state::{active_freeze, views};
+use crate::waiting::freeze_state::{active_freeze, active_freeze_of, views};
 
 fn because(id: &str) -> FreezeRequest {
     FreezeRequest { request_id: format!("request-{id}").parse().unwrap(), reason: "an incident".to_owned() }
@@ -386,6 +386,33 @@ async fn who_dies_while_lifting_the_gate_s_freeze_leaves_nobody_behind() {
         }
         assert_eq!(deaths, 2, "the gate's freeze, and the one lock that there is");
     }
+}
+
+#[tokio::test]
+async fn the_sweeper_wakes_a_plan_only_run_that_a_lift_has_left_behind() {
+    let mut world = World::new().await;
+    try_freeze(&world, None, "freeze-1").await.unwrap();
+    let run = world.propose(Kind::PlanOnly, 1).await;
+    assert_eq!(world.admit(&run).await.unwrap(), Admission::Parked);
+    world.faults = Faults::at(1, true);
+    try_lift(&world, None, "lift-1").await.unwrap_err();
+    world.workflow.woken.lock().unwrap().clear();
+    assert_eq!(swept(&world, 20).await.woken, 1);
+    assert_eq!(woken(&world), [format!("admit {run}")]);
+}
+
+#[tokio::test]
+async fn neither_the_freeze_of_a_workspace_nor_its_administrator_reaches_another_one() {
+    let world = World::new().await;
+    let other = WorkspaceId::new([6; 10]);
+    world.put(DocumentKind::Workspace, other.as_str(), World::spec(other.as_str(), "orders", "sealed-2")).await;
+    let spec = serde_json::json!({ "person": "cleo", "workspaces": [world.workspace], "actions": ["administer"] });
+    world.put(DocumentKind::Grant, "cleo-2", spec).await;
+    let (context, cleo) = (world.context(at(6)), world.caller("cleo").await);
+    assert_eq!(reason(freeze(&context, &cleo, Some(&other), &because("freeze-c")).await), Reason::NotPermitted);
+    assert_eq!(reason(lift(&context, &cleo, Some(&other), &because("lift-c")).await), Reason::NotPermitted);
+    frozen(&world).await;
+    assert!(active_freeze_of(&world, &other).await.unwrap().is_none());
 }
 
 #[tokio::test]
