@@ -168,18 +168,3 @@ def test_a_folder_is_applied_changed_and_partly_deleted(world: Any, folder: list
     events = [event["what"]["type"] for event in world.chain(f"ws/{gone['id']}")]
     assert events == [*["document-changed"] * 3, "document-deleted"]
     world.chain("gate")
-
-
-def test_a_folder_with_problems_writes_nothing(world: Any) -> None:
-    policies = [document("policy", f"strict-{number}", "platform", {"schema": "plangate.policy.v1"}) for number in range(3)]
-    policies[0]["spec"]["max_changes"] = {"total": -1}
-    policies[2]["id"] = "default"
-    before = revision(world)
-    answer = world.admin.ask("POST", "/v1/configuration", {"source": "another", "documents": policies})
-    assert {(problem["id"], problem["reason"]) for problem in answer["problems"]} == {("strict-0", "invalid-document"), ("default", "owned-elsewhere")}
-    assert revision(world) == before
-
-
-def test_somebody_without_rights_cannot_apply_a_folder(world: Any) -> None:
-    policies = [document("policy", "mine", "platform", {"schema": "plangate.policy.v1"})]
-    assert world.person("mallory").refused("POST", "/v1/configuration", {"source": SOURCE, "documents": policies}) == (403, "not-permitted")

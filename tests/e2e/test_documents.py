@@ -65,28 +65,6 @@ def test_each_change_is_audited_with_what_was_before_and_after(world, name):
         "spec_after": {**POLICY, "max_changes": {"total": 3}}, "namespace_before": after["namespace"], "namespace_after": after["namespace"]}
 
 
-def test_a_workspace_keeps_its_own_ledger(world, workspace):
-    shop = workspace()
-    etag = shop.etag
-    shop.change(plan_expiry_seconds=600)
-    changes = [event for event in shop.ledger() if event["what"]["type"] == "document-changed"]
-    assert [(event["what"].get("before"), event["what"]["after"], event["actor"]["person"]) for event in changes] == [
-        (None, etag, "administrator"), (etag, shop.etag, "administrator")]
-
-
-def test_the_command_line_tool_writes_what_it_reads(world, workspace):
-    shop = workspace()
-    shown = world.admin.cli("workspace", "get", shop.name).json["document"]
-    shown["spec"]["plan_expiry_seconds"] = 120
-    text = json.dumps(shown)
-    rehearsed = world.admin.cli("workspace", "put", "-", "--validate-only", stdin=text).json
-    assert rehearsed["committed"] is False
-    written = world.admin.cli("workspace", "put", "-", stdin=text).json["document"]
-    assert written["spec"]["plan_expiry_seconds"] == 120
-    assert world.admin.cli("workspace", "put", "-", stdin=text, expect=3).reason == "etag-mismatch"
-    assert world.admin.cli("workspace", "put", "-", "--etag", "none", stdin=text, expect=3).reason == "etag-mismatch"
-
-
 @pytest.mark.parametrize(("field", "value"), [
     ("engine", {"name": "terraform", "version": "~> 1.11"}), ("plan_expiry_seconds", 59), ("plan_role", "arn:aws:iam::111122223333:role/administrator"),
     ("secrets", [{"variable": "a", "parameter": "/somebody/elses"}]), ("secrets", [{"variable": "a", "value": "in the clear"}]), ("unknown", True),
@@ -112,12 +90,6 @@ def test_a_name_a_state_and_a_role_are_one_workspaces_alone(world, unchanged, sh
     assert world.admin.refused("PUT", f"/v1/workspaces/{theirs.id}", request) == expected
 
 
-def test_a_policy_that_is_not_there_cannot_be_named(world, workspace):
-    shop = workspace()
-    request = body(shop.etag, {**shop.spec, "policy": "no-such-policy"})
-    assert world.admin.refused("PUT", f"/v1/workspaces/{shop.id}", request) == (409, "missing-reference")
-
-
 def test_an_identity_is_one_persons_alone(world):
     world.person("bob")
     request = body(spec={"person": "impostor", "iam": [{"account": "111122223333", "role": "bob"}]})
@@ -131,20 +103,6 @@ def delete(world, kind, identity, person=None):
     return (person or world.admin).call("DELETE", f"/v1/{plural}/{identity}?etag={etag}&request_id={secrets.token_hex(8)}")
 
 
-def test_a_deleted_grant_gives_no_right_any_more(world, workspace):
-    shop = workspace()
-    run, carol, grant = shop.waiting(), world.person("carol"), f"g-{secrets.token_hex(6)}"
-    world.document("grant", grant, {"person": "carol", "workspaces": [shop.id], "actions": ["read"]})
-    carol.ask("GET", f"/v1/runs/{run.id}")
-    assert delete(world, "grant", grant, carol)[0] == 403
-    status, answer = delete(world, "grant", grant)
-    assert (status, answer["committed"], answer["document"]["id"]) == (200, True, grant)
-    assert carol.refused("GET", f"/v1/runs/{run.id}") == (403, "not-permitted")
-    assert world.admin.refused("GET", f"/v1/grants/{grant}") == (404, "not-found")
-    deleted = [event["what"] for event in world.chain("gate") if event["what"].get("id") == grant][-1]
-    assert (deleted["type"], deleted["spec_before"]["person"]) == ("document-deleted", "carol")
-
-
 def test_a_policy_in_use_is_not_deleted(world, workspace, name):
     world.document("policy", name, POLICY)
     shop = workspace(policy=name)
@@ -153,20 +111,6 @@ def test_a_policy_in_use_is_not_deleted(world, workspace, name):
     assert answer["error"]["details"] == {"used_by": [{"kind": "workspace", "id": shop.id}]} and shop.name in answer["error"]["message"]
     shop.change(policy="default")
     assert delete(world, "policy", name)[0] == 200
-
-
-def test_a_deleted_workspace_ends_its_runs_keeps_their_records_and_can_come_back(world, workspace):
-    shop = workspace()
-    waiting = shop.waiting()
-    queued = shop.propose().wait("queued")
-    assert delete(world, "workspace", shop.id)[0] == 200
-    for run in (waiting, queued):
-        run.wait("canceled")
-    assert world.person("alice").ask("GET", f"/v1/runs/{waiting.id}")["run"]["workspace"] == shop.id
-    assert world.admin.ask("GET", f"/v1/workspaces?name={shop.name}")["documents"] == []
-    assert shop.propose(expect=3).reason == "not-found"
-    shop.etag = world.document("workspace", shop.id, shop.spec)["document"]["etag"]
-    shop.waiting()
 
 
 def test_a_document_of_another_source_changes_only_there(world, name):

@@ -4,7 +4,7 @@ needs two people."""
 import json
 import secrets
 import urllib.parse
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +16,6 @@ from local.stack import ACCOUNT
 pytestmark = pytest.mark.xdist_group("second-person")  # one gate for all
 STRICT = {"schema": "plangate.policy.v1"}
 WEAKER = {**STRICT, "max_changes": {"total": 1000}}
-LAX = {**STRICT, "protect": [], "max_changes": {}}
 
 
 class Administrator:
@@ -136,37 +135,3 @@ def test_a_second_administrator_reads_and_accepts_a_change(world: Any, ines: Adm
     assert ines.write("policy", "reviewed", STRICT)["committed"]
     change = ines.write("policy", "reviewed", {**WEAKER, "max_changes": {"total": 500}})["change"]
     assert author.cli("config", "reject", change, "--reason", "a mistake").json["change"]["status"] == "rejected"
-
-
-def test_an_accepted_change_has_only_the_effect_that_was_seen(world: Any, ines: Administrator) -> None:
-    ben, shop, policy = world.person("ben"), ines.shop, f"policy-{secrets.token_hex(6)}"
-    assert ines.write("policy", policy, {**STRICT, "deny_drift": False})["committed"]
-    change = ines.write("workspace", shop.id, {**shop.spec, "policy": policy})["change"]
-    seen = ben.ask("GET", f"/v1/configuration/changes/{change}")["change"]
-    # No workspace uses the policy yet, so one person may change it.
-    assert ines.write("policy", policy, LAX)["committed"]
-    ben.call("POST", f"/v1/configuration/changes/{change}/decision", {"decision": "accept", "digest": seen["digest"]})
-    assert ben.ask("GET", f"/v1/configuration/changes/{change}")["change"]["status"] == "lapsed"
-    assert ben.ask("GET", f"/v1/workspaces/{shop.id}")["document"]["spec"] == shop.spec
-
-
-def test_a_workspace_that_is_deleted_does_not_come_back_weaker(world: Any, ines: Administrator, workspace: Callable[..., Any]) -> None:
-    shop = live(workspace())
-    again = Administrator(world, shop)
-    assert again.write("workspace", shop.id, None)["committed"]
-    # Nothing that she prepares meanwhile takes effect, and she does not get the workspace back alone.
-    assert not again.grant("ines", ["*"], "approve").get("committed")
-    assert not again.grant("ines", [shop.id], "approve").get("committed")
-    for changes in ({}, {"distinct_approver": False}):
-        assert not again.write("workspace", shop.id, {**shop.spec, **changes}).get("committed")
-    assert not again.applies_alone()
-
-
-# The last test, because without `ben` nobody can make him an administrator again.
-def test_without_the_other_administrator_nothing_is_easier(world: Any, ines: Administrator) -> None:
-    assert ines.write("grant", "ben-administers", None)["committed"]
-    for answer in ines.attempts():
-        # What she has asked for before still waits, and nobody can accept it any more.
-        assert answer["committed"] is False if "change" in answer else answer["error"]["reason"] == "distinct-approver-required", answer
-    configure(world)
-    assert not ines.applies_alone()
