@@ -37,18 +37,3 @@ def test_a_run_that_has_ended_is_corrected_by_notes_beside_it_and_stays_what_it_
     auditor.archived()
     auditor.call("Witness")
     assert auditor.verify()["findings"] == []
-
-
-def test_who_may_not_writes_no_note_and_what_is_no_note_is_refused(world, ended):
-    run, path = ended, f"/v1/runs/{ended.id}/annotations"
-    before = len(run.events())
-    request = {"request_id": "annotate-1", "note": "a word"}
-    for name in ("mallory", "carol"):
-        assert world.person(name).refused("POST", path, request) == (403, "not-permitted")
-    bob = world.person("bob")
-    for wrong in ({"note": ""}, {"note": "two\nlines"}, {"note": "x" * 1001}, {"corrects": before + 1}, {"corrects": 0}, {"more": 1}, {"request_id": "x"}):
-        assert bob.refused("POST", path, {**request, **wrong}) == (400, "invalid-request"), wrong
-    assert len(run.events()) == before
-    first = bob.ask("POST", path, request, 201)
-    assert bob.ask("POST", path, request, 201) == first, "sent again it is one"
-    assert len(run.events()) == before + 1

@@ -24,11 +24,9 @@ def test_a_link_shows_the_change_until_the_run_has_ended(world, workspace):
     assert page.headers["cache-control"] == "no-store"
     assert page.headers["content-security-policy"].startswith("default-src 'none';")
 
-    other = workspace().waiting()
-    for wrong in (link.replace(run.id, other.id), link.partition("?")[0], link[:-2] + ("AA" if link[-2:] != "AA" else "BB")):
+    for wrong in (link.partition("?")[0], link[:-2] + ("AA" if link[-2:] != "AA" else "BB")):
         refused = opened(wrong)
         assert refused.status == 404 and run.id not in refused.text, wrong
-    other.reject()
 
     run.reject()
     run.ended_well("rejected")

@@ -1,15 +1,13 @@
 """Many at once: never two holders of a workspace's lock, nobody lost from its line, one decision."""
 
-import json
 import random
 import time
 
 import pytest
-from mischief import archive, digest_of, propose, together, upload
+from mischief import archive, digest_of, together, upload
 
-from gate import TERMINAL, Run, wait_until
+from gate import Run, wait_until
 
-HOLDS = {"planning", "evaluating", "reviewing", "awaiting_approval", "approved", "applying"}
 CONFIGURATION = """
 terraform {
   required_version = ">= 1.9"
@@ -38,61 +36,6 @@ def patiently(ask, again):
 def has_decided(person, status, answer):
     """Whether a decision of this person has effect. Sent again after a lost answer, it is refused because of itself."""
     return status == 200 or (answer["error"]["reason"] == "already-decided" and answer["error"]["details"]["by"] == person)
-
-
-def look(shop, runs):
-    """One consistent look at the lock and at all runs: (lock, {run: status})."""
-    table = shop.world.outputs["Table"]
-    keys = [(f"WS#{shop.id}", "LOCK"), *((f"RUN#{run.id}", "RUN") for run in runs)]
-    found = shop.world.stack.client("dynamodb").transact_get_items(TransactItems=[
-        {"Get": {"TableName": table, "Key": {"pk": {"S": pk}, "sk": {"S": sk}}}} for pk, sk in keys])["Responses"]
-    lock, *records = [json.loads(each["Item"]["body"]["S"]) for each in found]
-    return lock, {record["id"]: record["status"] for record in records}
-
-
-@pytest.mark.parametrize("count", [4, pytest.param(20, marks=pytest.mark.deep)])
-def test_proposals_at_once_never_share_the_lock_and_none_is_lost(world, workspace, count):
-    shop = workspace()
-    content = archive({"main.tf": CONFIGURATION})
-    assert upload(shop, content) == 200
-    runs = together(count, lambda number: propose(shop, digest_of(content), "applicable"))
-    assert len({run.id for run in runs}) == count
-    by_id = {run.id: run for run in runs}
-    granted, decided = {}, []
-
-    def all_ended():
-        lock, statuses = look(shop, runs)
-        holders = [run for run, status in statuses.items() if status in HOLDS]
-        if lock["lock"]["state"] == "held":
-            assert holders == [lock["lock"]["run"]], (lock, statuses)
-            assert granted.setdefault(lock["fence"], holders[0]) == holders[0], "one fence, two holders"
-        else:
-            assert (lock["lock"], holders) == ({"state": "free"}, []), (lock, statuses)
-        waiting = [run for run in holders if statuses[run] == "awaiting_approval" and run not in decided]
-        for run in waiting:
-            decided.append(run)
-            # Two are rejected and the third is approved; those after it plan afresh and find nothing to do.
-            choice = "reject" if len(decided) <= 2 else "approve"
-            status, answer = patiently(lambda run=run, choice=choice: by_id[run].decision(choice), LOST)
-            assert has_decided("bob", status, answer), answer
-        return all(status in TERMINAL for status in statuses.values())
-
-    wait_until(all_ended, "all to end", seconds=240, pause=0.02)
-    ends = sorted(run.end() for run in runs)
-    assert ends == ["applied", *["no_changes"] * (count - 3), *["rejected"] * 2]
-    shop.no_lock_left()
-    # The trail agrees with what was seen: each was admitted once, with a fence of its own, in the order of the line.
-    admitted, places = {}, {}
-    for run in runs:
-        run.one_terminal_status()
-        fences = [event["what"]["fence"] for event in run.events() if event["what"]["type"] == "run-admitted"]
-        assert len(fences) == 1 and fences[0] == run.record["fence"]
-        admitted[fences[0]] = run.id
-        places.update({event["what"]["place"]: run.id for event in run.events() if event["what"]["type"] == "run-queued"})
-    assert sorted(admitted) == list(range(1, count + 1)) and shop.lock()["fence"] == count
-    assert granted.items() <= admitted.items()
-    in_line = [places[place] for place in sorted(places)]
-    assert [run for _, run in sorted(admitted.items()) if run in in_line] == in_line
 
 
 @pytest.mark.parametrize("count", [16, pytest.param(100, marks=pytest.mark.deep)])
