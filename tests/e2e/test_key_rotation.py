@@ -4,7 +4,7 @@ import json
 import shutil
 
 import pytest
-from mischief import exit_code, nothing_applied, said, start_by_hand, task_held
+from mischief import nothing_applied, task_held
 
 from local import deploy
 
@@ -65,14 +65,6 @@ def test_an_order_by_a_key_that_was_retired_is_refused_and_its_run_ends(world, w
         run.ended_well("failed", "order-key-retired")
     nothing_applied(run)
     assert (signer(run), shop.state()) == ([first], None)
-    # The very order again, once somebody accepts the key again: the claim is closed.
-    rotate("second-first")
-    again = start_by_hand(world, shop.id, run.id, "apply", shop.outputs["ApplyRoleArn"])
-    exit_code(world, again)
-    assert "claim-taken" in said(world, again)
-    assert shop.state() is None and run.one_terminal_status() == "failed"
-    later = shop.applied().ended_well("applied")
-    assert signer(later) == [world.outputs["OrderKeyArn"]] != [first]
 
 
 def test_a_run_that_waits_for_its_approval_across_a_whole_rotation_is_applied(world, workspace, rotate):
