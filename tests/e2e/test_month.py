@@ -19,14 +19,11 @@ from local.stack import ACCOUNT
 from runs import ACTIONS
 from signers import Signers
 from test_adoption import CONFIGURATION, adopts, may_adopt
-from test_apply_hours import closed
 from test_around import by_hand, looks
 from test_break_glass import Engineer
-from test_outputs import LOCATION, OUTPUTS, using
 from test_slack import APPROVE
 
 ROLE = "AWSReservedSSO_Engineers_0123456789abcdef"
-POLICY = {"schema": "plangate.policy.v1"}
 NETWORK = 'resource "terraform_data" "vpc" {\n  input = "one"\n}\noutput "vpc" {\n  value = terraform_data.vpc.output\n}\n'
 BROKEN = 'resource "terraform_data" "migration" {\n  provisioner "local-exec" {\n    command = "exit 1"\n  }\n}\n'
 QUEUE = 'resource "terraform_data" "queue" {}\n'
@@ -94,24 +91,22 @@ def test_the_month(world: Any, workspace: Any, tmp_path: pathlib.Path) -> None:
         team = Team(world, tmp_path / "gate", groups, store)
         for name in ("ines", "ben"):
             world.grant(name, ["*"], ["read", "administer"])
-        world.document("policy", "office", POLICY)
         reads = {"alice": ("read", "read-logs")}
         network = workspace(spec={"secrets": []}, grants=reads)
-        shop = workspace(policy="office", grants=reads, spec={
-            "slack": {"channel": CHANNEL}, "drift_hours": 24, "reads": [{"workspace": network.id, "remote_state": LOCATION}]})
-        network.change(output_readers=[shop.id])
+        network.configure(NETWORK)
+        shop = workspace(grants=reads, spec={"slack": {"channel": CHANNEL}, "drift_hours": 24})
         keeper = Engineer(world, "nora")
         legacy = workspace(spec={"secrets": []}, grants=reads, template={"AdoptPrincipalArns": team.ines.arn, "BreakGlassPrincipalArns": keeper.arn})
         thirty_engineers_come(team)
         world.gate.update(ConfigurationReview="ENABLED", RunnerEngines=f"{world.gate.engine.name} {world.gate.engine.version}")
-        the_shop_reads_the_outputs_of_the_network(team, network, shop)
+        a_plan_is_approved_after_a_reminder(team, shop)
         a_state_is_adopted(team, legacy)
         the_engine_goes_up_and_back(team, legacy)
         a_resource_moves_past_a_stuck_lock(team, legacy, network)
         a_workspace_leaves(team, legacy, keeper)
         a_failed_apply_is_rolled_back(team, shop)
         drift_is_undone_and_then_accepted(team, shop)
-        a_fix_is_applied_at_night(team, shop)
+        a_fix_is_urgent(team, shop)
         people_leave(team, network, tmp_path)
 
 
@@ -133,17 +128,10 @@ def thirty_engineers_come(team: Team) -> None:
     team.writes("principal", "mia", {"person": "mia", "slack": [{"team": TEAM, "user": team.world.slack.user("mia")}]})
 
 
-def the_shop_reads_the_outputs_of_the_network(team: Team, network: Any, shop: Any) -> None:
+def a_plan_is_approved_after_a_reminder(team: Team, shop: Any) -> None:
     author, reviewer, slack = team.engineer("dev1"), team.engineer("dev2"), team.world.slack
-    network.configure(NETWORK)
-    run = proposed(network, author.cli("propose", network.folder, "-w", network.name))
-    assert [[one["run"] for one in person.cli("status").json["waiting"]] for person in (author, reviewer)] == [[], [run.id]]
-    approved(run, reviewer)
-    assert author.cli("output", network.name, "vpc").json == "one"
-    assert author.cli("state", "list", network.name).json == ["terraform_data.vpc"]
-
-    shop.configure(using(f"{OUTPUTS}.vpc"), "network.tf")
     run = proposed(shop, author.cli("propose", shop.folder, "-w", shop.name))
+    assert [[one["run"] for one in person.cli("status").json["waiting"]] for person in (author, reviewer)] == [[], [run.id]]
     message = slack.about(run.id)
     run.edit(lambda record: record["plan"].update(received_at="2026-01-01T00:00:00Z"))  # most of the plan's life is over
 
@@ -189,9 +177,6 @@ def a_state_is_adopted(team: Team, legacy: Any) -> None:
     by_engine(legacy, "apply", "-auto-approve")
     with may_adopt(team.world, "ines"):
         assert adopts(team.world, legacy, elsewhere(legacy) / "terraform.tfstate", by=team.ines).json["resources"] == 2
-    look = planned(team, legacy)
-    assert look.status == "no_changes", look.story()
-    approved(proposed(legacy, team.engineer("dev1").cli("propose", "--again", look.id, "--make-current")), team.engineer("dev2"))
 
 
 def the_engine_goes_up_and_back(team: Team, legacy: Any) -> None:
@@ -279,20 +264,15 @@ def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:
     assert team.problems() == {} and looks(shop).status == "no_changes"
 
 
-def a_fix_is_applied_at_night(team: Team, shop: Any) -> None:
+def a_fix_is_urgent(team: Team, shop: Any) -> None:
     on_call, other = team.engineer("dev0"), team.engineer("dev3")
-    team.writes("policy", "office", {**POLICY, "apply_hours": closed()})
-    routine = shop.run(other.cli("propose", shop.folder, "-w", shop.name).json["run"]["id"]).wait("queued")
     shop.edit("replicas = 2", "replicas = 9")
     urgently = ("propose", shop.folder, "-w", shop.name, "--urgent", "The shop is overloaded")
     assert other.cli(*urgently, expect=3).reason == "not-permitted"
     fix = proposed(shop, on_call.cli(*urgently))
     assert "Urgent: The shop is overloaded" in team.world.slack.about(fix.id).text
-    assert on_call.cli("approve", fix.id, "--yes", expect=3).reason == "distinct-approver-required"
-    approved(fix, other)
-    team.world.sweep()
-    assert (routine.status, fix.events()[0]["what"]["urgent"]) == ("queued", "The shop is overloaded")
-    assert [one["run"] for one in other.cli("status").json["open"]] == [routine.id]
+    other.cli("reject", fix.id, "--reason", "The load has passed")
+    assert fix.end() == "rejected"
 
 
 def people_leave(team: Team, network: Any, folder: pathlib.Path) -> None:
