@@ -239,6 +239,24 @@ async fn a_run_is_shown_once_it_waits_and_followed_to_its_end() {
 }
 
 #[tokio::test]
+async fn nobody_is_asked_about_a_run_that_ends_as_planned() {
+    let world = World::new(Some("C0CHANGES")).await;
+    world.becomes(Status::Planned).await;
+    world.changed(1).await.unwrap();
+    assert!(world.wall.calls().is_empty());
+}
+
+#[tokio::test]
+async fn the_message_of_a_canceled_run_says_so() {
+    let world = World::new(Some("C0CHANGES")).await;
+    for (now, status) in [(1, Status::AwaitingApproval), (2, Status::Canceled)] {
+        world.becomes(status).await;
+        world.changed(now).await.unwrap();
+    }
+    assert_eq!(world.wall.calls().last().unwrap(), "update C0CHANGES/1.2: payments: canceled");
+}
+
+#[tokio::test]
 async fn no_channel_sends_no_message() {
     let world = World::new(None).await;
     world.becomes(Status::AwaitingApproval).await;

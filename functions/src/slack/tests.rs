@@ -10,6 +10,7 @@ use async_trait::async_trait;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
+use plangate_base::types::Kind;
 use plangate_control::ports::change_worker::ChangeWorker;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
@@ -291,6 +292,20 @@ async fn a_press_for_another_projection_an_unknown_run_or_an_ended_one_decides_n
         assert!(world.told()[0].1.contains(part), "{:?}", world.told());
         let record = world.run().await;
         assert_eq!((record.status, record.decision), (status, None));
+    }
+}
+
+#[tokio::test]
+async fn a_press_for_a_plan_only_run_or_an_expired_plan_decides_nothing() {
+    let expired = plan_to_sign("2020-01-01T00:00:00Z".parse().unwrap());
+    for (kind, plan, part) in
+        [(Kind::PlanOnly, None, "never applied"), (Kind::Applicable, Some(expired), "The plan has expired")]
+    {
+        let world = World::new().await;
+        edit_run(&world.store, &run(), |run| (run.kind, run.plan) = (kind, plan)).await;
+        assert_eq!(world.press("approve", "bob", "1.1").await, HttpAnswer::status(200));
+        assert!(world.told()[0].1.contains(part), "{:?}", world.told());
+        assert_eq!(world.run().await.decision, None);
     }
 }
 

@@ -7,7 +7,7 @@ use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
 use super::fake_forge::commit;
-use super::world::{ANA, BOB, EVE, STRANGER, World};
+use super::world::{ANA, BOB, CLEO, DAN, EVE, STRANGER, World};
 
 /// A pull request with plans for both of its workspaces.
 async fn planned(rules: serde_json::Value) -> World {
@@ -131,6 +131,41 @@ async fn people_decide_in_comments_only_where_the_workspace_and_the_installation
     let decision = run.decision.unwrap();
     assert_eq!((run.status, decision.by.name()), (Status::Rejected, "bob"));
     assert_eq!(decision.reason.as_deref(), Some("too late for a Friday"));
+}
+
+#[tokio::test]
+async fn author_and_merger_who_approve_in_a_comment_are_told_that_it_takes_another_approver() {
+    let world = planned(json!({ "require": [], "decide": true })).await;
+    world.reconcile().await.unwrap();
+    {
+        let mut page = world.forge.page();
+        (page.facts.is_open, page.facts.merged_as) = (false, Some(commit('f')));
+        page.facts.merged_by = Some(Account { id: BOB, login: "bob".to_owned() });
+    }
+    world.wait(60);
+    world.reconcile().await.unwrap();
+    world.wait(60);
+    world.reports(&commit('f'), 2, 2).await;
+    world.all_become(Kind::PlanOnly, Status::Planned).await;
+    world.forge.says(CLEO, "/plangate apply production", world.now());
+    world.reconcile().await.unwrap();
+    world.all_become(Kind::Applicable, Status::AwaitingApproval).await;
+    let digest = world.applies()[0].projection.as_ref().unwrap().object.digest;
+    let approval = format!("/plangate approve production {digest}");
+    for (account, person) in [(ANA, "ana"), (BOB, "bob")] {
+        world.forge.says(account, &approval, world.now());
+        world.reconcile().await.unwrap();
+        let (done, text) = world.answer().await;
+        assert!(!done && text.contains(&format!("`{person}` wrote, merged")), "{text}");
+        assert!(text.contains("another approver"), "{text}");
+        assert_eq!(world.applies()[0].status, Status::AwaitingApproval);
+    }
+    let shown = format!("{:?}", world.forge.page().own_comments);
+    assert!(shown.contains("another approver"), "{shown}");
+    world.forge.says(DAN, &approval, world.now());
+    world.reconcile().await.unwrap();
+    let decision = world.applies().pop().unwrap().decision.unwrap();
+    assert_eq!((decision.by.name(), decision.projection), ("dan", digest));
 }
 
 #[tokio::test]

@@ -403,6 +403,10 @@ async fn a_record_that_was_made_approved_without_a_decision_is_not_applied() {
     world.to_approval(&run).await;
     tamper(&world, &run_key(&run), |record| record["status"] = json!("approved")).await;
     assert!(is_refused_an_order(&world, &run).await);
+    let error = world.authorize(&run, at(7)).await.unwrap_err();
+    assert_eq!(error.name(), "RecordInvalid");
+    world.conclude(&run, Some(error.name())).await.unwrap();
+    assert_eq!(outcome(&world, &run).await, (Status::Failed, Some("gate-error")));
 }
 
 #[tokio::test]

@@ -3,9 +3,11 @@
 use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_control::pull_requests::reports::applied_before;
+use plangate_control::table::rows::LockRow;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use serde_json::{Value, json};
 
 use super::gate::{Team, told};
@@ -147,6 +149,29 @@ async fn the_forge_is_asked_again_after_the_approval_even_without_a_webhook() {
         team.says(1, ANA, "apply").await;
         assert_eq!(Vec::from_iter(team.world.applies().iter().map(|run| run.status)), [Status::Canceled], "{why}");
     }
+}
+
+#[tokio::test]
+async fn closing_a_pull_request_cancels_the_apply_that_awaits_approval_and_frees_the_lock() {
+    let mut team = two(before_merge()).await;
+    team.says(1, ANA, "apply").await;
+    let run = team.waiting().await.unwrap().id;
+    let held = LockRow::load(&team.world.store, &workspace(1)).await.unwrap();
+    assert_eq!(held.lock.lock, LockState::Held { run: run.clone() });
+    team.host.get().pull(1).facts.is_open = false;
+    team.webhook(1).await;
+    let freed = LockRow::load(&team.world.store, &workspace(1)).await.unwrap();
+    assert_eq!((team.run(&run).await.status, freed.lock.lock), (Status::Canceled, LockState::Free));
+}
+
+#[tokio::test]
+async fn a_missing_review_of_a_code_owner_is_shown_before_the_merge() {
+    let mut team = Team::new(json!({})).await;
+    team.opens(ANA).await;
+    team.host.get().pull(1).review_required = true;
+    team.reviews(1, BOB).await;
+    shows(&team, 1, "Before you merge");
+    shows(&team, 1, "code owner");
 }
 
 #[tokio::test]
