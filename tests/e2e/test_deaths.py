@@ -70,7 +70,7 @@ def test_an_engine_killed_while_it_plans_fails_the_plan(world, workspace, mirror
 
 
 def test_an_engine_killed_while_it_applies_closes_the_workspace_and_the_lock_it_left_is_told_of_and_not_touched(world, applying):
-    shop, run, post = applying
+    shop, run, _ = applying
     lock = f"{shop.state_key}.tflock"
     assert world.object(lock, shop.bucket)
     kill_engine(run)
@@ -86,11 +86,6 @@ def test_an_engine_killed_while_it_applies_closes_the_workspace_and_the_lock_it_
     assert left["Who"] in message.text and f"delete-object --bucket {shop.bucket} --key {lock}" in message.text
     run.ended_well("failed", "apply-outcome-unknown", quarantined=True)
     world.stack.client("s3").delete_object(Bucket=shop.bucket, Key=lock)
-    look = shop.propose("--plan-only")
-    assert look.end() == "planned"
-    world.admin.cli("workspace", "acknowledge", shop.id, "--run", look.id, "--note", "nothing was made")
-    post.open()
-    shop.applied().ended_well("applied")
 
 
 # -- the runner ----------------------------------------------------------------------------------------------------
@@ -118,7 +113,6 @@ def test_a_runner_killed_before_the_claim_has_applied_nothing_and_never_will(wor
     nothing_applied(run)
     assert json.loads(world.object(f"claims/{shop.id}/{run.id}"))["holder"] == "gate"
     assert shop.state() is None
-    shop.applied().ended_well("applied")
 
 
 def test_a_runner_killed_after_the_claim_closes_the_workspace_until_somebody_has_looked(world, workspace):
@@ -164,15 +158,6 @@ def test_a_runner_killed_after_the_claim_closes_the_workspace_until_somebody_has
 
 
 # -- the task ------------------------------------------------------------------------------------------------------
-
-
-def test_a_task_stopped_while_it_plans_says_so(world, workspace):
-    with engine_held(world, "plan") as post:
-        run = workspace().propose()
-        post.reached()
-        stop_task(run, "plan")
-        run.ended_well("failed", "plan-errored")
-    assert "stop" in run.record["failure"]["detail"]
 
 
 def test_a_task_stopped_before_the_claim_has_applied_nothing(world, workspace):

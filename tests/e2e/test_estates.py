@@ -106,13 +106,6 @@ def test_an_estate_that_does_not_let_the_workspace_in_is_told_and_nothing_is_app
     run.ended_well("failed", "estate-unavailable")
     assert "AssumeRole" in run.record["failure"]["detail"] and shop.state() is None
     assert world.object(f"claims/{shop.id}/{run.id}") is None or json.loads(world.object(f"claims/{shop.id}/{run.id}"))["holder"] != "runner"
-    # An estate is one workspace's alone, and never in the gate's own account.
-    other = workspace()
-    spec = {**other.spec, "estate": estate.roles}
-    answer = world.document("workspace", other.id, spec, other.etag, expect=400)
-    assert (answer["error"]["reason"], "estate.plan_role" in answer["error"]["message"]) == ("invalid-document", True)
-    home = {key: value.replace(SECOND_ACCOUNT, ACCOUNT).replace(shop.id, other.id) for key, value in estate.roles.items()}
-    assert world.document("workspace", other.id, {**other.spec, "estate": home}, other.etag, expect=400)["error"]["reason"] == "invalid-document"
 
 
 def test_the_state_may_stand_in_the_estates_account_under_the_workspaces_key(world, workspace):

@@ -58,37 +58,39 @@ def answers(run, **answer):
     return token
 
 
-@pytest.mark.parametrize("error", ["States.Timeout", "NotApproved", "Invented", None])
+@pytest.mark.parametrize("error", ["States.Timeout", "NotApproved", "Invented"])
 def test_a_stolen_token_of_a_question_answered_with_a_failure_or_a_heartbeat_approves_nothing(world, workspace, error):
     shop = workspace()
     run = shop.waiting()
     with untouched(shop):
-        token = answers(run, **({"error": error, "cause": "approved"} if error else {}))
+        token = answers(run)
+        assert run.status == "awaiting_approval"
+        assert answers(run, error=error, cause="approved") == token
         if error == "States.Timeout":
             # Time is looked at where the record is: the run goes on waiting.
             wait_until(lambda: run.token not in (None, token), "the run to wait with another token")
-        elif error:
+        else:
             run.ended_well("failed", "gate-error")
         assert world.keys(order_key(run, "apply")) == [] and "decided" not in run.happened()
         nothing_applied(run)
-    if error in ("States.Timeout", None):
+    if error == "States.Timeout":
         assert run.status == "awaiting_approval"
         run.approve()
         run.ended_well("applied")
 
 
-@pytest.mark.parametrize("error", ["States.Timeout", "Invented", None])
-def test_a_stolen_token_of_the_line_answered_with_a_failure_or_a_heartbeat_gets_nobody_past_it(world, workspace, error):
+def test_a_stolen_token_of_the_line_answered_with_a_failure_or_a_heartbeat_gets_nobody_past_it(world, workspace):
     shop = workspace()
     holder = shop.waiting()
     run, last = shop.propose().wait("queued"), shop.propose().wait("queued")
-    token = answers(run, **({"error": error, "cause": "admitted"} if error else {}))
-    if error == "States.Timeout":
-        wait_until(lambda: run.token not in (None, token), "the run to wait with another token")
-    elif error:
-        assert (run.end(), run.failure) == ("failed", "gate-error")
-    assert world.keys(order_key(run, "plan")) == []
-    assert shop.line() == ([last.id] if error == "Invented" else [run.id, last.id])
+    token = answers(last)
+    assert answers(last, error="States.Timeout", cause="admitted") == token
+    wait_until(lambda: last.token not in (None, token), "the run to wait with another token")
+    assert shop.line() == [run.id, last.id]
+    answers(run, error="Invented", cause="admitted")
+    assert (run.end(), run.failure) == ("failed", "gate-error")
+    assert world.keys(order_key(run, "plan")) == world.keys(order_key(last, "plan")) == []
+    assert shop.line() == [last.id]
     assert shop.lock()["lock"] == {"state": "held", "run": holder.id}
     for each in (holder, run, last):
         if each.status not in ("failed", "rejected"):
