@@ -51,8 +51,9 @@ class Clone:
     def types(self, command, answers=(), by="alice", expect=0):
         """Answers each question when it appears, and returns the screen. The answer None is Ctrl-C."""
         ours, theirs = pty.openpty()
+        # A shell lets its background jobs ignore Ctrl-C, and the tests may be such a job.
         process = subprocess.Popen(["bash", "-c", command], cwd=self.folder, env=self.variables | self.identities[by], stdin=theirs, stdout=theirs,
-                                   stderr=theirs, start_new_session=True)
+                                   stderr=theirs, start_new_session=True, preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
         os.close(theirs)
         screen, seen, left = "", 0, list(answers)
         with contextlib.suppress(OSError):  # the end of the terminal
