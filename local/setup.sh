@@ -18,5 +18,6 @@ PY
 echo "making .venv (once; a minute or two)"
 rm -rf .venv
 "$python" -m venv .venv
-.venv/bin/python -m pip install --quiet --disable-pip-version-check --require-hashes --only-binary :all: -r local/requirements.txt
+# Most modules of these packages are never imported, and Python compiles the others then.
+.venv/bin/python -m pip install --quiet --no-compile --disable-pip-version-check --require-hashes --only-binary :all: -r local/requirements.txt
 echo "$stamp" >.venv/plangate-stamp

@@ -9,7 +9,7 @@ if [ "$(cat "$home/stamp" 2>/dev/null || true)" != "$stamp" ]; then
     echo "making $home (once; a minute or two)" >&2
     rm -rf "$home"
     .venv/bin/python -m venv "$home"
-    "$home/bin/python" -m pip install --quiet --disable-pip-version-check --require-hashes --only-binary :all: -r local/lint/checkov.txt
+    "$home/bin/python" -m pip install --quiet --no-compile --disable-pip-version-check --require-hashes --only-binary :all: -r local/lint/checkov.txt
     echo "$stamp" >"$home/stamp"
 fi
 found=$(mktemp)
