@@ -11,6 +11,7 @@ use crate::analysis::definitions::configuration_files;
 use crate::configuration::check::join;
 use crate::configuration::config::{parse_hcl, read_facts, without_mark};
 use crate::configuration::values::{is_found, is_json, names_in_file};
+use crate::hcl::quoting::quoted;
 use crate::{BundleError, Limits, Source, Value};
 
 /// A variable file of a repository.
@@ -152,25 +153,6 @@ fn expression(value: &Json) -> String {
         }
         Json::Null | Json::Bool(_) | Json::Number(_) => value.to_string(),
     }
-}
-
-/// A text in quotes. JSON has two short forms that the engines do not know, and these read `${` and `%{` as the beginning of a template.
-fn quoted(text: &str) -> String {
-    let mut quoted = String::from("\"");
-    let mut rest = text.chars().peekable();
-    while let Some(letter) = rest.next() {
-        match letter {
-            '"' | '\\' => quoted.extend(['\\', letter]),
-            '\n' => quoted.push_str("\\n"),
-            '\r' => quoted.push_str("\\r"),
-            '\t' => quoted.push_str("\\t"),
-            '$' | '%' if rest.peek() == Some(&'{') => quoted.extend([letter, letter]),
-            letter if letter.is_control() => quoted.push_str(&format!("\\u{:04x}", u32::from(letter))),
-            letter => quoted.push(letter),
-        }
-    }
-    quoted.push('"');
-    quoted
 }
 
 #[cfg(test)]

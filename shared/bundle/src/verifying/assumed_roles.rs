@@ -11,8 +11,9 @@ use plangate_records::config::aws_roles::AwsRole;
 use plangate_records::protocol::order::WorkOrder;
 
 use crate::configuration::json::Json;
+use crate::hcl::quoting::quoted;
 use crate::hcl::syntax::{Block, Body, Expression};
-use crate::verifying::overrides::{Module, SourceFile, enclosed, hcl_of_json, quoted};
+use crate::verifying::overrides::{Module, SourceFile, enclosed, hcl_of_json};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
 

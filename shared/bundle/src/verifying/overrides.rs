@@ -9,6 +9,7 @@ use crate::configuration::check::join;
 use crate::configuration::config::{Facts, read_facts, without_mark};
 use crate::configuration::json::Json;
 use crate::configuration::manifest::EngineManifest;
+use crate::hcl::quoting::{escaped, quoted};
 use crate::{BundleError, CheckedConfiguration, Dialect, Limits, VerifiedBundle};
 
 /// A call of a module, or the root. Several can have the same folder.
@@ -72,20 +73,6 @@ pub(super) fn enclosed(expression: Option<&String>) -> String {
     expression.map_or("null".to_owned(), |text| format!("({text}\n)"))
 }
 
-/// A text as a string of HCL.
-pub(super) fn quoted(text: &str) -> String {
-    let escaped: String = text.chars().map(escaped).collect();
-    format!("\"{}\"", escaped.replace("${", "$${").replace("%{", "%%{"))
-}
-
-fn escaped(character: char) -> String {
-    match character {
-        '"' | '\\' => format!("\\{character}"),
-        _ if character.is_control() => format!("\\u{:04x}", u32::from(character)),
-        _ => character.to_string(),
-    }
-}
-
 /// An expression of a file in JSON, in HCL.
 pub(super) fn hcl_of_json(json: &Json) -> String {
     match json {
@@ -143,7 +130,7 @@ mod tests {
     #[test]
     fn a_template_of_json_keeps_its_meaning() {
         for (template, expected) in [
-            ("a \"b\" \\ $${c}\n", r#""a \"b\" \\ $${c}\u000a""#),
+            ("a \"b\" \\ $${c}\n", r#""a \"b\" \\ $${c}\n""#),
             (r#"${f({a = "}\"${x["y"]}"})}""#, r#""${f({a = "}\"${x["y"]}"})}\"""#),
         ] {
             assert_eq!(hcl_of_template(template), expected);

@@ -12,7 +12,8 @@ use serde_json::json;
 
 use crate::configuration::json::Json;
 use crate::configuration::output_uses::{ModuleUses, OutputUses, REMOTE_STATE};
-use crate::verifying::overrides::{Module, enclosed, hcl_of_json, quoted};
+use crate::hcl::quoting::quoted;
+use crate::verifying::overrides::{Module, enclosed, hcl_of_json};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
 
