@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use plangate_bundle::{DEFAULT_WORKSPACE, Unlocated};
 use plangate_records::config::repository::{self, Assignment};
+use relative_path::RelativePath;
 
 use super::local_workspace::{LocalWorkspace, Setup};
 use super::location::LOCAL_WORKSPACES;
@@ -253,10 +254,5 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = String> {
 
 /// The path from `folder` to `file`. Both are relative to the top.
 fn relative(folder: &str, file: &Path) -> String {
-    for (steps, above) in Path::new(folder).ancestors().enumerate() {
-        if let Ok(rest) = file.strip_prefix(above) {
-            return format!("{}{}", "../".repeat(steps), rest.display());
-        }
-    }
-    file.display().to_string()
+    RelativePath::new(folder).relative(file.to_string_lossy().as_ref()).into_string()
 }

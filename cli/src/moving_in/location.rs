@@ -1,8 +1,9 @@
 //! The place of a state, in one spelling for all settings that lead to it.
 
-use std::path::{Component, Path, PathBuf};
+use std::path::Path;
 
 use plangate_records::config::reads::RemoteState;
+use relative_path::RelativePath;
 use serde_json::Value;
 
 /// The location of a state that the root module in `folder` names. That of a file is its path from the top of the repository.
@@ -39,13 +40,8 @@ pub(super) fn location(state: &RemoteState, folder: &str) -> String {
 pub(super) const LOCAL_WORKSPACES: &str = "terraform.tfstate.d";
 
 fn file(folder: &str, path: &str) -> String {
-    let mut clean = PathBuf::new();
-    for part in Path::new(folder).join(path).components() {
-        match part {
-            Component::CurDir => {}
-            Component::ParentDir if clean.file_name().is_some() => drop(clean.pop()),
-            part => clean.push(part),
-        }
+    if path.starts_with('/') {
+        return format!("/{}", RelativePath::new(path).normalize());
     }
-    clean.to_string_lossy().into_owned()
+    RelativePath::new(folder).join_normalized(path).into_string()
 }

@@ -8,6 +8,7 @@ use plangate_base::types::VariableSource;
 use plangate_plan::document::{Program, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion};
 use plangate_records::config::aws_roles::AwsRole;
+use relative_path::RelativePath;
 use serde_json::{Value, json};
 
 use crate::configuration::config::{Facts, Literal, Variable, constraints, is_tofu_file, read_facts, reads_own_path};
@@ -495,11 +496,7 @@ pub(crate) fn join(dir: &str, source: &str) -> Option<String> {
 
 /// The folder `to` as seen from `from`.
 pub(crate) fn relative(from: &str, to: &str) -> String {
-    let steps = |path: &str| path.split('/').filter(|name| !name.is_empty()).map(str::to_owned).collect::<Vec<_>>();
-    let (from, to) = (steps(from), steps(to));
-    let common = from.iter().zip(&to).take_while(|(one, other)| one == other).count();
-    let up = std::iter::repeat_n("..".to_owned(), from.len() - common);
-    let path = up.chain(to.into_iter().skip(common)).collect::<Vec<_>>().join("/");
+    let path = RelativePath::new(from).relative(to).into_string();
     if path.is_empty() { ".".to_owned() } else { path }
 }
 
@@ -515,20 +512,13 @@ pub(crate) fn is_local(source: &str) -> bool {
 
 /// A local source as the engine writes it in its manifest.
 fn normalized(source: &str) -> String {
-    let mut at: Vec<&str> = Vec::new();
-    for step in source.split('/') {
-        match step {
-            "" | "." => {}
-            ".." if at.last().is_some_and(|last| *last != "..") => {
-                at.pop();
-            }
-            name => at.push(name),
-        }
-    }
-    match (at.first(), at.join("/")) {
-        (Some(&".."), joined) if joined == ".." => "../".to_owned(),
-        (Some(&".."), joined) => joined,
-        (_, joined) => format!("./{joined}"),
+    let path = RelativePath::new(source).normalize().into_string();
+    if path == ".." {
+        "../".to_owned()
+    } else if path.starts_with("../") {
+        path
+    } else {
+        format!("./{path}")
     }
 }
 

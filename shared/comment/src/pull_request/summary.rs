@@ -9,6 +9,7 @@ use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_wire::RunView;
+use relative_path::RelativePath;
 
 use super::{Section, SectionContent, TEXT, shortened};
 use crate::markdown::{code, length, link, sentences};
@@ -131,15 +132,11 @@ fn state_of_run(run: &Run, folder: &str, can_apply: bool) -> (State, String) {
 fn from_top(detail: &str, folder: &str) -> Option<String> {
     let (before, place) = detail.split_once(": error in ")?;
     let (file, after) = place.split_once(" line ").filter(|(file, _)| !file.starts_with('/'))?;
-    let mut path = Vec::new();
-    for part in folder.split('/').chain(file.split('/')).filter(|part| !matches!(*part, "" | ".")) {
-        if part == ".." {
-            path.pop()?;
-        } else {
-            path.push(part);
-        }
+    let path = RelativePath::new(folder).join_normalized(file);
+    if path.starts_with("..") {
+        return None;
     }
-    Some(format!("{before}: error in {} line {after}", path.join("/")))
+    Some(format!("{before}: error in {path} line {after}"))
 }
 
 /// The number of changes in words: `3 to add, **1 to destroy**`.
