@@ -5,7 +5,7 @@ mod assignments;
 mod deployment;
 mod discovery;
 pub(crate) mod init;
-mod json_object;
+mod json_file;
 mod layers;
 mod local_workspace;
 mod location;

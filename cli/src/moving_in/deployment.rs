@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use plangate_base::purpose::RepositoryName;
 use plangate_records::config::workspace::{Engine, EngineName};
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
-use super::json_object::JsonObject;
+use super::json_file::JsonFile;
 use super::local_workspace::LocalWorkspace;
 use super::readers::Readers;
 use super::selection::Selection;
@@ -24,8 +24,7 @@ const LIMIT: u64 = 4 * 1024 * 1024;
 #[derive(Debug)]
 pub(super) struct Deployment<'p> {
     path: &'p Path,
-    content: JsonObject,
-    has_crlf: bool,
+    text: String,
     known: Known,
 }
 
@@ -67,12 +66,11 @@ pub(super) struct Common<'a> {
 impl<'p> Deployment<'p> {
     /// Reads the settings. A file that does not exist has none.
     pub(super) fn read(path: &'p Path) -> Result<Self, CliError> {
-        let text = if path.exists() { read_text(path, LIMIT)? } else { b"{}".to_vec() };
+        let text = if path.exists() { read_text(path, LIMIT)? } else { b"{}\n".to_vec() };
         let text = String::from_utf8(text).map_err(|_| invalid(path, "it is no text in UTF-8"))?;
-        let (has_crlf, text) = (text.contains("\r\n"), text.replace("\r\n", "\n"));
-        let unreadable = |error| invalid(path, format!("{error}; see docs/operate/deploy.md#settings"));
-        let (content, known) = (serde_json::from_str(&text), serde_json::from_str(&text));
-        Ok(Self { path, content: content.map_err(unreadable)?, has_crlf, known: known.map_err(unreadable)? })
+        let known = serde_json::from_str(&text)
+            .map_err(|error| invalid(path, format!("{error}; see docs/operate/deploy.md#settings")))?;
+        Ok(Self { path, text, known })
     }
 
     /// The engine workspace of a workspace. `None` if the settings do not have the workspace.
@@ -93,40 +91,42 @@ impl<'p> Deployment<'p> {
         readers: &Readers,
         common: &Common<'_>,
     ) -> Result<Option<String>, CliError> {
-        let (mut content, mut engines) = (self.content.clone(), self.engines());
+        let file = JsonFile::parse(&self.text).map_err(|detail| invalid(self.path, detail))?;
+        let mut engines = self.engines();
         for workspace in workspaces {
             let name = workspace.name();
-            let is_new = !self.known.workspaces.contains_key(name);
-            let engine = is_new.then(|| engine_for(workspace.root.engine, &mut engines)).transpose()?;
-            let reads = readers.reads.get(name).into_iter().flatten().map(|read| json!(read)).collect();
-            let own = readers.reads.iter().filter(|(_, reads)| reads.iter().any(|read| read.workspace == name));
-            let change = |settings: &mut JsonObject| {
-                if let Some(engine) = &engine {
-                    settings.add("engine", engine);
-                    settings.add("policy", &"default");
-                    workspace.engine_workspace.iter().for_each(|name| settings.add("engine_workspace", name));
-                    common
-                        .repository
-                        .iter()
-                        .for_each(|name| settings.add("pull_requests", &json!({ "repository": name })));
-                }
-                settings.change("parameters", |parameters| {
-                    self.plan_policy().filter(|_| is_new).iter().for_each(|arn| parameters.add("PlanPolicyArns", arn));
-                    if common.selection.covers(&workspace.folder) {
-                        common.parameters.iter().for_each(|(name, value)| parameters.add(name, value));
-                    }
-                    Ok(())
-                })?;
-                // A person can have led a block to another workspace.
-                let key = |read: &Value| read.get("remote_state").unwrap_or(read).clone();
-                settings.extend("reads", reads, key)?;
-                settings.extend("output_readers", own.map(|(reader, _)| json!(reader)).collect(), Value::clone)
-            };
-            let changed = content.change("workspaces", |workspaces| workspaces.change(name, change));
-            changed.map_err(|detail| invalid(self.path, format!("workspace `{name}`: {detail}")))?;
+            let refused = |detail| invalid(self.path, format!("workspace `{name}`: {detail}"));
+            if !self.known.workspaces.contains_key(name) {
+                let engine = engine_for(workspace.root.engine, &mut engines)?;
+                self.add_new(&file, workspace, &engine, common).map_err(refused)?;
+            }
+            add_missing(&file, workspace, readers, common).map_err(refused)?;
         }
-        let text = (content != self.content).then(|| content.text() + "\n");
-        Ok(text.map(|text| if self.has_crlf { text.replace('\n', "\r\n") } else { text }))
+        let text = file.text();
+        Ok(if text == self.text { None } else { Some(text) })
+    }
+
+    /// Writes the first settings of a workspace.
+    fn add_new(
+        &self,
+        file: &JsonFile,
+        workspace: &LocalWorkspace,
+        engine: &Engine,
+        common: &Common<'_>,
+    ) -> Result<(), String> {
+        let settings = ["workspaces", workspace.name()];
+        file.add(&settings, "engine", json!(engine))?;
+        file.add(&settings, "policy", json!("default"))?;
+        if let Some(engine_workspace) = &workspace.engine_workspace {
+            file.add(&settings, "engine_workspace", json!(engine_workspace))?;
+        }
+        if let Some(repository) = common.repository {
+            file.add(&settings, "pull_requests", json!({ "repository": repository }))?;
+        }
+        if let Some(policy) = self.plan_policy() {
+            file.add(&["workspaces", workspace.name(), "parameters"], "PlanPolicyArns", json!(policy))?;
+        }
+        Ok(())
     }
 
     /// The policy that `make install` gives to the plans of its first workspace. Without a region, it adds this itself.
@@ -141,6 +141,27 @@ impl<'p> Deployment<'p> {
         let image = self.known.image.engines.iter().map(|one| Engine { name: one.name, version: one.version.clone() });
         image.chain(self.known.workspaces.values().map(|workspace| workspace.engine.clone())).collect()
     }
+}
+
+/// Adds the parameters of the command line, and the outputs that a workspace reads and lets others read.
+fn add_missing(
+    file: &JsonFile,
+    workspace: &LocalWorkspace,
+    readers: &Readers,
+    common: &Common<'_>,
+) -> Result<(), String> {
+    let name = workspace.name();
+    if common.selection.covers(&workspace.folder) {
+        for (parameter, value) in &common.parameters {
+            file.add(&["workspaces", name, "parameters"], parameter, json!(value))?;
+        }
+    }
+    let reads = readers.reads.get(name).into_iter().flatten().map(|read| json!(read)).collect();
+    // A person can have led a block to another workspace.
+    file.extend(&["workspaces", name], "reads", reads, |read| read.get("remote_state").unwrap_or(read))?;
+    let own_readers = readers.reads.iter().filter(|(_, reads)| reads.iter().any(|read| read.workspace == name));
+    let own_readers = own_readers.map(|(reader, _)| json!(reader)).collect();
+    file.extend(&["workspaces", name], "output_readers", own_readers, |reader| reader)
 }
 
 /// The engine for a folder: one of `engines`, otherwise that of this machine. The one that its files are written for comes first.
