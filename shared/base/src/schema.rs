@@ -5,6 +5,7 @@
 //! so a recursive type needs a place. Doc comments become descriptions.
 
 pub mod catalog;
+pub mod files;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;

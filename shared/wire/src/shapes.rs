@@ -12,10 +12,11 @@ mod tests;
 use std::sync::LazyLock;
 
 use include_dir::include_dir;
+use plangate_base::schema::files::Subschema;
 use serde_json::Value;
 
 pub use self::fit::Unknown;
-use self::schemas::{Schema, Schemas};
+use self::schemas::Schemas;
 use crate::release::Release;
 
 /// What the programs of a release can read.
@@ -77,7 +78,7 @@ impl Shapes {
         }
     }
 
-    fn fit(&self, schema: Schema<'_>, value: &mut Value) -> Vec<Unknown> {
+    fn fit(&self, schema: Subschema<'_>, value: &mut Value) -> Vec<Unknown> {
         // Nothing tells the clients of 0.1 and 0.2 apart. So the shapes of 0.1 keep the later fields that its clients ignore.
         fit::fit(schema, value, self.release == Release::V0_1)
     }

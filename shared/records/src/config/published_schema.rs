@@ -1,11 +1,12 @@
 //! The published schemas of configuration documents (`docs/schemas`): for editors, and for the values that a document leaves out.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use plangate_base::ids::DocumentId;
 use plangate_base::pattern::Pattern;
 use plangate_base::schema::catalog::{Catalog, Side};
+use plangate_base::schema::files::{SchemaFiles, Subschema};
 use plangate_base::schema_type;
 use plangate_guardrails::Reason;
 use plangate_guardrails::policy::Policy;
@@ -18,6 +19,12 @@ use crate::config::group::GroupSpec;
 use crate::config::principal::PrincipalSpec;
 use crate::config::profile::ProfileSpec;
 use crate::config::workspace::WorkspaceSpec;
+
+static FILES: LazyLock<SchemaFiles> = LazyLock::new(|| {
+    let mut catalog = Catalog::default();
+    add_specs(&mut catalog);
+    SchemaFiles(catalog.files())
+});
 
 /// Adds the specs of all kinds.
 pub fn add_specs(catalog: &mut Catalog) {
@@ -140,8 +147,8 @@ pub fn for_scalars(kind: DocumentKind, spec: &mut Value, mut change: impl FnMut(
 #[must_use]
 pub fn has_field(kind: DocumentKind, name: &str) -> bool {
     let mut found = false;
-    follow(kind, &mut json!({ name: null }), &mut |schema, _, pointer| {
-        found |= !pointer.is_empty() && *schema != Value::Bool(false);
+    follow(kind, &mut json!({ name: null }), &mut |_, _, pointer| {
+        found |= !pointer.is_empty();
     });
     found
 }
@@ -154,56 +161,44 @@ pub fn field_pointer(pointer: &str, name: &str) -> String {
 
 /// Calls `change` for each value of a spec and each schema that describes it. A value comes before those in it.
 fn follow(kind: DocumentKind, spec: &mut Value, change: &mut impl FnMut(&Value, &mut Value, &str)) {
-    // Folders have hundreds of documents.
-    static SCHEMAS: LazyLock<HashMap<DocumentKind, Value>> =
-        LazyLock::new(|| DocumentKind::ALL.into_iter().map(|kind| (kind, of_document(kind))).collect());
-    let Some(root) = SCHEMAS.get(&kind) else { return };
-    if let Some(schema) = root.pointer("/properties/spec") {
-        Walk { root, change }.visit(schema, spec, "");
+    let mut schemas = Vec::from_iter(FILES.document(kind.as_str()));
+    if kind == DocumentKind::Workspace {
+        schemas.extend(FILES.at("profile.v1.json", "/$defs/workspace"));
+    }
+    for schema in schemas {
+        visit(schema, spec, "", change);
     }
 }
 
-struct Walk<'a, F> {
-    root: &'a Value,
-    change: &'a mut F,
-}
-
-impl<F: FnMut(&Value, &mut Value, &str)> Walk<'_, F> {
-    fn visit(&mut self, schema: &Value, value: &mut Value, pointer: &str) {
-        (self.change)(schema, value, pointer);
-        let root = self.root;
-        let choices = ["anyOf", "oneOf"].iter().filter_map(|word| schema.get(word)?.as_array()).flatten();
-        let choices: Vec<&Value> = choices.map(|choice| resolved(root, choice)).collect();
-        let reference = schema.get("$ref").map(|_| resolved(root, schema));
-        let choices = choices.into_iter().filter(|choice| describes(choice, value));
-        for schema in reference.into_iter().chain(choices.collect::<Vec<_>>()) {
-            self.visit(schema, value, pointer);
-        }
-        match value {
-            Value::Object(fields) => {
-                for (name, value) in fields {
-                    let property = schema.get("properties").and_then(|properties| properties.get(name));
-                    if let Some(schema) = property.or_else(|| schema.get("additionalProperties")) {
-                        self.visit(schema, value, &field_pointer(pointer, name));
-                    }
-                }
-            }
-            Value::Array(items) => {
-                for (index, item) in items.iter_mut().enumerate() {
-                    if let Some(schema) = schema.get("items") {
-                        self.visit(schema, item, &format!("{pointer}/{index}"));
-                    }
-                }
-            }
-            _ => {}
+/// Unlike a reader, it follows every choice that the tags of a value allow, because the value may not have its types yet.
+fn visit(schema: Subschema<'_>, value: &mut Value, pointer: &str, change: &mut impl FnMut(&Value, &mut Value, &str)) {
+    change(schema.json, value, pointer);
+    let mut parts = Vec::from_iter(schema.referenced());
+    for choice in schema.each("anyOf").chain(schema.each("oneOf")) {
+        let choice = choice.referenced().unwrap_or(choice);
+        if describes(choice.json, value) {
+            parts.push(choice);
         }
     }
-}
-
-/// The schema to which a reference leads, or the schema itself.
-fn resolved<'a>(root: &'a Value, schema: &'a Value) -> &'a Value {
-    let place = schema.get("$ref").and_then(Value::as_str).and_then(|reference| reference.strip_prefix('#'));
-    place.and_then(|place| root.pointer(place)).unwrap_or(schema)
+    for part in parts {
+        visit(part, value, pointer, change);
+    }
+    match value {
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                if let Some(schema) = schema.field(name) {
+                    visit(schema, value, &field_pointer(pointer, name), change);
+                }
+            }
+        }
+        Value::Array(items) => {
+            let Some(schema) = schema.get("items") else { return };
+            for (index, item) in items.iter_mut().enumerate() {
+                visit(schema, item, &format!("{pointer}/{index}"), change);
+            }
+        }
+        _ => {}
+    }
 }
 
 /// Whether a choice of a schema is the one for this value, by the fields that can only have one value.
@@ -215,12 +210,7 @@ fn describes(choice: &Value, value: &Value) -> bool {
 
 /// A schema with references that lead to it in `$defs/NAME` of another one.
 fn embedded(name: &str) -> Value {
-    static FILES: LazyLock<BTreeMap<String, Value>> = LazyLock::new(|| {
-        let mut catalog = Catalog::default();
-        add_specs(&mut catalog);
-        catalog.files()
-    });
-    let mut schema = FILES.get(&format!("{name}.v1.json")).cloned().unwrap_or_default();
+    let mut schema = FILES.document(name).map(|schema| schema.json.clone()).unwrap_or_default();
     if let Some(fields) = schema.as_object_mut() {
         fields.remove("$schema");
         fields.remove("$id");

@@ -1,8 +1,8 @@
 //! Walks a value along its schema, and takes out what the schema does not know. It does not validate.
 
+use plangate_base::schema::files::Subschema;
 use serde_json::{Map, Value};
 
-use super::schemas::Schema;
 use super::substitutes;
 
 /// A field or a code that a release does not know.
@@ -24,7 +24,7 @@ impl std::fmt::Display for Unknown {
 }
 
 /// Fits `value` to `schema`. With `keep_open`, an unknown field stays unless the schema forbids it.
-pub(super) fn fit(schema: Schema<'_>, value: &mut Value, keep_open: bool) -> Vec<Unknown> {
+pub(super) fn fit(schema: Subschema<'_>, value: &mut Value, keep_open: bool) -> Vec<Unknown> {
     let mut walk = Walk { keep_open, path: Vec::new(), unknown: Vec::new() };
     walk.value(&[schema], value, false);
     walk.unknown
@@ -38,7 +38,7 @@ struct Walk {
 
 impl Walk {
     /// Returns whether the value fits now. If not, the nearest optional field around it is left out.
-    fn value(&mut self, schemas: &[Schema<'_>], value: &mut Value, has_ended: bool) -> bool {
+    fn value(&mut self, schemas: &[Subschema<'_>], value: &mut Value, has_ended: bool) -> bool {
         let mut parts = Vec::new();
         if !schemas.iter().all(|schema| collect(*schema, value, &mut parts)) {
             self.note(substitutes::code_of(value));
@@ -64,7 +64,7 @@ impl Walk {
         }
     }
 
-    fn object(&mut self, parts: &[Schema<'_>], fields: &mut Map<String, Value>) -> bool {
+    fn object(&mut self, parts: &[Subschema<'_>], fields: &mut Map<String, Value>) -> bool {
         let is_closed = parts.iter().any(|part| {
             let further = part.json.get("additionalProperties").or_else(|| part.json.get("unevaluatedProperties"));
             further.map_or(!self.keep_open && part.get("properties").is_some(), |further| *further == false)
@@ -73,7 +73,7 @@ impl Walk {
         let reason = fields.get("reason").cloned();
         let mut is_whole = true;
         fields.retain(|name, value| {
-            let schemas: Vec<_> = parts.iter().filter_map(|part| of_field(*part, name)).collect();
+            let schemas: Vec<_> = parts.iter().filter_map(|part| part.field(name)).collect();
             // Clients write the spec of a document back. A setting that they never got would be deleted.
             if name == "spec" && schemas.iter().any(|schema| schema.is_of_api()) || schemas.is_empty() && !is_closed {
                 return true;
@@ -100,13 +100,8 @@ impl Walk {
     }
 }
 
-fn of_field<'a>(schema: Schema<'a>, name: &str) -> Option<Schema<'a>> {
-    let named = schema.get("properties").and_then(|fields| fields.get(name));
-    named.or_else(|| schema.get("additionalProperties")).filter(|schema| *schema.json != false)
-}
-
 /// Adds all schemas that describe `value` itself to `parts`. Returns false if it is an unknown code or variant.
-fn collect<'a>(schema: Schema<'a>, value: &Value, parts: &mut Vec<Schema<'a>>) -> bool {
+fn collect<'a>(schema: Subschema<'a>, value: &Value, parts: &mut Vec<Subschema<'a>>) -> bool {
     if value.is_string() && schema.get("enum").is_some() && !schema.each("enum").any(|code| code.json == value) {
         return false;
     }
@@ -123,8 +118,8 @@ fn collect<'a>(schema: Schema<'a>, value: &Value, parts: &mut Vec<Schema<'a>>) -
 }
 
 /// Whether a value is of this variant, by its type, its tag and its required fields.
-fn selects(variant: Schema<'_>, value: &Value) -> bool {
-    let is_constant = |schema: Schema<'_>, value| schema.get("const").is_none_or(|only| only.json == value);
+fn selects(variant: Subschema<'_>, value: &Value) -> bool {
+    let is_constant = |schema: Subschema<'_>, value| schema.get("const").is_none_or(|only| only.json == value);
     let has_type = variant.json.get("type").and_then(Value::as_str).is_none_or(|name| match value {
         Value::Null => name == "null",
         Value::Bool(_) => name == "boolean",
@@ -137,6 +132,6 @@ fn selects(variant: Schema<'_>, value: &Value) -> bool {
         && is_constant(variant, value)
         && value.as_object().is_none_or(|fields| {
             variant.each("required").filter_map(|name| name.json.as_str()).all(|name| fields.contains_key(name))
-                && fields.iter().all(|(name, value)| of_field(variant, name).is_none_or(|tag| is_constant(tag, value)))
+                && fields.iter().all(|(name, value)| variant.field(name).is_none_or(|tag| is_constant(tag, value)))
         })
 }
