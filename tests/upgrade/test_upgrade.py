@@ -195,7 +195,8 @@ class Story:
         shop.edit("replicas = 6", "replicas = 7")
         configure_aws(shop, self.installation.mirror, "us-east-1")
         outputs, comment = self.installation.pipeline(self.old, shop)
-        assert "provider-changed" in comment.replace("\\", "")
+        # Releases that do not know the finding show its code.
+        assert ("another account, role or region" if self.old == "0.3" else "provider-changed") in comment.replace("\\", ""), comment
         shop.run(outputs["run"]).reject()
         shop.change(policy="default")
         shop.edit('"banner"', '"sign"')
