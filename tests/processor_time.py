@@ -11,8 +11,8 @@ import threading
 from collections.abc import Iterator
 
 # Most tasks and engines live for less than a second, so young processes are read often, and all of them only now and then.
-PAUSE = 0.04
-YOUNG_SAMPLES = 25
+PAUSE = 0.1
+YOUNG_SAMPLES = 20
 TICKS = os.sysconf("SC_CLK_TCK")
 COMPILER, EMULATOR, PROGRAMS, ENGINE = "compiler", "emulator", "plangate's programs", "engine and providers"
 RUST_TESTS, PYTHON_TESTS, OTHERS = "Rust tests", "Python tests", "others"
