@@ -13,9 +13,8 @@ impl JsonFile {
 
     /// Gives a field of the object at `path` its value, unless it has one.
     pub(super) fn add(&self, path: &[&str], name: &str, value: Value) -> Result<(), String> {
-        let object = self.object(path)?;
-        if object.get(name).is_none() {
-            object.append(name, input(value));
+        if self.field(path, name).is_none() {
+            self.open(path)?.append(name, input(value));
         }
         Ok(())
     }
@@ -28,13 +27,11 @@ impl JsonFile {
         items: Vec<Value>,
         key: fn(&Value) -> &Value,
     ) -> Result<(), String> {
-        if items.is_empty() {
-            return Ok(());
-        }
-        let list = self.object(path)?.array_value_or_create(name).ok_or_else(|| wrong_type(name))?;
-        let present: Vec<Value> = list.elements().iter().filter_map(|element| element.to_serde_value()).collect();
+        let present = self.field(path, name).unwrap_or_default();
+        let present = present.as_array().map(Vec::as_slice).unwrap_or_default();
         for item in items {
             if present.iter().all(|own| key(own) != key(&item)) {
+                let list = self.open(path)?.array_value_or_create(name).ok_or_else(|| wrong_type(name))?;
                 list.append(input(item));
             }
         }
@@ -45,11 +42,22 @@ impl JsonFile {
         self.0.to_string()
     }
 
-    /// The object at `path`, which is created if it is missing.
-    fn object(&self, path: &[&str]) -> Result<CstObject, String> {
+    /// The value of a field of the object at `path`, if there is one.
+    fn field(&self, path: &[&str], name: &str) -> Option<Value> {
+        let mut object = self.0.object_value()?;
+        for step in path {
+            object = object.object_value(step)?;
+        }
+        object.get(name)?.value()?.to_serde_value()
+    }
+
+    /// The object at `path`, ready for an addition: it exists, and it and those around it have a line for each field.
+    fn open(&self, path: &[&str]) -> Result<CstObject, String> {
         let mut object = self.0.object_value_or_create().ok_or("the file is no object")?;
-        for name in path {
-            object = object.object_value_or_create(name).ok_or_else(|| wrong_type(name))?;
+        object.ensure_multiline();
+        for step in path {
+            object = object.object_value_or_create(step).ok_or_else(|| wrong_type(step))?;
+            object.ensure_multiline();
         }
         Ok(object)
     }

@@ -158,7 +158,7 @@ fn existing_files_lose_nothing_and_a_second_run_changes_nothing() {
     let files = || ["plangate.yaml", "deploy.json"].map(|file| text(&repository, file));
     let [yaml, settings] = files();
     assert_eq!(yaml, assigned.replace("[]\r\n", "[]\r\n    app: infra-app\r\n"), "`app` is of another repository");
-    assert!(settings.contains(foreign) && settings.ends_with(", \"stack\": \"plangate\"}\r\n"), "{settings}");
+    assert!(settings.contains(foreign) && settings.ends_with("\n  \"stack\": \"plangate\"\r\n}\r\n"), "{settings}");
     assert_eq!(settings.matches('\n').count(), settings.matches("\r\n").count(), "{settings:?}");
     let production = json!({"policy": "strict", "engine": {"name": "opentofu", "version": "1.10.0"}, "output_readers": ["app", "infra-app"]});
     assert_eq!(workspaces(&repository)["production"], production);
