@@ -9,6 +9,7 @@ import dataclasses
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 import time
@@ -83,6 +84,11 @@ def print_times(results: list[Result], kinds: dict[str, float]) -> None:
 
 def main(commands: list[str], together: bool = True) -> int:
     """Runs all commands and returns the exit code of the whole."""
+    if not commands:
+        sys.exit(__doc__)
+    for command in commands:
+        if not command.strip() or not shutil.which(shlex.split(command)[0]):
+            sys.exit(f"error: `{command}` names no program")
     live = [not together or command == commands[-1] for command in commands]
     with processor_time.measured() as meter, ThreadPoolExecutor(len(commands) if together else 1) as pool:
         results = list(pool.map(run, commands, live))

@@ -79,3 +79,8 @@ def test_the_time_of_a_process_counts_once_whether_or_not_a_sample_has_seen_it()
         runner: processor_time.Process(processor_time.PROGRAMS, emulator, 5, 3)}
     assert meter.seconds() == {
         processor_time.EMULATOR: 20, processor_time.PYTHON_TESTS: 10, processor_time.PROGRAMS: 5, processor_time.ENGINE: 3, processor_time.OTHERS: 1}
+
+
+@pytest.mark.parametrize("parts", [[], [""], ["echo begun", "no-such-program"]])
+def test_nothing_runs_unless_each_part_names_a_program(parts):
+    assert run(*parts) == (1, "")

@@ -60,3 +60,13 @@ def test_the_workflow_has_a_job_for_each_part_of_the_checks():
     parts = re.search(r"^PARTS=\((.+)\)$", (ROOT / ".ci/run").read_text(), re.MULTILINE)[1].split()
     workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())
     assert workflow["jobs"]["part"]["strategy"]["matrix"]["part"] == parts
+
+
+@pytest.mark.parametrize("part", ["", "nonsense", "check check-fuzzers"])
+def test_the_checks_refuse_an_unknown_part(tmp_path, part):
+    # In a folder of its own, the script finds nothing to start.
+    script = tmp_path / ".ci/run"
+    script.parent.mkdir()
+    script.write_text((ROOT / ".ci/run").read_text())
+    done = subprocess.run(["bash", script, part], capture_output=True, text=True)
+    assert done.returncode == 2 and "there is no part" in done.stderr
