@@ -189,7 +189,9 @@ class Story:
                 shop.edit("sale", f"sale {release}")
                 outputs, comment = self.installation.pipeline(release, shop)
                 assert outputs["status"] == "awaiting_approval" and "terraform_data.banner" in comment
-                assert "approvals-missing" in self.world.person("carol").cli("approve", outputs["run"], "--yes", expect=3 if self.old == "0.1" else 8).out
+                # Since 0.3 a command line states its release, so OldestClient does not apply to it.
+                code = 3 if self.old == "0.1" and release < "0.3" else 8
+                assert "approvals-missing" in self.world.person("carol").cli("approve", outputs["run"], "--yes", expect=code).out
                 self.applies(shop.run(outputs["run"]))
                 assert self.world.admin.cli("policy", "get", "two").json["document"]["spec"] == policy
         shop.edit("replicas = 6", "replicas = 7")
