@@ -39,7 +39,8 @@ impl Candidates {
     /// The table does not answer.
     pub async fn load(store: &dyn Store, now: Timestamp) -> Result<Self, Error> {
         let mut grants: Vec<GrantSpec> = specs(store, DocumentKind::Grant).await?;
-        grants.retain(|grant| grant.actions.contains(&Action::Approve));
+        // The groups of other grants are not read.
+        grants.retain(|grant| !grant.has_ended(now) && grant.actions.contains(&Action::Approve));
         let groups = documents::groups_in(store, &grants).await?;
         Self::with(store, grants, groups, now).await
     }
