@@ -143,7 +143,7 @@ impl<'p> Deployment<'p> {
     }
 }
 
-/// Adds the parameters of the command line, and the outputs that a workspace reads and lets others read.
+/// Adds the parameters of the command line, and the fields `reads` and `output_readers`.
 fn add_missing(
     file: &JsonFile,
     workspace: &LocalWorkspace,

@@ -44,7 +44,7 @@ pub(super) struct Hints {
     pub(super) engine_workspaces: Vec<String>,
 }
 
-/// The workspaces of `folder`, each named by what distinguishes it from the others. None for a folder that looks like a module,
+/// The workspaces of `folder`, each named after its backend file and its engine workspace. None for a folder that looks like a module,
 /// unless the person has named it.
 ///
 /// # Errors
@@ -109,7 +109,7 @@ struct Backend {
 
 /// The backends of a folder: one for each file that completes its settings, or else the one that it has already.
 fn backends(top: &Path, default: LocalWorkspace) -> Result<Vec<Backend>, String> {
-    // Terragrunt gives the settings of a unit, and tells them at the adoption.
+    // The backend of a unit is read from Terragrunt when its state is adopted.
     if default.unit_sources.is_none() {
         if default.assignment.backend_config.is_empty() && default.root.backend.kind != "local" {
             let found = backends_in_files(top, &default)?;

@@ -17,7 +17,7 @@ use crate::pull_requests::situation::{Situation, is_open};
 pub(crate) type Order = Vec<(WorkspaceId, Vec<WorkspaceId>)>;
 
 impl Situation {
-    /// Defers the plans that have to be made again, because the pull request changes a workspace whose outputs they read.
+    /// Defers each plan that reads the outputs of a workspace that the pull request changes.
     pub(crate) fn defer(&mut self) {
         self.survey.deferred.clear();
         // A deferred workspace may change, too, so each round can find further ones.
@@ -39,7 +39,7 @@ impl Situation {
         }
     }
 
-    /// The names of the workspaces whose apply has to come before the plan of `workspace` can show its changes.
+    /// The names of the workspaces that have to be applied before the plan of `workspace` can show its changes.
     fn awaited_sources<'a>(&'a self, workspace: &WorkspaceId, spec: &'a WorkspaceSpec) -> BTreeSet<&'a str> {
         let mut names = BTreeSet::new();
         let Some(plan) = self.newest_run(workspace) else { return names };

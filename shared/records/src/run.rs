@@ -184,7 +184,7 @@ impl Proposer {
         self.person == *person || self.on_behalf_of.as_ref() == Some(person) || self.changed_by.contains(person)
     }
 
-    /// What a person whom it [includes](Self::includes) has done, for messages.
+    /// The part of `person` in the proposal, for messages. [`Self::includes`] must be true.
     fn part_of(&self, person: &Person) -> &'static str {
         if self.person == *person || self.on_behalf_of.as_ref() == Some(person) {
             "proposed this run"

@@ -6,7 +6,7 @@ pub(crate) fn quoted(text: &str) -> String {
     format!("\"{}\"", escaped.replace("${", "$${").replace("%{", "%%{"))
 }
 
-/// A character as it stands between quotes. The engines do not know JSON's `\b` and `\f`.
+/// Escapes a character for a quoted string. The engines do not know JSON's `\b` and `\f`.
 pub(crate) fn escaped(character: char) -> String {
     match character {
         '"' | '\\' => format!("\\{character}"),

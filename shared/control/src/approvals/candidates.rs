@@ -60,7 +60,7 @@ impl Candidates {
         Ok(Self { people, grants, groups })
     }
 
-    /// The people whose grants allow `action` in a workspace.
+    /// The people with a grant for `action` in a workspace.
     pub(crate) fn granted(&self, action: Action, workspace: &WorkspaceId, namespace: &str) -> BTreeSet<Person> {
         let grants = self.grants.iter().filter(|grant| grant.allows_on(action, workspace, namespace));
         let named = grants.flat_map(|grant| grant.people(|id| self.groups.get(id)));
@@ -72,7 +72,7 @@ impl Candidates {
         self.groups.get(group).is_some_and(|group| group.members.contains(person))
     }
 
-    /// The people whose grants allow approvals in a workspace.
+    /// The people with a grant for `approve` in a workspace.
     ///
     /// # Errors
     /// The table does not answer.
@@ -135,7 +135,7 @@ async fn of_run<'a>(
     Ok((ApprovalRights::of(run, workspace.as_ref()), people))
 }
 
-/// The people whose approval would bring a run further, sorted. Only callers who may read the run may be told.
+/// The approvers that a run still needs, sorted. Showing them to a caller requires `read` in the workspace.
 ///
 /// # Errors
 /// The table does not answer.

@@ -367,7 +367,7 @@ async fn cancel_is_refused_once_applying() {
     assert!(matches!(refused, Err(Error::Refused(r)) if r.reason == Reason::AlreadyApplying));
 }
 
-/// Changes an item as somebody does who can write to the table.
+/// Changes an item directly in the table.
 async fn tamper(world: &World, key: &Key, change: impl FnOnce(&mut Value)) {
     let mut item = world.store.get(key).await.unwrap().unwrap();
     let mut body: Value = serde_json::from_str(&item.body).unwrap();

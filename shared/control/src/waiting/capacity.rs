@@ -90,7 +90,7 @@ fn was_refused_within(shortage: Option<&Item>, seconds: u32, now: Timestamp) -> 
     Ok(refused_at.seconds_until(now) < seconds)
 }
 
-/// The write that makes plans stand back for an apply.
+/// The write that gives a waiting apply precedence over plans.
 async fn note_waiting_apply(store: &dyn Store, apply: &WaitingApply) -> Result<Write, Error> {
     let mut item = Item::new(capacity_key(), write("a waiting apply", apply)?);
     item.version = store.get(&capacity_key()).await?.map_or(0, |stored| stored.version);

@@ -1,4 +1,4 @@
-//! Compares the projections of each published version of the rules with those of its release, whose runners confirm their digests.
+//! Each published version of the rules must give the same digests as its release, because old runners compute them again.
 
 use std::fs;
 

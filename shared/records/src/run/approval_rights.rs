@@ -1,4 +1,4 @@
-//! Who may approve a run. The API, Slack, pull requests and the command line all ask here.
+//! The right to approve a run, for the API, Slack, pull requests and the command line.
 //!
 //! A person needs a grant for `approve` in the workspace, and there must be no [`Obstacle`]. For example, alice has the grant
 //! and has proposed the run: she may approve it only if the workspace required no second person when the run was planned,
@@ -10,7 +10,7 @@ use crate::config::workspace::WorkspaceSpec;
 use crate::run::Run;
 use crate::run::approvers::missing;
 
-/// Somebody with a grant for `approve` in the workspace of the run.
+/// A principal with a grant for `approve` in the workspace of the run.
 #[derive(Debug, Clone, Copy)]
 pub struct Approver<'a> {
     /// The person.
@@ -20,14 +20,14 @@ pub struct Approver<'a> {
 }
 
 impl<'a> Approver<'a> {
-    /// A person who is known to be no bot.
+    /// An approver that is no bot.
     #[must_use]
     pub const fn human(person: &'a Person) -> Self {
         Self { person, is_bot: false }
     }
 }
 
-/// Why somebody may not approve a run in spite of a grant.
+/// Why an approver may not approve a run in spite of a grant.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Obstacle {
     /// Only people approve.
@@ -105,7 +105,7 @@ impl<'a> ApprovalRights<'a> {
         Some(message)
     }
 
-    /// Whether an approval by `approver`, who is in `groups`, would bring the run further.
+    /// Whether the run still needs an approval that `approver` can give as a member of `groups`.
     #[must_use]
     pub fn awaits(&self, approver: Approver<'_>, groups: &[DocumentId]) -> bool {
         let has_approved = self.run.agreed().any(|name| name == approver.person.as_str());

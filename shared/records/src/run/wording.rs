@@ -1,9 +1,9 @@
-//! The status of a run in words for people. Every surface says the same, and adds its own details and markup.
+//! The status of a run in words for people. Every surface uses these words, and adds its own details and markup.
 
 use crate::run::Run;
 use crate::run::lifecycle::Status;
 
-/// How something stands, the most urgent first.
+/// The state of a run or a workspace, the most urgent first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum State {
     /// Something has failed, or was refused.
@@ -37,7 +37,7 @@ impl Status {
         }
     }
 
-    /// How a run with this status stands.
+    /// The state of a run with this status.
     #[must_use]
     pub const fn state(self) -> State {
         match self {
@@ -56,7 +56,7 @@ impl Status {
 }
 
 impl Run {
-    /// As [`Status::in_words`], or what the run waits for if its status does not say that. The text is not escaped.
+    /// As [`Status::in_words`], except for a run that waits for capacity or for earlier runs. The text is not escaped.
     #[must_use]
     pub fn status_in_words(&self) -> String {
         match self.status {
