@@ -1,9 +1,11 @@
 """Looks for secrets in everything that a stack has stored, logged or remembers."""
 
 import base64
+import contextlib
 import gzip
 import io
 import json
+import re
 import time
 import urllib.parse
 import zipfile
@@ -78,6 +80,9 @@ def layers(content):
                     yield from layers(package.read(name))
         except (zipfile.BadZipFile, zlib.error):
             pass
+    for digits in re.findall(rb"H4sI[A-Za-z0-9+/]+", content):  # gzip in base64, perhaps cut
+        with contextlib.suppress(zlib.error):
+            yield from layers(zlib.decompressobj(31).decompress(base64.b64decode(digits[:len(digits) // 4 * 4])))
     if content[:2] == b"\x1f\x8b":
         try:
             yield from layers(gzip.decompress(content))
