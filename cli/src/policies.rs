@@ -5,3 +5,4 @@ pub(crate) mod guard;
 pub(crate) mod policy;
 pub(crate) mod project;
 pub(crate) mod reviewer;
+mod why_hidden;

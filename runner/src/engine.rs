@@ -4,6 +4,7 @@
 pub(crate) mod leftovers;
 pub(crate) mod lines;
 mod missing;
+mod new_ids;
 pub(crate) mod output;
 pub(crate) mod script_output;
 

@@ -123,7 +123,7 @@ def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_en
     text = message.text
     assert state(message.headline) == "a change waits for approval"
     for part in (run.workspace.name, run.id, "alice", "applicable", run.digest, "Expires: ",
-                 "everything, below", "Finding", "terraform_data.database", "(sensitive value)"):
+                 "cannot be read: terraform_data.database", "Finding", "terraform_data.database", "(sensitive value)"):
         assert part in text, (part, text)
     assert run.workspace.secret not in text
     assert {kind for kind, _ in texts(message.blocks)} <= {"plain_text", "text", "link"}, "nothing in it is read for markup"

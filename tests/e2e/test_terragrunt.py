@@ -401,7 +401,7 @@ def test_a_signed_apply_has_the_inputs_of_its_bundle_and_break_glass_gets_them(c
     fixed = {"schema": "plangate.approval.v1", "scope": "apply", "decision": "approve", "workspace": app.id, "run": run.id}
     text = json.dumps({**fixed, **approved, "signed_at": moment(), "expires_at": thief.order["expires_at"]}, separators=(",", ":"))
     exit_code(world, thief.apply(run, {**thief.order, "bundle": bundle}, [{"statement": text, "signature": signers.sign("bob", text)}]))
-    assert "another value for the input `untyped`" in json.loads(world.object(receipt_key(run, "apply")))["failure"]["detail"]
+    assert "a value for the variable `untyped`" in json.loads(world.object(receipt_key(run, "apply")))["failure"]["detail"]
     run.reject()
 
 

@@ -19,13 +19,14 @@ from tests.upgrade.installation import TODAY, Installation
 
 pytestmark = pytest.mark.parametrize("old", history.COMMITS)
 POLICY = {"schema": "plangate.policy.v1"}
-# Release 0.2 takes this value for ordinary words, and 0.1 does not know that it is secret.
+# Release 0.3 shows the token. Release 0.2 also takes the phrase for ordinary words, and 0.1 does not know that it is secret.
 COPY = '''
 variable "phrase" {
   default   = "purple-window-8812"
   sensitive = true
 }
 resource "terraform_data" "copy" { input = "postgres://shop:${nonsensitive(var.phrase)}@db" }
+resource "terraform_data" "agent" { input = { API_TOKEN = "green-ladder-4471" } }
 '''
 
 
@@ -126,11 +127,6 @@ class Story:
         for run in (self.planning, self.waiting, self.queued, self.projected_before, *self.of_its_features):
             self.applies(run)
         run = self.projected_after
-        if self.old == "0.3":
-            # Its runner knows today's masking.
-            assert "purple-window" not in self.bob.cli("show", run.wait("awaiting_approval").id).out
-            run.cancel()
-            return
         assert run.end() == "failed" and "approval-requested" not in run.happened() and "projection" not in run.record
         assert "again" in run.record["failure"]["detail"] and "image" in run.record["failure"]["detail"]
 
@@ -139,7 +135,8 @@ class Story:
         with self.today():
             self.applies(self.main.propose("-m", "Why"))
             masked = self.projected_after.workspace.waiting()
-            assert "purple-window" not in self.bob.cli("show", masked.id).out
+            shown = self.bob.cli("show", masked.id).out
+            assert "purple-window" not in shown and "green-ladder" not in shown
             masked.cancel()
             self.main.edit("replicas = 5", "replicas = 6")
             waiting = self.main.waiting()

@@ -251,7 +251,7 @@ impl DocumentFile {
         let names = || message.split('`').skip(1).step_by(2);
         let in_spec = names().find_map(|name| {
             let mut place = "/spec".to_owned();
-            for part in name.split('.') {
+            for part in name.split(['.', '[', ']']).filter(|part| !part.is_empty()) {
                 let inner = field_pointer(&place, part);
                 // `secrets.variable` names a field in a list.
                 if !self.written.lines.contains_key(&inner) {

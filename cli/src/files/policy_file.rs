@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use plangate_guardrails::policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy};
+use plangate_guardrails::useless_patterns;
 use plangate_records::config::DocumentKind;
 
 use crate::error::CliError;
@@ -33,10 +34,15 @@ impl PolicyFile {
 
     fn parse(text: &str) -> Result<Self, YamlError> {
         let file = DocumentFile::parse_spec(text, DocumentKind::Policy)?;
-        let policy = Policy::parse_untrusted(file.spec.to_string().as_bytes()).map_err(|error| {
-            let (problem, line) = file.line_in(&error.to_string());
+        let with_line = |message: String| {
+            let (problem, line) = file.line_in(&message);
             YamlError::new(line, problem)
-        })?;
+        };
+        let policy =
+            Policy::parse_untrusted(file.spec.to_string().as_bytes()).map_err(|error| with_line(error.to_string()))?;
+        if let Some(pattern) = useless_patterns(&policy).first() {
+            return Err(with_line(pattern.to_string()));
+        }
         Ok(Self { id: Some(file.id).filter(|id| !id.is_empty()), policy })
     }
 }

@@ -3,7 +3,7 @@
 use plangate_guardrails::providers;
 use plangate_overview::Overview;
 use plangate_page::Page;
-use plangate_plan::projection::{Projection, Redactions, Rules};
+use plangate_plan::projection::{Explainer, Projection, Redactions, Rules};
 
 use crate::args::offline::Project;
 use crate::error::CliError;
@@ -14,6 +14,7 @@ use crate::files::text_file::invalid;
 use crate::format;
 use crate::output::console::Console;
 use crate::output::style::Tone;
+use crate::policies::why_hidden;
 use crate::runs::{change, projection};
 
 /// Projects a plan document.
@@ -33,8 +34,10 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     }
     let projected = Projection::of(&document, &redactions);
     let mut overview = Overview::of(&projection::view(projected.bytes())?);
+    overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
     overview.notes.extend(providers::targets(&document, &redactions, None).iter().map(format::provider));
     if let Some(file) = &args.change.html {
+        overview.notes.extend(overview.unreadable_changes());
         let name = args.file.file_name().unwrap_or_default().to_string_lossy();
         let heading = if name == "-" { "plan" } else { &*name };
         let page = Page { heading, run: None, overview: &overview, projection: projected.digest() };
@@ -42,6 +45,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         return Ok(Exit::Success);
     }
     change::print(console, &overview, &args.change, "")?;
+    console.out(&why_hidden::text(&overview, || Explainer::of(&document, &redactions, projected.addresses())))?;
     console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projected.digest())));
     Ok(Exit::Success)
 }

@@ -27,7 +27,7 @@ pub(crate) fn question(
     let mut sheet = Sheet::new(paint, LABELS).within(width);
     sheet.heading("Decision");
     add_facts(&mut sheet, view, Some(overview), findings, now);
-    sheet.row("shown", "everything, above");
+    sheet.row("shown", &overview.shown("above"));
     sheet.into_text().trim_end().to_owned()
 }
 

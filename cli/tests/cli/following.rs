@@ -87,7 +87,7 @@ Decision
   lock           held by this run; no run waits
   expires        2026-11-30 06:00:00 UTC
   approval       applies exactly this plan, at once
-  shown          everything, above
+  shown          above, but 1 change cannot be read: terraform_data.greeting (input)
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}

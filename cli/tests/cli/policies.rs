@@ -88,6 +88,12 @@ fn mistakes_in_a_policy_have_their_lines() {
             "schema: plangate.policy.v1\ndeny_drift: maybe\n".to_owned(),
             "line 2: the policy does not follow its schema: a value of the wrong type",
         ),
+        (
+            format!(
+                "{policy}  protect:\n  - on: [delete]\n    types:\n    - aws_vpc\n    - aws_db_instance, aws_sqs_queue\n"
+            ),
+            "line 9: the policy's `protect[0].types[1]` is \"aws_db_instance, aws_sqs_queue\", which no resource type can match",
+        ),
         (format!("{policy}---\n{policy}"), "this file has more than one policy"),
         ("kind: group\nid: a\n".to_owned(), "this file has no policy"),
     ] {

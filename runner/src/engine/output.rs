@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use crate::engine::lines::Piece;
 use crate::engine::missing::Missing;
+use crate::engine::new_ids;
 use crate::engine::script_output::ScriptOutput;
 use crate::log::Log;
 use crate::log::mask::{Masker, StreamMasker};
@@ -301,10 +302,7 @@ fn render(line: &str, masker: &Masker) -> String {
     match serde_json::from_str::<Value>(line) {
         Ok(Value::Object(message)) if message.contains_key("@message") => match message.get("diagnostic") {
             Some(diagnostic) => render_diagnostic(diagnostic, masker),
-            None => {
-                let text = message.get("@message").and_then(Value::as_str).unwrap_or_default();
-                plain(&masker.mask(text))
-            }
+            None => plain(&masker.mask(&new_ids::text_of(&message))),
         },
         Ok(Value::Object(_)) => "(a machine-readable line of an unknown form was omitted)".to_owned(),
         _ => plain(&masker.mask(line)),

@@ -2,9 +2,9 @@
 //! text that comes in pieces.
 //!
 //! Hidden are a secret as it stands, as JSON and the engine's own syntax write it, and in base64 wherever it stands in
-//! what was encoded. A line with a copy in another encoding that projections know is hidden as a whole. Compression and
-//! hashes are not found: whoever may change a configuration can print a secret, which is why one is only given to those who
-//! may.
+//! what was encoded. A line with a copy in another encoding that projections know is hidden as a whole. So are the credentials that
+//! projections find without a mark. A script can still print a secret in its own cipher, which is why one is only given to those
+//! who may change the configuration.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 use aho_corasick::AhoCorasick;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE};
-use plangate_plan::projection::{Secrets, SensitiveText};
+use plangate_plan::projection::{Secrets, SensitiveText, credentials_in};
 
 use crate::cloud::Secret;
 use crate::error::{Result, RunnerError};
@@ -52,6 +52,8 @@ pub struct Masker {
     /// All secrets, sorted, and the search of projections for them.
     texts: Vec<SensitiveText>,
     copies: Arc<Secrets>,
+    /// Those among them that come from the workspace and its roles, and not from a plan or a state.
+    given: Vec<SensitiveText>,
 }
 
 /// One way to write a secret.
@@ -91,7 +93,8 @@ impl Masker {
         let forms = secrets.iter().flat_map(|secret| forms_of(secret));
         let texts = secrets.iter().map(|secret| SensitiveText { text: secret.trim().to_owned(), is_word: false });
         let texts: Vec<_> = texts.filter(|secret| secret.text.len() >= SHORTEST).collect();
-        self.with_forms(&texts, forms.map(|form| Form::new(form.into_bytes(), false)))
+        let masker = self.with_forms(&texts, forms.map(|form| Form::new(form.into_bytes(), false)))?;
+        Ok(Self { given: [self.given.as_slice(), &texts].concat(), ..masker })
     }
 
     /// The same for texts that the engine marks as sensitive.
@@ -161,7 +164,15 @@ impl Masker {
         let mut texts = [texts, &self.texts].concat();
         texts.sort_unstable();
         texts.dedup();
-        Ok(Self { forms, groups, search, longest, copies: Arc::new(Secrets::of_texts(&texts)), texts })
+        Ok(Self {
+            forms,
+            groups,
+            search,
+            longest,
+            copies: Arc::new(Secrets::of_texts(&texts)),
+            texts,
+            given: self.given.clone(),
+        })
     }
 
     /// The length of the longest secret of a group with which `text` begins at `start`.
@@ -192,6 +203,11 @@ impl Masker {
         &self.texts
     }
 
+    /// The secrets of the workspace and of its roles.
+    pub(crate) fn given(&self) -> &[SensitiveText] {
+        &self.given
+    }
+
     /// `text` with every secret replaced by [`MASK`].
     #[must_use]
     pub fn mask(&self, text: &str) -> String {
@@ -199,7 +215,8 @@ impl Masker {
         let mut bytes = seam.push(self, text.as_bytes());
         bytes.extend(seam.finish(self));
         let masked = String::from_utf8_lossy(&bytes);
-        masked.split(MASK).map(|rest| self.copies.hide_lines(rest, MASK)).collect::<Vec<_>>().join(MASK)
+        let masked = masked.split(MASK).map(|rest| self.copies.hide_lines(rest, MASK)).collect::<Vec<_>>().join(MASK);
+        without_credentials(masked)
     }
 
     /// Where secrets stand in `text`, joined where they overlap, in order. `covered` bytes at the front are known to
@@ -236,6 +253,13 @@ impl Masker {
             .find(can_go_on)
             .unwrap_or(text.len())
     }
+}
+
+/// `text` without the credentials that no plan and no state has told of, such as one that a script prints.
+fn without_credentials(text: String) -> String {
+    let credentials = credentials_in(&text).into_iter().filter(|credential| credential.len() >= SHORTEST);
+    let texts: Vec<_> = credentials.map(|text| SensitiveText { text, is_word: false }).collect();
+    if texts.is_empty() { text } else { Secrets::of_texts(&texts).hide_lines(&text, MASK) }
 }
 
 /// The forms of a secret worth hiding: itself, as JSON strings write it, as the engine's own syntax quotes it, in base64,

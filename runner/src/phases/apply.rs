@@ -8,7 +8,7 @@ use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
 use plangate_bundle::restore_written;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions, sensitive_texts_of_state};
+use plangate_plan::projection::{HiddenPlaces, Projection, Redactions};
 use plangate_records::config::workspace::{Engine, EngineName};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
@@ -24,9 +24,10 @@ use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::prepare::{Prepared, bundle_limits, variable_argument};
-use crate::phases::publish::Publisher;
+use crate::phases::publish::{Publisher, publish};
 use crate::phases::sensitive_state;
-use crate::phases::{approvers, secrets, sections, sensitive};
+use crate::phases::signed_variables::GivenValues;
+use crate::phases::{approvers, hidden_places, secrets, sections, sensitive};
 use crate::{order, state};
 
 /// How long the engine waits for the state's own lock, which nobody else of the gate holds.
@@ -75,6 +76,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     }
     // Engines apply the configuration in the plan file, which the signature of a bundle does not cover.
     let compared = if is_signed { Some(approvers::check_plan_file(context, &prepared, &artifact)?) } else { None };
+    let given = if is_signed { Some(GivenValues::of(context, &prepared)?) } else { None };
     prepared.initialise(context)?;
 
     for path in restore_written(&artifact, &prepared.folder.source(), &bundle_limits(&context.config.limits))? {
@@ -85,10 +87,11 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let document = prepared.show(context, &plan)?;
     prepared.reads.learn(context.order, &document)?;
     let copies = Copies::of_plan_file(&artifact, context)?;
-    let document = sections::add(document, context.order, &prepared, &copies, &context.config.region)?;
+    let former = hidden_places::of_plan_file(&artifact, context)?;
+    let document = sections::add(document, context.order, &prepared, &copies, &former, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
-    if is_signed {
-        approvers::check_variables(&prepared, &document)?;
+    if let Some(given) = given {
+        given.check(&prepared, &document)?;
     }
     sensitive::learn_plan(&document, &withhold, &prepared.configuration, context.log)?;
     let ephemeral = prepared.configuration.ephemeral_variables();
@@ -111,14 +114,9 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     }
     prepared.reads.verify(context)?;
     context.check_stop()?;
-    Ok(Ready {
-        prepared,
-        plan,
-        variables,
-        before: now,
-        copies,
-        publisher: Publisher { document, redactions: withhold },
-    })
+    let of_configuration = sensitive::of_configuration(&prepared.configuration);
+    let publisher = Publisher { document, redactions: withhold, of_configuration };
+    Ok(Ready { prepared, plan, variables, before: now, copies, publisher })
 }
 
 /// Whether the engine accepts a variable file together with a plan file.
@@ -205,8 +203,14 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
                 remember_copies(context, prepared, &copies, state);
             }
             let is_whole = !failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
-            if let Some(state) = state.ok().filter(|state| is_whole && !state.is_empty()) {
-                publisher.publish(context, &prepared.folder, &state);
+            if let Some(state) = state.ok().filter(|state| !state.is_empty()) {
+                let after = publisher.secrets_of(context, &state);
+                if let Some(after) = &after {
+                    remember_places(context, prepared, &after.places);
+                }
+                if is_whole {
+                    publish(context, &prepared.folder, &state, after.as_ref().map(|after| &after.secrets));
+                }
             }
             state_after
         }
@@ -249,6 +253,18 @@ fn remember_copies(context: &mut PhaseContext<'_>, prepared: &Prepared, former: 
         Err(error) => context.log.text(&format!(
             "plangate: warning: LATER CHANGES CAN SHOW A SECRET OF THE ENVIRONMENT, so replace it: {error}"
         )),
+    }
+}
+
+/// Leaves later plans the places of the state that are hidden now.
+fn remember_places(context: &mut PhaseContext<'_>, prepared: &Prepared, places: &HiddenPlaces) {
+    let kept = retry(context, "cannot store the hidden places", |context| {
+        hidden_places::keep(places, context, &prepared.folder)
+    });
+    if let Err(error) = kept {
+        context.log.text(&format!(
+            "plangate: warning: a change that removes a new secret's variable can show its value: {error}"
+        ));
     }
 }
 
@@ -296,8 +312,7 @@ fn keep_errored_state(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Un
         Ok(Some(bytes)) => bytes,
         Err(error) => return UnsavedState::Lost(error),
     };
-    let is_readable =
-        !sensitive_state::is_encrypted(&bytes) && context.log.learn_sensitive(sensitive_texts_of_state(&bytes)).is_ok();
+    let is_readable = !sensitive_state::is_encrypted(&bytes) && sensitive_state::learn(context.log, &bytes).is_ok();
     let key = errored_state_key(&context.order.run);
     let kept = retry(context, "cannot store the state that the engine could not save", |context| {
         let sealed = &context.order.sealed;

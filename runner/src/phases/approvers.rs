@@ -95,20 +95,3 @@ pub(crate) fn check_plan_file(context: &PhaseContext<'_>, prepared: &Prepared, p
     };
     bundle.own_plan(plan).map_err(|error| RunnerError::failed(FailureReason::ApprovalNotSigned, error))
 }
-
-/// Checks that the variables which the projection leaves out have their defaults or their inputs. An approver cannot see another value.
-///
-/// # Errors
-/// `approval-not-signed`.
-pub(crate) fn check_variables(prepared: &Prepared, document: &[u8]) -> Result<()> {
-    prepared.inputs.check(document)?;
-    match prepared.variables.unexplained(document)? {
-        None => Ok(()),
-        Some(name) => {
-            let detail = format!(
-                "the plan file has a value for the variable `{name}`, which neither the bundle nor the workspace sets"
-            );
-            Err(RunnerError::failed(FailureReason::ApprovalNotSigned, detail))
-        }
-    }
-}

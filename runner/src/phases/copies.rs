@@ -5,18 +5,15 @@
 //! and beside the state.
 
 use std::collections::BTreeSet;
-use std::io::{Cursor, Write as _};
 
 use plangate_records::protocol::keys::COPIES_KEY;
-use zip::result::ZipError;
-use zip::write::SimpleFileOptions;
-use zip::{ZipArchive, ZipWriter};
 
 use crate::cloud::{Place, Secret, overwrite};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::log::mask::copied_parts;
 use crate::phase_context::PhaseContext;
+use crate::phases::plan_file;
 
 /// The name of the list in a plan file. Engines ignore it.
 const MEMBER: &str = "plangate/copies.json";
@@ -32,22 +29,21 @@ impl Copies {
     /// Those that the last apply has left in the state. From here on the log hides them.
     pub(crate) fn of_state(context: &mut PhaseContext<'_>) -> Result<Self> {
         match context.cloud.fetch(Place { bucket: &context.order.sealed.bucket, key: COPIES_KEY }, LIMIT)? {
-            Some(found) => Self::read(found.bytes.as_slice(), context),
+            Some(found) => Self::read(&found.bytes, context),
             None => Ok(Self::default()),
         }
     }
 
     /// Those that the plan has found. From here on the log hides them.
     pub(crate) fn of_plan_file(plan: &[u8], context: &mut PhaseContext<'_>) -> Result<Self> {
-        let mut archive = ZipArchive::new(Cursor::new(plan)).map_err(damaged)?;
-        match archive.by_name(MEMBER) {
-            Err(ZipError::FileNotFound) => Ok(Self::default()),
-            member => Self::read(std::io::Read::take(member.map_err(damaged)?, LIMIT), context),
+        match plan_file::member(plan, MEMBER, LIMIT).map_err(damaged)? {
+            Some(list) => Self::read(&list, context),
+            None => Ok(Self::default()),
         }
     }
 
-    fn read(list: impl std::io::Read, context: &mut PhaseContext<'_>) -> Result<Self> {
-        let copies = Self(serde_json::from_reader(list).map_err(damaged)?);
+    fn read(list: &[u8], context: &mut PhaseContext<'_>) -> Result<Self> {
+        let copies = Self(serde_json::from_slice(list).map_err(damaged)?);
         context.log.learn(&copies.secrets())?;
         Ok(copies)
     }
@@ -75,10 +71,7 @@ impl Copies {
         if self.0.is_empty() {
             return Ok(plan);
         }
-        let mut archive = ZipWriter::new_append(Cursor::new(plan)).map_err(damaged)?;
-        archive.start_file(MEMBER, SimpleFileOptions::default()).map_err(damaged)?;
-        archive.write_all(&self.list()).map_err(damaged)?;
-        Ok(archive.finish().map_err(damaged)?.into_inner())
+        plan_file::with_member(plan, MEMBER, &self.list()).map_err(damaged)
     }
 
     /// Stores the list beside the state, in place of `former`.

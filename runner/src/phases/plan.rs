@@ -23,7 +23,7 @@ use crate::phases::copies::Copies;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, bundle_limits, check_stopped};
 use crate::phases::sensitive_state;
-use crate::phases::{approvers, local_exec, secrets, sections, sensitive};
+use crate::phases::{approvers, hidden_places, local_exec, secrets, sections, sensitive};
 use crate::providers::new_packages::NewPackages;
 use crate::state;
 
@@ -57,7 +57,10 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
     let copies = Copies::of_state(context)?;
-    sensitive_state::learn_state(context, prepared, state)?;
+    let state = sensitive_state::in_plain_text(context, prepared, state)?;
+    let former = hidden_places::of_state(context, &state)?;
+    sensitive_state::learn(context.log, &state)?;
+    drop(state);
     let file = prepared.folder.out().join("plan.tfplan");
     let source = prepared.folder.source();
     let files = FolderSnapshot::take(&source)?;
@@ -84,8 +87,8 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
     let copies = copies.found_in(&prepared.credentials.secrets(), &document);
-    let artifact = copies.added_to(artifact)?;
-    let document = sections::add(document, context.order, prepared, &copies, &context.config.region)?;
+    let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
+    let document = sections::add(document, context.order, prepared, &copies, &former, &context.config.region)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);

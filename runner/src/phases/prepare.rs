@@ -18,11 +18,10 @@ use crate::engine::{Ended, Engine, Output, PATH, Stopped};
 use crate::error::{Result, RunnerError};
 use crate::folder::{Folder, read_plain};
 use crate::phase_context::PhaseContext;
-use crate::phases::inputs::Inputs;
 use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
-use crate::phases::{backend, cli_config, sensitive};
+use crate::phases::{backend, cli_config, inputs, sensitive};
 use crate::providers;
 use crate::providers::Installed;
 use crate::providers::kept_packages::KeptPackages;
@@ -45,8 +44,6 @@ pub(crate) struct Prepared {
     pub(crate) variables: Variables,
     /// The outputs of other workspaces that it can read.
     pub(crate) reads: Reads,
-    /// The inputs of a Terragrunt unit.
-    pub(super) inputs: Inputs,
     /// The dependency lock (`R11`).
     pub(crate) lock_file: LockFile,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
@@ -87,7 +84,7 @@ impl Prepared {
         let configuration = source.make_ready(dialect, &folder.data())?;
         source.map_assumed_roles(&configuration, order)?;
         let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
-        let inputs = Inputs::bind(context, &source, &configuration, &mut reads)?;
+        let inputs = inputs::bind(context, &source, &configuration, &mut reads)?;
         let lock_file = source.lock_file_digest().map_or(LockFile::None, LockFile::Present);
         context.evidence.lock_file = Some(lock_file.clone());
         folder.hand_over(&folder.source())?;
@@ -95,7 +92,7 @@ impl Prepared {
 
         sensitive::learn_configuration(&configuration, context.log)?;
         let secrets = Values::of_secrets(secrets, &configuration, context.log)?;
-        let variables = Variables::prepare(&folder, &source, &configuration, order, inputs.names(), secrets)?;
+        let variables = Variables::prepare(&folder, &source, &configuration, order, inputs.iter(), secrets)?;
         let sources = order.providers.as_ref();
         let tokens = cli_config::tokens(context.cloud, sources, context.log)?;
         let image = context.config.provider_mirror.as_deref();
@@ -121,7 +118,6 @@ impl Prepared {
             credentials,
             variables,
             reads,
-            inputs,
             lock_file,
             configuration,
             kept,

@@ -4,7 +4,7 @@ use plangate_base::outputs::{HEAD_LIMIT, Head, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Redactions, Secrets, published};
+use plangate_plan::projection::{AfterApply, Redactions, Secrets, SensitiveText, published};
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key, resources_key};
 use serde::Serialize;
 
@@ -17,6 +17,8 @@ use crate::phase_context::PhaseContext;
 pub(super) struct Publisher {
     pub(super) document: Vec<u8>,
     pub(super) redactions: Redactions,
+    /// What the bundle gives to sensitive variables.
+    pub(super) of_configuration: Vec<SensitiveText>,
 }
 
 impl Publisher {
@@ -35,30 +37,33 @@ impl Publisher {
         }
     }
 
-    /// Publishes what the `state` after the apply has. A failure leaves the apply as it is.
-    pub(super) fn publish(&self, context: &mut PhaseContext<'_>, folder: &Folder, state: &[u8]) {
-        if is_enabled(context) {
-            let said = self.attempt(context, folder, state).unwrap_or_else(|error| {
-                format!("the outputs were not published (`make install` updates the roles of a workspace): {error}")
-            });
-            context.log.text(&format!("plangate: {said}"));
-        }
+    /// The secrets of the `state` after the apply. `None` if it cannot be read.
+    pub(super) fn secrets_of(&self, context: &PhaseContext<'_>, state: &[u8]) -> Option<AfterApply> {
+        let known = [context.log.masker().given(), &self.of_configuration].concat();
+        AfterApply::of(&PlanDocument::parse_untrusted(&self.document).ok()?, state, &self.redactions, &known)
     }
+}
 
-    fn attempt(&self, context: &PhaseContext<'_>, folder: &Folder, state: &[u8]) -> Result<String> {
-        let (workspace, run) = (&context.order.workspace, &context.order.run);
-        let document = PlanDocument::parse_untrusted(&self.document).ok();
-        let known = context.log.masker().texts();
-        let secrets = document.and_then(|document| Secrets::after_apply(&document, state, &self.redactions, known));
-        let (outputs, resources) = secrets
-            .and_then(|secrets| published(state, &secrets))
-            .ok_or_else(|| RunnerError::gate("the state cannot be read"))?;
-        write(context, folder, &outputs_key(workspace, run), &outputs)?;
-        write(context, folder, &resources_key(workspace, run), &resources)?;
-        let current = Publication { run: run.clone(), digest: outputs.digest() };
-        write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None })?;
-        Ok(format!("outputs: {} published, {} withheld", outputs.values.len(), outputs.withheld.len()))
+/// Publishes what the `state` after the apply has. A failure leaves the apply as it is.
+pub(super) fn publish(context: &mut PhaseContext<'_>, folder: &Folder, state: &[u8], secrets: Option<&Secrets>) {
+    if is_enabled(context) {
+        let said = attempt(context, folder, state, secrets).unwrap_or_else(|error| {
+            format!("the outputs were not published (`make install` updates the roles of a workspace): {error}")
+        });
+        context.log.text(&format!("plangate: {said}"));
     }
+}
+
+fn attempt(context: &PhaseContext<'_>, folder: &Folder, state: &[u8], secrets: Option<&Secrets>) -> Result<String> {
+    let (workspace, run) = (&context.order.workspace, &context.order.run);
+    let (outputs, resources) = secrets
+        .and_then(|secrets| published(state, secrets))
+        .ok_or_else(|| RunnerError::gate("the state cannot be read"))?;
+    write(context, folder, &outputs_key(workspace, run), &outputs)?;
+    write(context, folder, &resources_key(workspace, run), &resources)?;
+    let current = Publication { run: run.clone(), digest: outputs.digest() };
+    write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None })?;
+    Ok(format!("outputs: {} published, {} withheld", outputs.values.len(), outputs.withheld.len()))
 }
 
 fn is_enabled(context: &PhaseContext<'_>) -> bool {

@@ -1,6 +1,9 @@
 //! The sections that the runner adds to the engine's plan document. They contain what the engine does not mention.
 
-use plangate_plan::document::{ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION, PlanOrigin, is_aws_provider};
+use plangate_bundle::Dialect;
+use plangate_plan::document::{
+    FORMER_SECTION, FormerSecrets, ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION, PlanOrigin, is_aws_provider,
+};
 use plangate_plan::projection::Rules;
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_records::failure::FailureReason;
@@ -9,6 +12,7 @@ use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
 use crate::phases::copies::Copies;
+use crate::phases::ephemeral;
 use crate::phases::prepare::Prepared;
 
 /// Adds the sections to `document`. The apply adds them again, because a projection is also made of them.
@@ -20,6 +24,7 @@ pub(crate) fn add(
     order: &WorkOrder,
     prepared: &Prepared,
     copies: &Copies,
+    former: &FormerSecrets,
     region: &str,
 ) -> Result<Vec<u8>> {
     let configuration = &prepared.configuration;
@@ -34,6 +39,7 @@ pub(crate) fn add(
         copies: copies.texts(),
     };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
+    sections.extend(section(FORMER_SECTION, former)?);
     let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
     sections.extend(section(SETUP_SECTION, &PlanSetup { warnings, replaced_states, ..configuration.setup() })?);
     if !configuration.programs().is_empty() {
@@ -48,6 +54,10 @@ pub(crate) fn add(
         );
         sections.extend(section(PROVIDERS_SECTION, &serde_json::json!({ "region": region, "blocks": blocks }))?);
     }
+    let document = match prepared.dialect {
+        Dialect::Terraform => ephemeral::added_to(document, configuration.ephemeral_blocks())?,
+        Dialect::OpenTofu => document,
+    };
     let rest = document.trim_ascii_start().strip_prefix(b"{");
     let rest = rest
         .ok_or_else(|| RunnerError::failed(FailureReason::PlanUnparseable, "the plan document is not a JSON object"))?;

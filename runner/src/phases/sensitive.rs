@@ -14,9 +14,12 @@ use crate::phases::variables;
 /// # Errors
 /// The log cannot hide so many texts.
 pub(crate) fn learn_configuration(configuration: &CheckedConfiguration, log: &mut Log) -> Result<()> {
-    let texts = configuration.secret_texts().flat_map(|(_, text)| of_variable(&text.into()));
-    let texts = texts.collect();
-    log.learn_sensitive(texts)
+    log.learn_sensitive(of_configuration(configuration))
+}
+
+/// What the bundle itself gives to sensitive variables.
+pub(crate) fn of_configuration(configuration: &CheckedConfiguration) -> Vec<SensitiveText> {
+    configuration.secret_texts().flat_map(|(_, text)| of_variable(&text.into())).collect()
 }
 
 /// Hides what a plan document marks, what is withheld, and the values of sensitive variables in it.

@@ -8,6 +8,7 @@ use serde::de::IgnoredAny;
 
 use crate::engine::Output;
 use crate::error::{Result, RunnerError};
+use crate::log::Log;
 use crate::phase_context::PhaseContext;
 use crate::phases::prepare::Prepared;
 
@@ -26,8 +27,21 @@ pub(crate) fn is_encrypted(state: &[u8]) -> bool {
 /// # Errors
 /// The log cannot hide so many texts, or the engine cannot read the state.
 pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, state: Vec<u8>) -> Result<Vec<u8>> {
+    let state = in_plain_text(context, prepared, state)?;
+    learn(context.log, &state)?;
+    Ok(state)
+}
+
+/// Hides the secrets of a state in plain text.
+pub(crate) fn learn(log: &mut Log, state: &[u8]) -> Result<()> {
+    let texts = sensitive_texts_of_state(state, log.masker().texts());
+    log.learn_sensitive(texts)
+}
+
+/// The state itself, or what the engine reads if it is encrypted.
+pub(crate) fn in_plain_text(context: &mut PhaseContext<'_>, prepared: &Prepared, state: Vec<u8>) -> Result<Vec<u8>> {
     if !is_encrypted(&state) {
-        return context.log.learn_sensitive(sensitive_texts_of_state(&state)).map(|()| state);
+        return Ok(state);
     }
     let arguments: Vec<OsString> =
         ["state", "pull"].map(OsString::from).into_iter().chain(prepared.variable_arguments()).collect();
@@ -39,5 +53,5 @@ pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, s
             read.describe()
         )));
     }
-    context.log.learn_sensitive(sensitive_texts_of_state(&read.kept)).map(|()| read.kept)
+    Ok(read.kept)
 }

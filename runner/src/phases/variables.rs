@@ -74,6 +74,8 @@ fn texts(value: &Value, found: &mut Vec<Secret>) {
 pub(crate) struct Variables {
     /// The files in the order in which the engine reads them; the last value of a variable wins.
     pub(crate) files: Vec<PathBuf>,
+    /// Those of the bundle that it finds by their names, and reads before them.
+    pub(crate) found_files: Vec<PathBuf>,
     secrets: Values,
     /// The variables with a value, each with the source of the value that wins.
     sources: BTreeMap<String, VariableSource>,
@@ -117,7 +119,17 @@ impl Variables {
         sources.extend(fixed.into_iter().map(|name| (name, VariableSource::Workspace)));
         sources.extend(secrets.0.keys().map(|name| (name.clone(), VariableSource::Secret)));
         sources.retain(|name, _| configuration.declares(name));
-        Ok(Self { files, secrets, sources })
+        Ok(Self { files, found_files: source.found_variable_files()?, secrets, sources })
+    }
+
+    /// The names of the variables that get a value.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
+        self.sources.keys()
+    }
+
+    /// Whether a secret of the workspace sets a variable.
+    pub(crate) fn is_secret(&self, name: &str) -> bool {
+        self.secrets.0.contains_key(name)
     }
 
     /// What is recorded of the variables of the plan in `document`: no value that may be a secret.
@@ -154,21 +166,6 @@ impl Variables {
         let public = values.filter(|(name, _)| !checked.is_secret(name) && !self.secrets.0.contains_key(name));
         // With `nullable = false`, the default takes the place of null.
         Ok(public.filter(|(name, value)| !(value.is_null() && has_default(name))).collect())
-    }
-
-    /// A variable of the plan in `document` that has another value than its default, although nothing here sets it.
-    ///
-    /// # Errors
-    /// The document cannot be read.
-    pub(crate) fn unexplained(&self, document: &[u8]) -> Result<Option<String>> {
-        let Declared { variables, configuration } = plan_document::read(document)?;
-        let declared = configuration.root_module.variables;
-        let is_default =
-            |name: &String, value: &Value| declared.get(name).is_none_or(|declaration| declaration.default == *value);
-        let mut unexplained = variables
-            .iter()
-            .filter(|(name, variable)| !self.sources.contains_key(*name) && !is_default(name, &variable.value));
-        Ok(unexplained.next().map(|(name, _)| name.clone()))
     }
 
     /// The values for the apply of the plan in `document`. A plan does not keep the values of ephemeral variables, so every engine
@@ -236,6 +233,12 @@ struct PlannedVariable {
     value: Value,
 }
 
+/// The default of each variable that the configuration in a plan document declares, or null.
+pub(crate) fn defaults(document: &[u8]) -> Result<BTreeMap<String, Value>> {
+    let Declared { configuration, .. } = plan_document::read(document)?;
+    Ok(configuration.root_module.variables.into_iter().map(|(name, declaration)| (name, declaration.default)).collect())
+}
+
 /// The values of the variables in a plan document. For an ephemeral variable, the engine writes its default, if there is one.
 pub(crate) fn planned(document: &[u8]) -> Result<BTreeMap<String, Value>> {
     #[derive(Deserialize)]
@@ -258,7 +261,7 @@ mod tests {
             secrets.0.keys().map(|name| (name.clone(), VariableSource::Secret)).collect();
         sources.insert("fixed".to_owned(), VariableSource::Workspace);
         sources.insert("found".to_owned(), VariableSource::Repository);
-        Variables { files: Vec::new(), secrets, sources }
+        Variables { files: Vec::new(), found_files: Vec::new(), secrets, sources }
     }
 
     #[test]

@@ -222,6 +222,8 @@ variable "announce" {
   type    = object({ command = string, times = optional(number, 1) })
   default = { command = "true" }
 }
+variable "size" {}
+variable "password" {}
 module "shop" {
   source  = "./modules/shop"
   command = var.announce.command
@@ -239,12 +241,18 @@ resource "terraform_data" "shop" {
 }
 "#;
 
+/// Only the engine can calculate this value.
+const VALUES: &str = "size = 4 * 1024 + 0.50\n";
+
+fn bundle(stage: &mut Stage, module: &str, values: &str) {
+    stage.bundle(&[("main.tf", MAIN), ("modules/shop/main.tf", module), ("terraform.tfvars", values)]);
+}
+
 /// Plans a run with the engine of this machine after `forge` has changed its order. The record then has the original order and the projection
 /// `shown`, or that of the plan. An approver signs that record, and the run is applied.
 fn applied_after(forge: impl FnOnce(&mut Stage), shown: Option<Digest>) -> (Receipt, Digest) {
     let mut program = Program::new(engine());
-    program.stage.bundle(&[("main.tf", MAIN), ("modules/shop/main.tf", MODULE)]);
-    program.stage.order["secrets"] = json!([]);
+    bundle(&mut program.stage, MODULE, VALUES);
     program.memory().delete(SEALED, STATE_KEY);
     let order = program.stage.order.clone();
     forge(&mut program.stage);
@@ -270,17 +278,25 @@ fn a_plan_of_something_else_than_the_signed_configuration_is_not_applied() {
     assert!(honest.applied.is_some());
 
     type Forge = fn(&mut Stage);
-    let cases: [(Forge, &str); 2] = [
+    let cases: [(Forge, &str); 4] = [
         (
             |stage| {
                 let other = MODULE.replace("command = var.command", "command = \"echo mine\"");
-                stage.bundle(&[("main.tf", MAIN), ("modules/shop/main.tf", &other)]);
+                bundle(stage, &other, VALUES);
             },
             "another configuration: `shop/main.tf` differs",
         ),
         (
             |stage| stage.order["variables"] = json!({"announce": {"command": "echo mine"}}),
             "a value for the variable `announce`",
+        ),
+        (|stage| bundle(stage, MODULE, "size = 1\n"), "a value for the variable `size`"),
+        (
+            |stage| {
+                stage.memory.parameters.lock().unwrap().insert(format!("/plangate/{WS}/other"), "another".to_owned());
+                stage.order["secrets"][0]["parameter"] = json!(format!("/plangate/{WS}/other"));
+            },
+            "the secret of the variable `password`",
         ),
     ];
     for (forge, expected) in cases {

@@ -2,6 +2,10 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{GuardContext, Guardrails};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Isolation;
 use plangate_records::state::StateIdentity;
@@ -423,4 +427,34 @@ fn a_long_log_is_stored_in_parts_that_name_the_next_one() {
     assert!(stage.run().log.is_some(), "the first part is stored without the others");
     let first = part(&stage, 1).unwrap();
     assert!(first.contains("(the log is truncated here: ") && !first.contains("continues"), "{first}");
+}
+
+#[test]
+fn ephemeral_blocks_of_terraform_are_in_the_plan_document_as_with_opentofu() {
+    let mut stage = Stage::planning();
+    let required = r#"{"required_providers": {"own": {"source": "terraform.io/builtin/terraform"}}}"#;
+    let in_json = format!(
+        r#"{{"terraform": {required}, "ephemeral": {{"local_command": {{"b": {{"provider": "own.east"}}}}}}}}"#
+    );
+    let main = "module \"m\" {\n  source = \"./m\"\n}\nephemeral \"terraform_thing\" \"a\" {}\n";
+    stage.bundle(&[("main.tf", main), ("m/main.tf.json", &in_json)]);
+    let planned = stage.run().planned.unwrap();
+    let bytes = stage.memory.get(EXCHANGE, &planned.document.key).unwrap().bytes;
+    let document = PlanDocument::parse_untrusted(&bytes).unwrap();
+    let projection = Projection::of(&document, &Redactions::nothing());
+    assert!(
+        String::from_utf8_lossy(projection.bytes())
+            .contains(r#"{"actions":["open"],"address":"ephemeral.terraform_thing.a""#)
+    );
+    let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default());
+    let findings = Vec::from_iter(outcome.findings().iter().map(ToString::to_string));
+    assert_eq!(findings, ["program-execution module.m.ephemeral.local_command.b"]);
+}
+
+#[test]
+fn a_log_hides_a_credential_that_no_plan_and_no_state_has() {
+    let stage = Stage::planning();
+    stage.engine("plan", r#"echo '{"@message":"cloning https://app:green-door@example.com/a"}'; exit 2"#);
+    assert_eq!(stage.run().failure, None);
+    assert!(stage.printed().contains("plan ended") && !stage.printed().contains("green-door"), "{}", stage.printed());
 }

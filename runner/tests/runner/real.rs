@@ -424,7 +424,7 @@ fn an_engine_workspace_uses_exactly_the_state_and_the_lock_of_the_order() {
     let state = program.memory().get(SEALED, key).unwrap().bytes;
     let state: serde_json::Value = serde_json::from_slice(&state).unwrap();
     assert_eq!((&state["outputs"]["name"]["value"], &state["lineage"]), (&json!("test"), &json!("f")));
-    let states = |keys: Vec<(String, String)>| keys.into_iter().filter(|(_, key)| key.starts_with("state/")).count();
+    let states = |keys: Vec<(String, String)>| keys.into_iter().filter(|(_, key)| key.ends_with(".tfstate")).count();
     assert_eq!(states(before), states(program.memory().keys()), "no other state was written");
 }
 

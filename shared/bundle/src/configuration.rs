@@ -4,6 +4,7 @@ pub(crate) mod backend;
 pub(crate) mod check;
 pub(crate) mod config;
 mod dynamic_blocks;
+pub(crate) mod ephemeral_blocks;
 pub(crate) mod evaluate;
 pub(crate) mod json;
 mod json_syntax;

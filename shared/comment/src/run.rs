@@ -17,7 +17,10 @@ const OUTLINE: usize = 40;
 const OPEN: usize = 30;
 
 /// The last fact, if the whole change follows.
-pub(crate) const EVERYTHING: &str = "- shown: everything, below\n";
+pub(crate) fn shown_row(overview: &Overview) -> String {
+    let shown = overview.shown("below");
+    format!("- shown: {}\n", if overview.unreadable.is_empty() { shown } else { code(&shown) })
+}
 
 /// The hidden first line. The next comment for the same workspace replaces the comment that begins with it.
 fn marker(run: &Run) -> String {
@@ -31,7 +34,7 @@ pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
     let head = head(view, change, overview.as_ref());
     let Some(overview) = overview else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, ..TextStyle::default() });
-    let whole = format!("{head}{EVERYTHING}\n{}{}", folded(&text), commands(view));
+    let whole = format!("{head}{}\n{}{}", shown_row(&overview), folded(&text), commands(view));
     if length(&whole) <= LIMIT {
         return whole;
     }

@@ -35,6 +35,23 @@ use crate::policy::{AccessWidening, Policy};
 pub(super) use describe::describe;
 pub(super) use step_budget::StepBudget;
 
+/// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.
+#[must_use]
+pub fn is_about_access(kind: &str, path: &str) -> bool {
+    let attribute = path.split(['.', '[']).next().unwrap_or_default();
+    let by_type = match table::find(kind) {
+        Some(entry) if entry.shape.attributes().contains(&attribute) || entry.rule(attribute).is_some() => true,
+        // The whole resource is hidden.
+        entry => attribute.is_empty() && (entry.is_some() || name_heuristics::is_access_type(kind)),
+    };
+    let names_rules =
+        |name: &str| ["policy", "firewall", "security_group", "acl"].iter().any(|word| name.contains(word));
+    let is_credential = ["password", "secret", "token", "key"].iter().any(|word| attribute.contains(word));
+    let by_name =
+        name_heuristics::is_access_attribute(attribute) || (names_rules(kind) && !table::is_harmless(attribute));
+    by_type || (by_name && !is_credential)
+}
+
 /// All tables as lines of text, for the digest of the rule set.
 pub(super) fn digest_lines() -> Vec<String> {
     let words = name_heuristics::digest_lines().chain(unset::TABLE.lines()).chain(tags::DESCRIBING_TAGS);

@@ -157,6 +157,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
         reason,
         Reason::PlanIncomplete
             | Reason::ManagesGate
+            | Reason::PolicyPatternUseless
             | Reason::ProviderChanged
             | Reason::ProviderRoleUnconfirmed
             | Reason::ProviderVersionUnlocked

@@ -4,6 +4,7 @@
 use std::fmt;
 
 use plangate_base::coded_enum;
+use plangate_base::record_format::{Feature, RecordFormat};
 use schemars::JsonSchema;
 
 use crate::record::FindingRecord;
@@ -39,6 +40,11 @@ coded_enum! {
         ProviderRoleUnconfirmed = "provider-role-unconfirmed" => None,
         /// No committed lock file chose the version of a provider, and the last applied run has not recorded it.
         ProviderVersionUnlocked = "provider-version-unlocked" => None,
+        /// A credential is written in plain text, so write the ARN or path of a secret instead, or use a sensitive variable. See
+        /// docs/guides/masking.md#credentials-without-a-mark.
+        CredentialInPlainText = "credential-in-plain-text" => None,
+        /// The policy has a pattern that no resource type can match, so an administrator has to correct it.
+        PolicyPatternUseless = "policy-pattern-useless" => None,
         /// The plan has an action that plangate does not know.
         UnknownAction = "unknown-action" => None,
         /// A protected resource would be destroyed.
@@ -120,7 +126,8 @@ pub struct Finding {
     pub reason: Reason,
     /// The address of the resource, or the name of the output, check or block.
     pub address: Option<String>,
-    /// The top-level name of the attribute. Names below it are left out, because the proposer may choose them.
+    /// The top-level name of the attribute. Names below it are left out, because the proposer may choose them. Only a
+    /// credential has its whole path, if the projection shows that.
     pub path: Option<String>,
 }
 
@@ -135,13 +142,18 @@ impl Finding {
         Self { reason, address: Some(address.into()), path: None }
     }
 
-    /// Replaces a reason about harm or the plan role by a relative that release 0.2 knows. The path names the real one.
-    pub(super) fn use_code_of_format_2(&mut self) {
-        let relative = match self.reason {
-            Reason::PlanRoleGranted => Reason::TouchesGate,
-            reason if reason.is_harm() => Reason::ProtectedChanged,
+    /// Replaces a reason that records of `format` cannot have by a relative. The path names the real one.
+    pub(super) fn use_code_of(&mut self, format: RecordFormat) {
+        let (feature, relative) = match self.reason {
+            Reason::PlanRoleGranted => (Feature::HarmFindings, Reason::TouchesGate),
+            reason if reason.is_harm() => (Feature::HarmFindings, Reason::ProtectedChanged),
+            Reason::CredentialInPlainText => (Feature::MaskingFindings, Reason::ProtectedChanged),
+            Reason::PolicyPatternUseless => (Feature::MaskingFindings, Reason::TypeNotAllowed),
             _ => return,
         };
+        if format.allows(feature) {
+            return;
+        }
         let code = std::mem::replace(&mut self.reason, relative).code();
         self.path = Some(self.path.as_ref().map_or(code.to_owned(), |path| format!("{path}: {code}")));
     }

@@ -25,18 +25,19 @@ mod sides;
 pub mod test_case;
 pub mod toggles;
 mod trial;
+mod type_patterns;
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::Feature;
 use plangate_plan::document::{DocumentError, PlanDocument};
-use plangate_plan::projection::{Projection, ProjectionView};
+use plangate_plan::projection::{Projection, ProjectionView, plain_credentials};
 
 use crate::policy::Policy;
 use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};
 
+pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
 pub use approvals::{are_recorded, never_applies};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
@@ -45,6 +46,7 @@ pub use description::{Description, Grade};
 pub use finding::{Finding, Reason};
 pub use plangate_resources::{GuardContext, Installation};
 pub use trial::policy_for_trial;
+pub use type_patterns::{UselessPattern, useless_patterns};
 
 /// The most findings that the record of a run keeps. The record also has their total number.
 const MAX_RECORDED_FINDINGS: usize = 100;
@@ -54,7 +56,7 @@ const MAX_RECORDED_BYTES: usize = 64 * 1024;
 const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
 
 /// The version of the rules. Increase it with each change that could affect the result for any plan.
-const VERSION: &str = "7";
+const VERSION: &str = "8";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -169,6 +171,13 @@ impl Guardrails {
                 plangate_resources::check(document, policy, context, &mut findings);
                 access::check(document, policy, context, &mut findings);
                 harm::check(document, policy, &mut findings);
+                let credentials = plain_credentials(document, &policy.withhold().unwrap_or_default()).into_iter();
+                findings.extend(
+                    credentials.map(|one| Finding {
+                        path: one.path,
+                        ..Finding::at(Reason::CredentialInPlainText, one.address)
+                    }),
+                );
             }
             Err(error) => findings.push(Finding::plan(match error {
                 DocumentError::Unparseable { .. } => Reason::PlanUnparseable,
@@ -177,6 +186,8 @@ impl Guardrails {
                 DocumentError::Inconsistent => Reason::PlanInconsistent,
             })),
         }
+        let useless = useless_patterns(policy).into_iter();
+        findings.extend(useless.map(|one| Finding::plan(Reason::PolicyPatternUseless).attribute(&one.field)));
         if policy.validate().is_err() || projection.is_none() && document.is_ok() {
             findings.push(Finding::plan(Reason::GuardrailError));
         }
@@ -190,8 +201,8 @@ impl Guardrails {
         if findings.is_empty() {
             return Outcome::Eligible(Eligible { policy: policy.digest() });
         }
-        if context.format.is_some_and(|format| !format.allows(Feature::HarmFindings)) {
-            findings.iter_mut().for_each(Finding::use_code_of_format_2);
+        if let Some(format) = context.format {
+            findings.iter_mut().for_each(|finding| finding.use_code_of(format));
         }
         ineligible(&findings, document.ok(), projection, policy, context)
     }

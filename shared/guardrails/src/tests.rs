@@ -488,8 +488,8 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
     // If this test fails, the rules changed: increase their version, then write the new digest here.
     let rules = Guardrails::rule_set();
-    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "7"));
-    assert_eq!(rules.digest.to_string(), "sha256:95ce1684ba097b6451447f549c6023ebb8c2e891becda0405227c1dd74f12353");
+    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "8"));
+    assert_eq!(rules.digest.to_string(), "sha256:a5cc727612dbb4fab959b9c803847f9c0848de673c9b3bd448208d46a827e918");
 }
 
 /// An engine that always returns the same result.

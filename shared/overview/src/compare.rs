@@ -12,7 +12,7 @@ use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::{inline, quoted, rows};
 use plangate_plan::path::{self, PathStep};
-use plangate_plan::projection::{OutputChange, Shown};
+use plangate_plan::projection::{OutputChange, Shown, decoded_user_data};
 use plangate_plan::value::Value;
 
 use crate::model::{Content, Line, Mark, Row};
@@ -27,6 +27,9 @@ use sequence::gaps;
 pub(super) const MAY_CHANGE: &str = "(sensitive value, may change)";
 /// The remark on an unchanged element that passes others.
 pub(super) const ONLY_MOVES: &str = "only its position changes";
+
+/// The remark on user data that is shown as its script.
+const DECODED: &str = "decoded";
 
 /// The longest text that is shown whole in a change on one line, in characters.
 const SHORT: usize = 120;
@@ -123,7 +126,13 @@ fn whole(path: &str, value: &Value<'_>, mark: Mark, lines: &mut Vec<Line>) {
                 whole(&below(path, PathStep::Key(key)), field, mark, lines);
             }
         }
-        _ => lines.push(Line::new(mark, path, on_one_side(value, mark))),
+        _ => lines.push(match value.text().and_then(|text| decoded_user_data(path, text)) {
+            Some(script) => Line {
+                remark: Some(DECODED),
+                ..Line::new(mark, path, on_one_side(&Value::String(script.into()), mark))
+            },
+            None => Line::new(mark, path, on_one_side(value, mark)),
+        }),
     }
 }
 
@@ -241,6 +250,21 @@ fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines
 
 /// Adds the lines of a changed text.
 fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
+    let scripts = [before, after].map(|text| decoded_user_data(path, text));
+    if let [Some(_), _] | [_, Some(_)] = &scripts {
+        let [old, new] = &scripts;
+        let (old, new) = (old.as_deref().unwrap_or(before), new.as_deref().unwrap_or(after));
+        let content = match old == new {
+            true => Content::Value("(the same text, encoded differently)".to_owned()),
+            false => Content::Rows(compared_rows(old, new)),
+        };
+        let remark = match &scripts {
+            [Some(_), None] => "decoded; the new value is not encoded",
+            [None, Some(_)] => "decoded; the former value was not encoded",
+            _ => DECODED,
+        };
+        return lines.push(Line { remark: Some(remark), ..Line::new(Mark::Change, path, content) });
+    }
     if let (Some(old), Some(new)) = (Value::of_document(before), Value::of_document(after)) {
         let count = lines.len();
         change(path, &old, &new, lines);

@@ -72,6 +72,8 @@ pub struct Waiting {
 pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
     let mut facts = Vec::from_iter(run.urgent().map(urgent));
+    let hidden = overview.and_then(Overview::unreadable_access);
+    facts.extend(hidden.map(|text| Fact::new("hidden", text, Weight::Danger)));
     facts.extend(dangers(run, overview, findings));
     facts.extend(provenance(run));
     if let Some(overview) = overview {

@@ -17,13 +17,14 @@ mod notes;
 mod outline;
 mod resource;
 mod text;
+mod unreadable;
 
 use plangate_plan::projection::ProjectionView;
 
 pub use counts::summary;
 pub use decision::{Fact, Waiting, Weight, facts};
 pub use findings::{Explained, Judged, by_gravity, explain, explain_all, finding};
-pub use model::{Content, Effect, Group, Invocation, Line, Mark, Member, Overview, Row};
+pub use model::{Content, Effect, Group, Invocation, Line, Mark, Member, Overview, Row, Unreadable};
 pub use text::{Marks, TextStyle};
 
 impl Overview {
@@ -40,6 +41,7 @@ impl Overview {
             drift: plan.drift.iter().map(|one| group::alone(resource::drifted(one))).collect(),
             deferred: plan.deferred.iter().map(notes::deferred).collect(),
             variables: plan.variables.iter().map(notes::variable).collect(),
+            unreadable: unreadable::of(view),
         }
     }
 }

@@ -168,6 +168,17 @@ pub struct Invocation {
     pub lines: Vec<Line>,
 }
 
+/// A hidden value that changes, or may change. Its texts are those of the projection: [`Self::place`] makes them inert.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Unreadable {
+    /// The address of the resource or action, as the projection has it. `None` for an output.
+    pub address: Option<String>,
+    /// The path of the attribute, or the name of the output.
+    pub path: String,
+    /// Whether it is a policy, a network rule or something else that grants or limits access.
+    pub is_access: bool,
+}
+
 /// A change as people read it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Overview {
@@ -187,6 +198,8 @@ pub struct Overview {
     pub deferred: Vec<String>,
     /// The variables that got a value.
     pub variables: Vec<Line>,
+    /// The hidden values that change.
+    pub unreadable: Vec<Unreadable>,
 }
 
 impl Overview {

@@ -24,7 +24,7 @@ pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
         html.raw("<dl>\n");
         write_facts(html, &facts(part.run, Some(page.overview), part.findings, part.waiting));
         write_times(html, part);
-        html.raw("<dt>shown<dd>everything, below; long parts unfold\n</dl>\n");
+        html.raw("<dt>shown<dd>").text(&page.overview.shown("below")).raw("; long parts unfold\n</dl>\n");
     }
     html.raw("</header>\n");
 }

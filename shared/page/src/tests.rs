@@ -94,6 +94,7 @@ fn hostile() -> Overview {
         drift: vec![group(Effect::Update, 1)],
         deferred: vec![text()],
         variables: lines.clone(),
+        unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
     }
 }
 

@@ -8,6 +8,7 @@ mod additions;
 mod configuration;
 mod details;
 mod facts;
+mod former_secrets;
 mod origin;
 mod providers;
 mod rows;
@@ -27,6 +28,7 @@ pub(crate) use additions::{Additions, Invocation};
 pub(crate) use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
+pub use former_secrets::{FORMER_SECTION, FormerSecrets};
 pub(crate) use origin::ReadOrigin;
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
@@ -110,6 +112,8 @@ pub struct PlanDocument<'a> {
     additions: Additions<'a>,
     /// Absent if an older runner made the plan, or none.
     origin: Option<ReadOrigin<'a>>,
+    /// Absent unless a runner of release 0.4 or later made the plan.
+    former_secrets: Option<FormerSecrets>,
     facts: GuardFacts<'a>,
     sources: Sources<'a>,
     errored: bool,
@@ -133,6 +137,7 @@ impl<'a> PlanDocument<'a> {
         let mut planned = PlannedChanges::default();
         let mut additions = Additions::default();
         let mut origin = None;
+        let mut former_secrets = None;
         let mut sources = Sources::default();
         let mut facts = GuardFacts::default();
         reader.object(|r, key| {
@@ -163,6 +168,10 @@ impl<'a> PlanDocument<'a> {
                     origin = Some(ReadOrigin::read(r)?);
                     Ok(())
                 }
+                FORMER_SECTION => {
+                    former_secrets = Some(r.typed("former secrets in a form that is not known")?);
+                    Ok(())
+                }
                 other => match ADDITIONS.into_iter().find(|section| *section == other) {
                     Some(section) => {
                         if !additions.read_section(section, r)? {
@@ -186,7 +195,7 @@ impl<'a> PlanDocument<'a> {
         if !is_plan {
             return not_a_plan("a JSON document that is not a plan");
         }
-        Ok(Self { planned, additions, origin, facts, sources, errored })
+        Ok(Self { planned, additions, origin, former_secrets, facts, sources, errored })
     }
 
     /// The fields that a projection is made of.
@@ -204,6 +213,11 @@ impl<'a> PlanDocument<'a> {
         self.origin.as_ref()
     }
 
+    /// What was hidden at the last apply, if the runner recorded that.
+    pub(crate) const fn former_secrets(&self) -> Option<&FormerSecrets> {
+        self.former_secrets.as_ref()
+    }
+
     /// Where secrets come from.
     pub const fn sources(&self) -> &Sources<'a> {
         &self.sources
@@ -212,8 +226,8 @@ impl<'a> PlanDocument<'a> {
     /// The ARNs under which the plan was made, as far as the configuration has asked for them.
     pub fn callers(&self) -> Vec<String> {
         const SOURCE: &str = "aws_caller_identity";
-        let objects = self.facts.sources.contains_key(SOURCE).then(|| self.sources.objects(|kind, _| kind == SOURCE));
-        objects.iter().flatten().filter_map(StoredObject::arn).collect()
+        let callers = self.sources.stored.iter().filter(|object| object.kind == SOURCE);
+        callers.filter(|_| self.facts.sources.contains_key(SOURCE)).filter_map(StoredObject::arn).collect()
     }
 
     /// The one account of the callers and the existing resources, for commands that know no workspace.

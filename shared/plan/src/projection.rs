@@ -7,16 +7,26 @@ mod addresses;
 mod assemble;
 mod changes;
 mod collect;
+mod computed;
+mod credentials;
 mod difference;
 mod echo;
+mod explanation;
 mod former;
 mod masking;
+mod objects;
 mod outline;
+mod plain_credentials;
 mod publication;
+mod random;
 mod redactions;
+mod remembered;
 mod rule_input;
 mod rules;
 mod sensitive_texts;
+mod state;
+mod unmarked;
+mod user_data;
 mod variables;
 mod view;
 mod write;
@@ -35,15 +45,24 @@ pub use changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, OutputChange, PlanWide, ResourceChange, Shown,
     VariableValue,
 };
+pub use credentials::credentials_in;
 pub use difference::PlanDifference;
-pub use echo::{Secrets, SensitiveText};
+pub use echo::layers::has_encoding;
+pub use echo::{Cause, Secrets, SensitiveText};
+pub use explanation::{Explainer, Explanation};
 pub use outline::Outline;
+pub use plain_credentials::{PlainCredential, plain_credentials};
 pub use publication::published;
 pub use redactions::Redactions;
+pub use remembered::HiddenPlaces;
 pub use rule_input::{block_of_address, rule_input};
 pub use rule_input::{shape as rule_shape, type_of_address};
 pub use rules::Rules;
-pub use sensitive_texts::{sensitive_texts_of_plan, sensitive_texts_of_state, sensitive_texts_of_variable};
+pub use sensitive_texts::{
+    AfterApply, sensitive_texts_of_former, sensitive_texts_of_plan, sensitive_texts_of_state,
+    sensitive_texts_of_variable,
+};
+pub use user_data::decoded_user_data;
 pub use view::{ProjectionView, ViewError};
 
 /// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
@@ -92,13 +111,13 @@ impl Projection {
         }
         let echoes = echoes.with_newest(Secrets::of(document, redactions));
         let is_strict = projection == Self::assemble(&echoes, format, document, redactions);
-        (is_strict && redactions.public.is_empty()).then_some(projection)
+        (is_strict && (rules >= Rules::V3 || redactions.public.is_empty())).then_some(projection)
     }
 
     /// The projection with `digest` and its format, whichever release has made it.
     #[must_use]
     pub fn with_digest(digest: Digest, document: &PlanDocument<'_>, redactions: &Redactions) -> Option<(Self, u32)> {
-        [(Rules::V3, 2), (Rules::V3, 1), (Rules::V2, 2), (Rules::V1, 1)]
+        [(Rules::V4, 2), (Rules::V4, 1), (Rules::V3, 2), (Rules::V3, 1), (Rules::V2, 2), (Rules::V1, 1)]
             .into_iter()
             .map(|(rules, format)| (Self::by(rules, format, document, redactions), format))
             .find(|(projection, _)| projection.digest() == digest)

@@ -73,8 +73,9 @@ impl Message {
             let title = header(&format!("{}: {}", subject.workspace, headline(run.status)));
             [vec![title], decided(run), crate::facts::blocks(&facts, page)].concat()
         };
-        let whole = overview.as_ref().and_then(change).and_then(|change| {
-            let mut blocks = head(format!("everything, below ({tally})"));
+        let whole = overview.as_ref().and_then(|overview| {
+            let change = change(overview)?;
+            let mut blocks = head(overview.shown(&format!("below ({tally})")));
             blocks.extend(change);
             blocks.push(footer(run));
             blocks.extend(if waits { decision(subject, &tally, waiting) } else { Vec::new() });

@@ -77,9 +77,12 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         run_view::summary(&run, overview.as_ref(), &findings, now, (console.paint, console.width()))
     };
     let waits = run.run.status == Status::AwaitingApproval;
-    if waits && overview.is_some() && !args.record {
-        let mut sheet = Sheet::new(console.paint, facts::LABELS);
-        sheet.row("shown", if args.change.only.is_empty() { "everything, below" } else { "a part, below" });
+    if let Some(overview) = overview.as_ref().filter(|_| waits && !args.record) {
+        let mut sheet = Sheet::new(console.paint, facts::LABELS).within(console.width());
+        sheet.row(
+            "shown",
+            &if args.change.only.is_empty() { overview.shown("below") } else { "a part, below".to_owned() },
+        );
         head += &sheet.into_text();
     }
     if !annotations.is_empty() {

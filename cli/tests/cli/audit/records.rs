@@ -420,8 +420,8 @@ fn a_note_is_sent_once_under_an_id_of_its_own_however_often_it_must_be_sent() {
 }
 
 #[test]
-fn a_run_of_0_2_is_shown_with_a_warning_of_its_masking() {
-    for (version, warns) in [("6", true), ("7", false)] {
+fn a_run_of_0_2_or_0_3_is_shown_with_a_warning_of_its_masking() {
+    for (version, warns) in [("6", true), ("7", true), ("8", false)] {
         let gate = Gate::answering(move |_, _| {
             let mut answer = answer(Status::AwaitingApproval);
             answer.run.run.guardrails.as_mut().unwrap().rule_set.version = version.to_owned();

@@ -12,6 +12,7 @@ use relative_path::RelativePath;
 use serde_json::{Value, json};
 
 use crate::configuration::config::{Facts, Literal, Variable, constraints, is_tofu_file, read_facts, reads_own_path};
+use crate::configuration::ephemeral_blocks::EphemeralBlock;
 use crate::configuration::literals::Literals;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{EngineManifest, Installed, captured, package};
@@ -19,10 +20,13 @@ use crate::configuration::notes::{Notes, ResolvedCall};
 use crate::configuration::programs::LocalExec;
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::{References, variables_of_providers};
-use crate::configuration::{dynamic_blocks, values};
+use crate::configuration::{dynamic_blocks, ephemeral_blocks, values};
 use crate::content::names::MODULES;
 use crate::content::tree::Tree;
 use crate::{BundleError, Dialect, Limits};
+
+/// The provider that is a part of the engine.
+const BUILT_IN: &str = "terraform.io/builtin/terraform";
 
 /// What a configuration needs, all of it found in its bundle.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,6 +42,7 @@ pub struct CheckedConfiguration {
     aws_blocks: BTreeMap<String, ProviderBlocks>,
     programs: BTreeSet<Program>,
     local_execs: BTreeSet<LocalExec>,
+    ephemeral_blocks: Vec<EphemeralBlock>,
     ephemeral: BTreeSet<String>,
     variables: BTreeMap<String, Variable>,
     values: BTreeMap<String, VariableSource>,
@@ -123,6 +128,12 @@ impl CheckedConfiguration {
     #[must_use]
     pub const fn local_execs(&self) -> &BTreeSet<LocalExec> {
         &self.local_execs
+    }
+
+    /// The `ephemeral` blocks of all modules, sorted by their addresses.
+    #[must_use]
+    pub fn ephemeral_blocks(&self) -> &[EphemeralBlock] {
+        &self.ephemeral_blocks
     }
 
     /// The ephemeral variables. A plan does not keep their values, so an apply needs them again.
@@ -233,6 +244,7 @@ impl CheckedConfiguration {
             aws_blocks,
             programs,
             local_execs,
+            ephemeral_blocks: walked.ephemeral_blocks.into_iter().collect(),
             ephemeral,
             variables,
             values,
@@ -313,6 +325,7 @@ pub(crate) struct Configuration {
     pub(crate) aws_blocks: BTreeMap<String, ProviderBlocks>,
     pub(crate) programs: BTreeSet<Program>,
     pub(crate) local_execs: BTreeSet<LocalExec>,
+    ephemeral_blocks: BTreeSet<EphemeralBlock>,
     /// The variables of the top.
     pub(crate) variables: BTreeMap<String, Variable>,
     /// The defaults of all variables that are secrets.
@@ -337,6 +350,7 @@ pub(crate) fn walk(
     let mut aws_blocks = BTreeMap::new();
     let mut programs = BTreeSet::new();
     let mut local_execs = BTreeSet::new();
+    let mut ephemeral_blocks = BTreeSet::new();
     let mut variables = BTreeMap::new();
     let mut secrets = Vec::new();
     while let Some((key, dir)) = open.pop() {
@@ -368,6 +382,10 @@ pub(crate) fn walk(
             let address = format!("{prefix}{}", found.address);
             LocalExec { address, ..found.clone() }
         }));
+        ephemeral_blocks.extend(module.ephemeral_blocks.iter().map(|block| {
+            let address = format!("{prefix}{}", block.address);
+            EphemeralBlock { address, ..block.clone() }
+        }));
         if key.is_empty() {
             variables.clone_from(&module.variables);
         }
@@ -394,6 +412,7 @@ pub(crate) fn walk(
         aws_blocks,
         programs,
         local_execs,
+        ephemeral_blocks,
         variables,
         secrets,
         of_providers,
@@ -541,6 +560,7 @@ pub(crate) struct Module {
     aws_blocks: Option<ProviderBlocks>,
     programs: Vec<Program>,
     local_execs: Vec<LocalExec>,
+    ephemeral_blocks: Vec<EphemeralBlock>,
     references: References,
     pub(crate) variables: BTreeMap<String, Variable>,
 }
@@ -595,6 +615,7 @@ impl Module {
             module.references.merge(facts.references);
             module.programs.extend(facts.programs);
             module.local_execs.extend(facts.local_execs);
+            module.ephemeral_blocks.extend(ephemeral_blocks::of(&facts.body));
             for (name, variable) in facts.variables {
                 module.variables.entry(name).or_default().merge(variable);
             }
@@ -609,6 +630,10 @@ impl Module {
             module
                 .providers
                 .extend(provider_address(local, source.as_deref(), dialect).map(|address| (address, versions)));
+        }
+        for block in &mut module.ephemeral_blocks {
+            let source = required.get(&block.provider).and_then(Option::as_deref);
+            block.provider = provider_address(&block.provider, source, dialect).unwrap_or_else(|| BUILT_IN.to_owned());
         }
         module.aws_blocks = blocks.only(|local| {
             let source = required.get(local).and_then(Option::as_deref);
@@ -631,7 +656,7 @@ fn provider_address(local: &str, source: Option<&str>, dialect: Dialect) -> Opti
         },
     };
     let address = address.to_ascii_lowercase();
-    (address != "terraform.io/builtin/terraform").then_some(address)
+    (address != BUILT_IN).then_some(address)
 }
 
 #[cfg(test)]

@@ -12,14 +12,13 @@ use plangate_records::protocol::order::{Source, WorkOrder};
 use serde_json::Value;
 
 use crate::configuration::unit::{Piece, RenderedWith, UnitNotes, input_value, withheld};
-use crate::configuration::values::{constants_in_file, found_files, names_in_file};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
 
 /// The variable file with the completed inputs. Engines read it before those of a proposal.
 const BOUND_FILE: &str = "~outputs.auto.tfvars.json";
 
-/// The inputs of a unit, with the values in its module's variable files. Other bundles have none.
+/// The inputs of a unit that have outputs of other workspaces. Other bundles have none.
 #[derive(Default)]
 pub struct Inputs {
     /// The values of those that neither the proposal nor the workspace replaces.
@@ -64,23 +63,7 @@ impl VerifiedBundle {
         if !bound.is_empty() {
             write_new(&self.planned().join(BOUND_FILE), &serde_json::to_vec(&bound).map_err(BundleError::damaged)?)?;
         }
-        let mut values = BTreeMap::new();
-        for (path, content) in found_files(&self.tree, &self.limits)? {
-            match constants_in_file(&path, &content, &self.limits) {
-                Ok(mut constants) => values.append(&mut constants),
-                // Only the engine knows the values in such a file of the module. Rendering writes none.
-                Err(_) => {
-                    names_in_file(&path, &content, &self.limits)?.iter().for_each(|name| drop(values.remove(name)))
-                }
-            }
-        }
-        values.retain(|name, _| {
-            configuration.declares(name)
-                && !replaced.contains(name)
-                && !configuration.ephemeral_variables().contains(name)
-        });
-        values.append(&mut bound);
-        Ok(Inputs { values, ..binder.inputs })
+        Ok(Inputs { values: bound, ..binder.inputs })
     }
 }
 

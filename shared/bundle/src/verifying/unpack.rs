@@ -17,7 +17,7 @@ use crate::configuration::check::join;
 use crate::configuration::lock::LOCK_FILE_NAME;
 use crate::configuration::manifest::{captured, package};
 use crate::configuration::notes::Notes;
-use crate::configuration::values::{expressions, found_files, names_in_file};
+use crate::configuration::values::{expressions, found_files, is_found, names_in_file};
 use crate::content::archive::read_archive;
 use crate::content::tree::{Layout, Node, Tree, is_above};
 use crate::hcl::syntax::Expression;
@@ -182,6 +182,20 @@ impl VerifiedBundle {
         let found = found.filter(|found| !self.tree.layout.is_folder(found)).ok_or_else(missing)?;
         let content = self.tree.read(&found, &self.limits)?.ok_or_else(missing)?;
         Ok((self.tree.disk(&found), names_in_file(&found, &content, &self.limits)?))
+    }
+
+    /// The variable files that the engine now finds by their names, in its order. The runner may have added one for a unit's inputs.
+    ///
+    /// # Errors
+    ///
+    /// The folder cannot be read.
+    pub fn found_variable_files(&self) -> Result<Vec<PathBuf>, BundleError> {
+        let entries: Result<Vec<_>, _> = fs::read_dir(self.planned()).and_then(Iterator::collect);
+        let names =
+            entries.map_err(BundleError::damaged)?.into_iter().filter_map(|entry| entry.file_name().into_string().ok());
+        let mut names: Vec<String> = names.filter(|name| is_found(name)).collect();
+        names.sort_by_key(|name| (name.contains(".auto.tfvars"), name.clone()));
+        Ok(names.iter().map(|name| self.planned().join(name)).filter(|path| path.is_file()).collect())
     }
 }
 

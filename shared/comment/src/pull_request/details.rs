@@ -12,7 +12,7 @@ use super::summary::urgency;
 use super::{Section, SectionContent};
 use crate::LIMIT;
 use crate::markdown::{code, fenced, html_code, length};
-use crate::run::{EVERYTHING, commands, fact_row, facts_of};
+use crate::run::{commands, fact_row, facts_of, shown_row};
 
 /// The lines of the summaries of a change that is too long, from the longest to the shortest.
 const OUTLINES: [usize; 5] = [40, 20, 10, 5, 3];
@@ -91,7 +91,7 @@ fn of_change(section: &Section<'_>, view: &RunView, change: &ProjectionView<'_>)
     let whole = overview.text(&TextStyle { marks: Marks::Diff, ..TextStyle::default() });
     let mut forms = Vec::new();
     if length(&whole) <= LIMIT {
-        forms.push(format!("{facts}{EVERYTHING}\n{}{}", fenced("diff", &whole), decisions(section, view)));
+        forms.push(format!("{facts}{}\n{}{}", shown_row(&overview), fenced("diff", &whole), decisions(section, view)));
     }
     // A decision needs the whole change, so a summary has no commands for it.
     let show = code(&format!("plangate show {}", view.run.id));

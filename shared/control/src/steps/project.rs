@@ -32,8 +32,8 @@ pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 /// The most bytes of a projection that is compared with another one.
 const COMPARED_LIMIT: u64 = 16 * 1024 * 1024;
 
-const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking of release 0.3; \
-    propose again, and if this recurs, ask an administrator to deploy the image of 0.3 (parameter RunnerImage)";
+const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking of release 0.4; \
+    propose again, and if this recurs, ask an administrator to deploy the image of 0.4 (parameter RunnerImage)";
 
 /// The result of this step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

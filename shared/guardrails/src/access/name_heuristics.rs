@@ -199,7 +199,7 @@ pub(super) fn is_access_type(kind: &str) -> bool {
 }
 
 /// Whether the name of an attribute suggests that it grants, limits or opens access.
-fn is_access_attribute(name: &str) -> bool {
+pub(super) fn is_access_attribute(name: &str) -> bool {
     static HARMLESS: LazyLock<HashSet<&str>> = LazyLock::new(|| HARMLESS_ATTRIBUTES.lines().collect());
     matches(name, &ATTRIBUTE_WORDS, &ATTRIBUTE_PARTS) && !HARMLESS.contains(name)
 }

@@ -15,3 +15,4 @@ mod kinds_of_change;
 mod masking;
 mod oracle;
 mod properties;
+mod unmarked;

@@ -14,19 +14,19 @@ use crate::value::Value;
 #[derive(Default)]
 pub struct Sources<'a> {
     pub(super) variables: &'a str,
-    prior_state: &'a str,
     pub(super) configuration: &'a str,
     /// The part of it that declares the variables of the root module.
     pub(super) declared_variables: &'a str,
-    /// The objects with a sensitive value in the state before the plan. Only there is what data sources have read.
-    pub(crate) masked_objects: Vec<StoredObject<'a>>,
+    /// The objects in the state before the plan. Only there is what data sources have read.
+    pub(crate) stored: Vec<StoredObject<'a>>,
 }
 
 /// An object in the state before the plan.
 pub(crate) struct StoredObject<'a> {
+    pub(crate) address: Cow<'a, str>,
     pub(crate) kind: Cow<'a, str>,
     /// JSON that is not checked for duplicate keys and for its depth. With such a fault, the object has no values.
-    values: &'a str,
+    pub(crate) values: &'a str,
     sensitive: Mask<'a>,
 }
 
@@ -57,11 +57,14 @@ impl<'a> StoredObject<'a> {
 }
 
 impl<'a> Sources<'a> {
-    /// Reads `prior_state`. It finds the masked objects on the way, because the section is a large part of the document.
+    /// Reads `prior_state`.
     pub(super) fn read_state(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
-        let read = |r: &mut Reader<'a>| read_objects(r, |_, mask| !mask.is_clear(), &mut self.masked_objects);
-        self.prior_state = reader.source_of(|r| r.skip_with(read))?;
-        Ok(())
+        reader.skip_with(|r| read_objects(r, &mut self.stored))
+    }
+
+    /// The objects with a sensitive value in the state before the plan.
+    pub(crate) fn masked_objects(&self) -> impl Iterator<Item = &StoredObject<'a>> {
+        self.stored.iter().filter(|object| !object.sensitive.is_clear())
     }
 
     /// The variables of the root module, with their values.
@@ -109,13 +112,6 @@ impl<'a> Sources<'a> {
         names
     }
 
-    /// The objects in the state before the plan that are wanted for their type and their mask.
-    pub(super) fn objects(&self, is_wanted: Wanted) -> Vec<StoredObject<'a>> {
-        let mut objects = Vec::new();
-        visit(self.prior_state, &[], |reader| read_objects(reader, is_wanted, &mut objects));
-        objects
-    }
-
     /// The JSON of the expressions of each resource block, by its address. `dynamic` blocks are missing.
     pub fn arguments(&self) -> BTreeMap<String, &'a str> {
         let mut blocks = BTreeMap::new();
@@ -123,8 +119,6 @@ impl<'a> Sources<'a> {
         blocks
     }
 }
-
-type Wanted = fn(&str, &Mask<'_>) -> bool;
 
 fn read_arguments<'a>(
     reader: &mut Reader<'a>,
@@ -231,26 +225,26 @@ fn entries<'a>(section: &'a str, path: &[&str]) -> Vec<(Cow<'a, str>, Value<'a>)
     entries
 }
 
-fn read_objects<'a>(reader: &mut Reader<'a>, is_wanted: Wanted, objects: &mut Vec<StoredObject<'a>>) -> ReadResult<()> {
+fn read_objects<'a>(reader: &mut Reader<'a>, objects: &mut Vec<StoredObject<'a>>) -> ReadResult<()> {
     let mut recent = RecentMasks::default();
-    descend(reader, &["values", "root_module"], &mut |r| read_module(r, 0, is_wanted, &mut recent, objects))
+    descend(reader, &["values", "root_module"], &mut |r| read_module(r, 0, &mut recent, objects))
 }
 
 fn read_module<'a>(
     reader: &mut Reader<'a>,
     depth: usize,
-    is_wanted: Wanted,
     recent: &mut RecentMasks<'a>,
     objects: &mut Vec<StoredObject<'a>>,
 ) -> ReadResult<()> {
     reader.object(|r, key| match (key.as_ref(), r.kind()?) {
         ("child_modules", JsonKind::Array) if depth < MAX_DEPTH => {
-            r.array(|r, _| read_module(r, depth + 1, is_wanted, recent, objects))
+            r.array(|r, _| read_module(r, depth + 1, recent, objects))
         }
         ("resources", JsonKind::Array) => r.array(|r, _| {
-            let (mut kind, mut values, mut mask) = (Cow::Borrowed(""), "", Mask::Clear);
+            let (mut address, mut kind, mut values, mut mask) = (Cow::Borrowed(""), Cow::Borrowed(""), "", Mask::Clear);
             r.object(|r, key| {
                 match key.as_ref() {
+                    "address" if r.kind()? == JsonKind::String => address = r.string()?,
                     "type" => kind = r.string()?,
                     "values" => values = r.source_of(Reader::skip)?,
                     "sensitive_values" => mask = recent.read(r)?,
@@ -258,9 +252,7 @@ fn read_module<'a>(
                 }
                 Ok(())
             })?;
-            if is_wanted(&kind, &mask) {
-                objects.push(StoredObject { kind, values, sensitive: mask });
-            }
+            objects.push(StoredObject { address, kind, values, sensitive: mask });
             Ok(())
         }),
         _ => r.skip(),

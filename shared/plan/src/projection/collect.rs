@@ -1,46 +1,58 @@
 //! Collects the values that a plan document masks.
 
-use std::cell::LazyCell;
+use std::cell::{LazyCell, OnceCell};
 
 use plangate_base::pattern::Pattern;
 use plangate_base::types::VariableSource;
 
-use crate::actions::Actions;
 use crate::document::{Additions, PlanDocument, RowChange};
-use crate::projection::echo::{Echoes, MaskedStrings, Secrets, is_plain_parameter};
+use crate::projection::echo::{Echoes, MaskedStrings, Secrets, is_plain_parameter, v4};
 use crate::projection::former;
 use crate::projection::masking::collect_masked_strings;
+use crate::projection::objects::Object;
 use crate::projection::redactions::Redactions;
 use crate::projection::rules::Rules;
+use crate::projection::unmarked::{Extent, Unmarked};
 use crate::value::Value;
 
 impl Secrets {
     /// The search for the secrets of a plan, by the newest rules.
     #[must_use]
     pub fn of(document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
-        echoes(document, redactions, Rules::NEWEST).into_newest()
+        echoes(document, redactions, Rules::NEWEST).into_secrets()
     }
 }
 
-/// The search for copies of [`masked_strings`].
+/// The search for copies of every value that is a secret by `rules`.
 pub(super) fn echoes(document: &PlanDocument<'_>, redactions: &Redactions, rules: Rules) -> Echoes {
-    let mut masked = marked_strings(document, redactions, rules);
+    if rules == Rules::V4 {
+        return newest(document, redactions, Extent::All, false).1;
+    }
+    let mut masked = MaskedStrings::new(rules);
+    marked_strings(document, redactions, &mut masked);
     add_former_values(document, redactions, &mut masked).unwrap_or_else(|| masked.into_echoes(&redactions.public))
 }
 
-/// Every value that the document masks in a place that `rules` read, and what these values replace.
-pub(super) fn masked_strings<'d>(
+/// The secrets by the newest rules, and the search for them.
+pub(super) fn newest<'d>(
     document: &PlanDocument<'d>,
     redactions: &Redactions,
-    rules: Rules,
-) -> MaskedStrings<'d> {
-    let mut masked = marked_strings(document, redactions, rules);
-    add_former_values(document, redactions, &mut masked);
-    masked
+    extent: Extent,
+    keeps_places: bool,
+) -> (v4::MaskedStrings<'d>, Echoes) {
+    let mut masked =
+        MaskedStrings::V4(if keeps_places { v4::MaskedStrings::with_places() } else { v4::MaskedStrings::default() });
+    marked_strings(document, redactions, &mut masked);
+    let mut masked = masked.into_newest();
+    let objects = Object::of_plan(document);
+    let echoes = Unmarked { document: Some(document), objects: &objects, public: &redactions.public, extent }
+        .add_to(&mut masked);
+    (masked, echoes)
 }
 
-fn marked_strings<'d>(document: &PlanDocument<'d>, redactions: &Redactions, rules: Rules) -> MaskedStrings<'d> {
-    let mut masked = MaskedStrings::new(rules);
+/// Adds every value that the document masks in a place that the rules read.
+pub(super) fn marked_strings<'d>(document: &PlanDocument<'d>, redactions: &Redactions, masked: &mut MaskedStrings<'d>) {
+    let (rules, keeps_places) = (masked.rules(), masked.keeps_places());
     let Additions { drift, invocations, .. } = document.additions();
     let since_v2 = rules >= Rules::V2;
     let of_secrets = LazyCell::new(|| document.sources().parameters_of_secrets());
@@ -57,49 +69,53 @@ fn marked_strings<'d>(document: &PlanDocument<'d>, redactions: &Redactions, rule
     };
     // Where the path of a marked value does not matter, the values around it need not be parsed. It matters in a
     // type that can be a plain parameter.
-    let needs_no_paths =
-        |kind: &str, redacted: &[&Pattern]| rules >= Rules::V3 && redacted.is_empty() && !is_plain_parameter(kind, []);
+    let needs_no_paths = |kind: &str, redacted: &[&Pattern]| {
+        rules >= Rules::V3 && !keeps_places && redacted.is_empty() && !is_plain_parameter(kind, [])
+    };
     for row in document.planned().rows.iter().chain(drift.iter().filter(|_| since_v2)) {
         let redacted = redactions.paths_for(&row.kind);
         if redacted.is_empty() && !row.is_masked() {
             continue;
         }
+        masked.at(&row.address);
         if needs_no_paths(&row.kind, &redacted)
             && let Some(values) = row.marked_values()
         {
             values.iter().for_each(|value| masked.add_at("", value));
         } else {
             let change = if redacted.is_empty() { row.masked_change() } else { row.change() };
-            collect(&row.address, &row.kind, change, &redacted, &mut masked);
+            collect(&row.address, &row.kind, change, &redacted, masked);
         }
     }
-    for object in document.sources().masked_objects.iter().filter(|_| rules >= Rules::V3) {
+    for object in document.sources().masked_objects().filter(|_| rules >= Rules::V3) {
+        masked.at(&object.address);
         let redacted = redactions.paths_for(&object.kind);
         if needs_no_paths(&object.kind, &redacted)
             && let Some(values) = object.marked_values()
         {
             values.iter().for_each(|value| masked.add_at("", value));
         } else {
-            collect("", &object.kind, object.change(|_| !redacted.is_empty()), &redacted, &mut masked);
+            collect("", &object.kind, object.change(|_| !redacted.is_empty()), &redacted, masked);
         }
     }
     for invocation in invocations.iter().filter(|_| since_v2) {
         masked.within("", false);
-        collect_masked_strings(&invocation.change(), &[], &mut masked);
+        masked.at(invocation.address.as_deref().unwrap_or_default());
+        collect_masked_strings(&invocation.change(), &[], masked);
     }
     for output in &document.planned().outputs {
         if !output.after_sensitive.is_clear() || (since_v2 && output.is_masked()) {
             masked.within(&output.name, false);
+            masked.at(&format!("output.{}", output.name));
             output.before.iter().filter(|_| since_v2).chain(&output.after).for_each(|value| masked.add_at("", value));
         }
     }
     if rules >= Rules::V3 {
-        collect_from_variables(document, redactions, &mut masked);
+        collect_from_variables(document, redactions, masked);
     }
-    masked
 }
 
-/// What secrets replace is secret too, wherever else the plan repeats it. If nothing is added, this returns the search for
+/// By rules 3, what secrets replace is secret too, wherever else the plan repeats it. If nothing is added, this returns the search for
 /// `masked` that it has built.
 fn add_former_values(
     document: &PlanDocument<'_>,
@@ -110,27 +126,11 @@ fn add_former_values(
     if known.is_empty() {
         return None;
     }
-    let (mut found, mut search) = (Vec::new(), None);
-    let mut compare = |before: Option<&Value<'_>>, after: &Value<'_>| {
-        let Some(before) = before.filter(|before| *before != after) else { return };
-        let echoes = search.get_or_insert_with(|| Echoes::of_newest(known.secrets(&redactions.public)));
-        if echoes.in_value(after) {
-            found.extend(former::replaced(before, after, echoes.newest()));
-        }
-    };
-    let rows = document.planned().rows.iter().chain(&document.additions().drift);
-    for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)) {
-        let change = row.difference();
-        for (name, after) in change.after.iter().flat_map(Value::fields) {
-            compare(change.before.as_ref().and_then(|before| before.field(name)), after);
-        }
-    }
-    for output in &document.planned().outputs {
-        compare(output.before.as_ref(), output.after.as_ref().unwrap_or(&Value::Null));
-    }
+    let search = OnceCell::new();
+    let mut found = former::in_plan(document, || search.get_or_init(|| Echoes::of(known.secrets(&redactions.public))));
     // A marked secret that is rotated is known with its former value.
     found.retain(|text| !known.contains(text));
-    let search = search.filter(|_| found.is_empty());
+    let search = search.into_inner().filter(|_| found.is_empty());
     for text in found {
         masked.add_at("", &Value::String(text.into()));
     }
@@ -140,7 +140,8 @@ fn add_former_values(
 /// The values of sensitive variables, of those that a secret of the workspace sets however they are declared, and of its environment.
 fn collect_from_variables<'d>(document: &PlanDocument<'d>, redactions: &Redactions, masked: &mut MaskedStrings<'d>) {
     if let Some(copies) = document.origin().and_then(|origin| origin.copies.as_ref()) {
-        masked.add_withheld(copies);
+        masked.at("");
+        masked.add_withheld("", copies);
     }
     let variables = document.sources().variables();
     if variables.is_empty() {
@@ -155,8 +156,9 @@ fn collect_from_variables<'d>(document: &PlanDocument<'d>, redactions: &Redactio
     };
     let sensitive = document.sources().sensitive_variables();
     for (name, value) in &variables {
+        masked.at(&format!("var.{name}"));
         if secrets.contains(&name.as_ref()) {
-            masked.add_withheld(value);
+            masked.add_withheld("", value);
         } else if sensitive.contains(name) {
             masked.add_at("", value);
         }
@@ -212,14 +214,14 @@ mod tests {
             .to_string();
             let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
             let rows = document.planned().rows.iter().map(|row| (row.marked_values(), row.change()));
-            let objects =
-                document.sources().masked_objects.iter().map(|one| (one.marked_values(), one.change(|_| true)));
+            let objects = document.sources().masked_objects().map(|one| (one.marked_values(), one.change(|_| true)));
             for (values, change) in rows.chain(objects) {
                 let Some(values) = values else { continue };
                 let [mut short, mut plain] = [Rules::NEWEST; 2].map(MaskedStrings::new);
                 values.iter().for_each(|value| short.add_at("", value));
                 collect_masked_strings(&change, &[], &mut plain);
-                assert_eq!(short.into_texts(), plain.into_texts(), "{text}");
+                let [short, plain] = [short, plain].map(|masked| masked.into_newest().sensitive_texts(&[]));
+                assert_eq!(short, plain, "{text}");
                 short_ways += 1;
             }
         }

@@ -2,20 +2,60 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::projection::echo::Secrets;
+use crate::actions::Actions;
+use crate::document::PlanDocument;
+use crate::projection::echo::{Echoes, Secrets};
 use crate::projection::outline::predecessors;
+use crate::projection::rules::Rules;
+use crate::projection::user_data::decoded_beside;
 use crate::value::Value;
 
 /// The texts before and after a change, by their keys. Positions do not count, because elements move.
 type Places<'v> = BTreeMap<Vec<&'v str>, [BTreeSet<&'v str>; 2]>;
 
-/// What a new secret in `after` may have replaced in `before`.
-pub(super) fn replaced(before: &Value<'_>, after: &Value<'_>, secrets: &Secrets) -> Vec<String> {
+/// What the secrets that `echoes` find may have replaced in a plan.
+pub(super) fn in_plan<'e>(document: &PlanDocument<'_>, echoes: impl Fn() -> &'e Echoes) -> Vec<String> {
+    let mut found = Vec::new();
+    let mut compare = |name: &str, before: Option<&Value<'_>>, after: &Value<'_>| {
+        if let Some(before) = before.filter(|before| *before != after)
+            && echoes().in_value(after)
+        {
+            found.extend(replaced(name, before, after, echoes()));
+        }
+    };
+    let rows = document.planned().rows.iter().chain(&document.additions().drift);
+    for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)) {
+        let change = row.difference();
+        for (name, after) in change.after.iter().flat_map(Value::fields) {
+            compare(name, change.before.as_ref().and_then(|before| before.field(name)), after);
+        }
+    }
+    for output in &document.planned().outputs {
+        compare("", output.before.as_ref(), output.after.as_ref().unwrap_or(&Value::Null));
+    }
+    found
+}
+
+/// What a new secret in `after` may have replaced in `before`. Both are the attribute `name`.
+fn replaced(name: &str, before: &Value<'_>, after: &Value<'_>, echoes: &Echoes) -> Vec<String> {
+    let secrets = echoes.secrets();
     let mut places = Places::new();
     add(before, false, &mut Vec::new(), &mut places);
     add(after, true, &mut Vec::new(), &mut places);
-    let rotated = places.values().filter(|[old, new]| new.difference(old).any(|text| secrets.is_in(text)));
-    rotated.flat_map(|[old, new]| predecessors(old, new, secrets)).collect()
+    places.retain(|_, [old, new]| new.difference(old).any(|text| secrets.is_in(text)));
+    let mut found = Vec::new();
+    for (keys, sides) in &places {
+        let name = if echoes.rules() >= Rules::V4 { keys.last().copied().unwrap_or(name) } else { "" };
+        let [old, new] = sides.each_ref().map(|texts| readable(secrets, name, texts));
+        let [old, new] = [&old, &new].map(|texts| texts.iter().map(String::as_str).collect());
+        found.extend(predecessors(&old, &new, secrets));
+    }
+    found
+}
+
+/// The texts under `name` as people read them.
+fn readable(secrets: &Secrets, name: &str, texts: &BTreeSet<&str>) -> Vec<String> {
+    texts.iter().map(|text| decoded_beside(secrets, name, text).unwrap_or_else(|| (*text).to_owned())).collect()
 }
 
 fn add<'v>(value: &'v Value<'_>, is_after: bool, keys: &mut Vec<&'v str>, places: &mut Places<'v>) {

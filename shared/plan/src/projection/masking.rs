@@ -16,6 +16,7 @@ use crate::projection::echo::{Echoes, MaskedStrings};
 use crate::projection::masking::shift::Shift;
 use crate::projection::outline::Outline;
 use crate::projection::rules::Rules;
+use crate::projection::user_data::decoded_beside;
 use crate::value::Value;
 
 type Side<'m, 'd> = Option<&'m Value<'d>>;
@@ -149,10 +150,10 @@ pub(super) fn collect_masked_strings<'d>(
 
 fn collect_below<'d>(node: DiffNode<'_, 'd>, redacted: &[&Pattern], path: &mut String, masked: &mut MaskedStrings<'d>) {
     if is_redacted(redacted, path) {
-        node.before.into_iter().chain(node.after).for_each(|value| masked.add_withheld(value));
+        node.before.into_iter().chain(node.after).for_each(|value| masked.add_withheld(path, value));
     } else if redacted.is_empty()
         && !node.is_unmasked()
-        && matches!(masked, MaskedStrings::V3(_))
+        && masked.rules() >= Rules::V3
         && let Some(shift) = Shift::of(node, |_| false)
     {
         shift.sides(|secret, _| {
@@ -254,7 +255,7 @@ impl<'l> ChangeProjector<'l> {
             return whole();
         }
         if self.hides(&node, path) {
-            return Outline::of_texts(node.before, node.after, self.echoes.newest()).unwrap_or_else(whole);
+            return self.outline_of_texts(node, path).unwrap_or_else(whole);
         }
         // A container has one entry if all its parts are hidden.
         let length = path.len();
@@ -265,6 +266,22 @@ impl<'l> ChangeProjector<'l> {
             path.truncate(length);
         }
         Outline::of_parts(&parts).unwrap_or_else(whole)
+    }
+
+    /// Since rules 4, the outline of user data has its script.
+    fn outline_of_texts(&self, node: DiffNode<'_, '_>, path: &str) -> Option<Outline> {
+        let secrets = self.echoes.secrets();
+        let script = |side: Side<'_, '_>| {
+            let text = side?.text().filter(|_| self.echoes.rules() >= Rules::V4)?;
+            Some(Value::String(decoded_beside(secrets, path, text)?.into()))
+        };
+        let [before, after] = [node.before, node.after].map(script);
+        let is_decoded = before.is_some() || after.is_some();
+        let outline = Outline::of_texts(before.as_ref().or(node.before), after.as_ref().or(node.after), secrets)?;
+        // Only the encoding differs, and equal sides would read as no change.
+        let hides_change = is_decoded && outline.before == outline.after;
+        let shows_secret = outline.before.iter().chain(&outline.after).any(|side| self.echoes.newest_is_in(side));
+        (!hides_change && !shows_secret).then_some(outline)
     }
 
     /// Whether the id or the identity of an imported object is hidden: `value` repeats a masked string, or the object has
@@ -412,7 +429,7 @@ impl Forms {
 pub(super) fn project_output<'m, 'd>(output: &'m OutputRow<'d>, echoes: &Echoes) -> OutputChange<'m, &'m Value<'d>> {
     let (is_masked, before) = match echoes.rules() {
         Rules::V1 => (!output.after_sensitive.is_clear(), None),
-        Rules::V2 | Rules::V3 => (output.is_masked(), output.before.as_ref()),
+        Rules::V2 | Rules::V3 | Rules::V4 => (output.is_masked(), output.before.as_ref()),
     };
     let shown = |value: &'m Value<'d>| match is_masked || echoes.in_value(value) {
         true => Shown::Sensitive,

@@ -29,6 +29,12 @@ pub(super) fn is_mask(text: &str) -> bool {
     text.starts_with("(sensitive value") || text == CHANGED
 }
 
+/// The mask in which `text` ends. One for another mark stands for the same value.
+fn mask_at_end(text: &str) -> Option<&str> {
+    let mask = text.get(text.rfind('(')?..).filter(|mask| is_mask(mask))?;
+    Some(if matches!(mask, UNMARKED | REMARKED) { HIDDEN } else { mask })
+}
+
 /// Both sides of a hidden attribute, with masks in place of secrets. An unset value is null. The sides are equal only if the
 /// values are. An outline is for people: to rules, the attribute stays hidden.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -109,6 +115,19 @@ impl Outline {
     pub fn is_partly_readable(&self) -> bool {
         self.sides()
             .any(|side| *side != Value::Null && !matches!(side.text(), Some(HIDDEN | CHANGED | UNMARKED | REMARKED)))
+    }
+
+    /// Whether a hidden part of the value comes, goes or changes.
+    #[must_use]
+    pub fn hides_change(&self) -> bool {
+        let [before, after] = [&self.before, &self.after].map(|side| {
+            let texts = side.iter().flat_map(Value::texts);
+            let mut masks: Vec<&str> =
+                texts.flat_map(|text| text.split_inclusive(')')).filter_map(mask_at_end).collect();
+            masks.sort_unstable();
+            masks
+        });
+        before != after
     }
 
     /// Whether the outline says more than that a hidden value comes or goes.

@@ -115,7 +115,7 @@ mod tests {
 
     use super::*;
     use crate::document::PlanDocument;
-    use crate::projection::{Redactions, SensitiveText};
+    use crate::projection::{AfterApply, Redactions, SensitiveText};
 
     fn of(outputs: &Value, redactions: &Redactions) -> (Outputs, Vec<String>) {
         let outputs: BTreeMap<_, _> = (outputs.as_object().unwrap().iter())
@@ -135,7 +135,7 @@ mod tests {
             "configuration": {"root_module": {"variables": {"v": {"sensitive": true}}}}}"#;
         let known = [SensitiveText { text: "token-of-the-runner".to_owned(), is_word: false }];
         let document = PlanDocument::parse_untrusted(plan).unwrap();
-        published(state.as_bytes(), &Secrets::after_apply(&document, state.as_bytes(), redactions, &known).unwrap())
+        published(state.as_bytes(), &AfterApply::of(&document, state.as_bytes(), redactions, &known).unwrap().secrets)
             .unwrap()
     }
 

@@ -17,6 +17,7 @@ use crate::projection::view::ProjectionView;
 use crate::projection::write;
 use crate::value::Value;
 pub use address::block_of_address;
+pub(super) use address::is_data_source;
 pub use address::type_of_address;
 
 /// Replaces a sensitive value.

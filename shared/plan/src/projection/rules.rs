@@ -10,16 +10,20 @@ pub enum Rules {
     V2 = 2,
     /// Release 0.3: copies of all marked values, with listed exceptions. Hidden values have outlines.
     V3 = 3,
+    /// Release 0.4: encodings are decoded, and credentials and former secrets need no mark. A marked container does not make
+    /// its ordinary words secret.
+    V4 = 4,
 }
 
 impl Rules {
     /// The rules of this release.
-    pub const NEWEST: Self = Self::V3;
+    pub const NEWEST: Self = Self::V4;
 
     /// The newest rules by which a runner that names the version `known` can compute a projection in `format`.
     pub(super) const fn of_runner(known: u32, format: u32) -> Self {
         match (known, format) {
-            (3.., _) => Self::V3,
+            (4.., _) => Self::V4,
+            (3, _) => Self::V3,
             (2, 2..) => Self::V2,
             _ => Self::V1,
         }

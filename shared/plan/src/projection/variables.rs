@@ -24,8 +24,10 @@ pub(super) fn project<'s, 'd>(
     let of_modules = LazyCell::new(|| document.sources().variables_of_sensitive_inputs());
     let variables = origin.variables.iter().map(|variable| {
         let is_apart = of_providers.as_ref().is_some_and(|names| !names.contains(variable.name.as_ref()));
-        let feeds_secret =
-            |value| of_modules.contains(variable.name.as_ref()) || echoes.newest().contain_part_of(value);
+        let feeds_secret = |value| {
+            of_modules.contains(variable.name.as_ref())
+                || echoes.all_secrets().any(|secrets| secrets.contain_part_of(value))
+        };
         let may_show =
             |value| echoes.rules() < Rules::V3 || (variable.source.is_explicit() && is_apart && !feeds_secret(value));
         let value = variable.value.as_ref().filter(|value| may_show(*value) && !echoes.in_value(value));

@@ -8,6 +8,9 @@ use plangate_base::types::Phase;
 /// In the sealed bucket: the secrets of the environment of which the state has a copy. Plans can read both.
 pub const COPIES_KEY: &str = "state/plangate-copies.json";
 
+/// In the sealed bucket: the places of the state that were hidden at the last apply.
+pub const HIDDEN_PLACES_KEY: &str = "state/plangate-hidden.json";
+
 /// What the keys of bundles begin with.
 pub const BUNDLES: &str = "bundles/";
 

@@ -4,6 +4,8 @@ use serde_json::{Map, Value, json};
 
 /// Codes with a close relative in an older release.
 const RELATIVES: &[(&str, &str)] = &[
+    ("credential-in-plain-text", "protected-resource-changed"),
+    ("policy-pattern-useless", "type-not-allowed"),
     ("plan-role-granted", "touches-gate"),
     ("safeguard-removed", "protected-resource-changed"),
     ("service-stopped", "protected-resource-changed"),

@@ -2,8 +2,8 @@
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_base::untrusted;
-use plangate_guardrails::never_applies;
 use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{never_applies, useless_patterns};
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::PrincipalSpec;
@@ -49,6 +49,9 @@ pub(super) fn checked(document: &StoredDocument) -> Result<Spec, Error> {
         }
         DocumentKind::Policy => {
             let policy = Policy::parse_untrusted(bytes.as_bytes()).map_err(|error| refuse(error.to_string()))?;
+            if let Some(pattern) = useless_patterns(&policy).first() {
+                return Err(refuse(pattern.to_string()));
+            }
             if let Some(problem) = never_applies(&policy) {
                 return Err(refuse(problem));
             }

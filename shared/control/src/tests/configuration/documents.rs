@@ -191,3 +191,16 @@ async fn a_page_that_shows_no_single_moment_is_refused() {
     assert_eq!((page.documents.len(), page.revision), (3, quiet.revision + 3));
     assert!(matches!(read(100).await, Err(Error::Refused(refusal)) if refusal.reason == Reason::Unavailable));
 }
+
+#[tokio::test]
+async fn a_policy_with_a_pattern_that_no_type_can_match_is_not_stored() {
+    let world = World::new().await;
+    for (pattern, expected) in [("aws_db_instance aws_sqs_queue", Err(Reason::InvalidDocument)), ("aws_sqs_*", Ok(()))]
+    {
+        let spec = json!({"schema": "plangate.policy.v1", "withhold": [{"types": [pattern], "paths": ["policy"]}]});
+        assert_eq!(
+            send(&world, DocumentKind::Policy, "queues", &request(None, "request-a", spec)).await.map(drop),
+            expected
+        );
+    }
+}

@@ -21,7 +21,7 @@ const MAX_ESCAPED: usize = 3;
 const LENIENT: GeneralPurposeConfig = GeneralPurposeConfig::new()
     .with_decode_allow_trailing_bits(true)
     .with_decode_padding_mode(DecodePaddingMode::Indifferent);
-const STANDARD_LENIENT: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, LENIENT);
+pub(super) const STANDARD_LENIENT: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, LENIENT);
 const URL_SAFE_LENIENT: GeneralPurpose = GeneralPurpose::new(&alphabet::URL_SAFE, LENIENT);
 
 /// Whether `text` may have an escape, a line break or a password in an address. Most texts have none, so one look at them
@@ -166,7 +166,7 @@ pub(super) fn without_white_space(text: &str) -> String {
 
 /// What base64 of a text contains if `secret` is in that text, for each of the three positions that it can have in a group
 /// of three bytes, and in both alphabets.
-pub(super) fn in_base64(secret: impl AsRef<[u8]>) -> Vec<String> {
+pub(crate) fn in_base64(secret: impl AsRef<[u8]>) -> Vec<String> {
     let (mut forms, padded) = (Vec::with_capacity(6), [&[0; 2], secret.as_ref()].concat());
     for before in 0..3_usize {
         let shifted = padded.get(2 - before..).unwrap_or_default();

@@ -101,7 +101,7 @@ fn is_resource_id(text: &str) -> bool {
 }
 
 /// One ARN with nothing behind it.
-fn is_arn(text: &str) -> bool {
+pub(crate) fn is_arn(text: &str) -> bool {
     let Some(rest) = text.strip_prefix("arn:") else { return false };
     let parts: Vec<&str> = rest.splitn(5, ':').collect();
     let ["aws" | "aws-cn" | "aws-us-gov", service, region, account, resource] = parts.as_slice() else { return false };

@@ -5,7 +5,9 @@ use std::ops::Range;
 
 use crate::json::{JsonKind, ReadResult, Reader};
 use crate::projection::echo::encodings::{is_wrapped, unescaped, unwrapped};
-use crate::projection::echo::v3::{Secrets, Span};
+use crate::projection::echo::layers;
+use crate::projection::echo::secrets::{Secrets, Span};
+use crate::projection::rules::Rules;
 use crate::value::Value;
 
 /// A piece of a text. All pieces together are the text.
@@ -50,6 +52,9 @@ impl Secrets {
             block.iter_mut().for_each(|piece| piece.is_hidden = is_encoded || self.is_in(piece.text));
             blocks.extend(std::iter::repeat_n(blocks.len()..blocks.len() + block.len(), block.len()));
         }
+        if self.rules >= Rules::V4 && !is_json {
+            self.mark_wrapped(pieces);
+        }
         for without_escapes in [false, true] {
             let (mut joined, mut ends) = (String::new(), Vec::new());
             for piece in &*pieces {
@@ -69,6 +74,22 @@ impl Secrets {
         let rest: String = pieces.iter().map(|piece| if piece.is_hidden { "\0" } else { piece.text }).collect();
         let hides_structure = pieces.iter().any(|piece| piece.is_hidden && piece.label.is_none());
         (!hides_structure && !self.is_in(&rest)).then_some(())
+    }
+
+    /// Hides all lines of a wrapped encoding with a copy. Of a compressed one, any line can have a part of the secret.
+    fn mark_wrapped(&self, lines: &mut [Piece<'_>]) {
+        let (mut text, mut ends) = (String::new(), Vec::with_capacity(lines.len()));
+        for line in &*lines {
+            text.push_str(line.text);
+            ends.push(text.len());
+        }
+        for run in layers::runs(&text) {
+            let first = ends.partition_point(|end| *end <= run.start);
+            let last = ends.partition_point(|end| *end < run.end);
+            if first < last && self.is_in_layers(text.get(run).unwrap_or_default()) {
+                lines.iter_mut().take(last + 1).skip(first).for_each(|line| line.is_hidden = true);
+            }
+        }
     }
 }
 

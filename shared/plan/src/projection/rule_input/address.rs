@@ -11,6 +11,11 @@ pub fn type_of_address(address: &str) -> Option<&str> {
     Some(kind).filter(|kind| !kind.is_empty())
 }
 
+/// Whether an address is that of a data source.
+pub(crate) fn is_data_source(address: &str) -> bool {
+    AddressParts::of(address).is_some_and(|parts| parts.mode == "data")
+}
+
 /// The address of the block that declares a resource: its own without instance keys.
 pub fn block_of_address(address: &str) -> String {
     let steps = std::iter::successors(Some(split_step(address)), |(_, rest)| rest.strip_prefix('.').map(split_step));

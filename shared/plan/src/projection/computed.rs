@@ -1,0 +1,101 @@
+//! What a provider computes from a secret and plangate cannot read: digests, cipher texts, archives.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use crate::document::PlanDocument;
+use crate::json::Reader;
+use crate::projection::echo::v4::MaskedStrings;
+use crate::projection::echo::{Cause, Echoes, is_arn, layers};
+use crate::projection::objects::Object;
+use crate::projection::rule_input::block_of_address;
+use crate::value::Value;
+
+/// The digests of code, which no secret of a function's settings enters. `tags_all` has only what people have set.
+const INDEPENDENT: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
+
+/// Adds these values. Only the configuration of a `document` tells inputs from computed values. Without it, each value counts as both.
+pub(super) fn add(
+    objects: &[Object<'_>],
+    document: Option<&PlanDocument<'_>>,
+    echoes: &Echoes,
+    masked: &mut MaskedStrings<'_>,
+) {
+    let arguments = LazyCell::new(|| document.map(|document| document.sources().arguments()).unwrap_or_default());
+    let dynamic_blocks = document.and_then(|document| document.setup()?.dynamic_blocks.as_ref());
+    for object in objects.iter().filter(|object| object.sources.iter().any(|source| layers::has_encoding(source))) {
+        let sides: Vec<Value<'_>> = object.sides().collect();
+        let attributes = || sides.iter().flat_map(Value::fields);
+        if !attributes().any(|(_, value)| echoes.in_value(value)) {
+            continue;
+        }
+        let block = block_of_address(&object.address);
+        let expressions = arguments.get(&block).and_then(|source| Value::read(&mut Reader::of(source)).ok());
+        let own_name = block.rsplit('.').next().unwrap_or_default();
+        let mut values = Values::default();
+        for (name, value) in attributes().filter(|(name, _)| !INDEPENDENT.contains(&name.as_ref())) {
+            let is_dynamic = dynamic_blocks.map(|all| all.contains(&format!("{}.{own_name}.{name}", object.kind)));
+            match &expressions {
+                Some(_) if is_dynamic == Some(true) => values.inputs.push(value),
+                Some(expressions) => values.sort(value, &Vec::from_iter(expressions.field(name)), is_dynamic.is_none()),
+                None => values.add_unknown(value),
+            }
+        }
+        if values.inputs.iter().chain(&values.perhaps_inputs).any(|value| echoes.in_value(value)) {
+            masked.at(&object.address);
+            let given = unreadable(&values.inputs);
+            for text in unreadable(&values.computed)
+                .difference(&given)
+                .filter(|text| !masked.is_marked(text))
+                .collect::<Vec<_>>()
+            {
+                masked.add("", text.clone(), Cause::Computed);
+            }
+        }
+    }
+}
+
+/// The values of an object, by where they come from.
+#[derive(Default)]
+struct Values<'v, 'd> {
+    inputs: Vec<&'v Value<'d>>,
+    computed: Vec<&'v Value<'d>>,
+    /// These are among the computed ones too.
+    perhaps_inputs: Vec<&'v Value<'d>>,
+}
+
+impl<'v, 'd> Values<'v, 'd> {
+    /// Adds a value for which the configuration has these `expressions`. A plan document leaves out `dynamic` blocks.
+    fn sort(&mut self, value: &'v Value<'d>, expressions: &[&Value<'_>], may_be_dynamic: bool) {
+        let is_block = |value: &Value<'_>| value.elements().iter().any(|element| !element.fields().is_empty());
+        if expressions.is_empty() && may_be_dynamic && is_block(value) {
+            self.add_unknown(value);
+        } else if expressions.is_empty() {
+            self.computed.push(value);
+        } else if is_block(value) && expressions.iter().all(|expression| is_block(expression)) {
+            for (name, field) in value.elements().iter().flat_map(Value::fields) {
+                let blocks = expressions.iter().flat_map(|expression| expression.elements());
+                // One block tells what the argument is.
+                self.sort(field, &Vec::from_iter(blocks.filter_map(|block| block.field(name)).take(8)), true);
+            }
+        } else {
+            self.inputs.push(value);
+        }
+    }
+
+    fn add_unknown(&mut self, value: &'v Value<'d>) {
+        self.computed.push(value);
+        self.perhaps_inputs.push(value);
+    }
+}
+
+/// The encodings in these values that cannot be read, apart from those in ARNs and in the names of AWS's hosts.
+fn unreadable(values: &[&Value<'_>]) -> BTreeSet<String> {
+    let is_of_aws = |word: &str| is_arn(word) || word.ends_with(".amazonaws.com");
+    let mut found = BTreeSet::new();
+    for text in values.iter().flat_map(|value| value.texts()) {
+        let others: Vec<&str> = text.split(['"', '|', ',', ' ']).filter(|word| !is_of_aws(word)).collect();
+        found.extend(layers::unreadable(&others.join(" ")));
+    }
+    found
+}

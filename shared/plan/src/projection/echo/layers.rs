@@ -1,0 +1,319 @@
+//! Reads what a text has in base64, hex, gzip and MIME parts, also inside each other. Rules 4 depend on every detail.
+
+use std::collections::BTreeSet;
+use std::io::Read;
+use std::ops::Range;
+
+use base64::Engine as _;
+use flate2::bufread::{MultiGzDecoder, ZlibDecoder};
+
+use crate::projection::echo::encodings::{STANDARD_LENIENT, unescaped, without_white_space};
+
+/// Encodings can be inside each other this many times.
+const MAX_DEPTH: usize = 8;
+/// All layers of a text together can be this many times as long as the text. So time grows no faster than the plan.
+const MAX_GROWTH: usize = 64;
+/// The most bytes that one stream inflates to.
+const MAX_INFLATED: usize = 32 * 1024 * 1024;
+/// The shortest base64 that is decoded, and the shortest hex, in characters.
+const MIN_BASE64: usize = 12;
+const MIN_HEX: usize = 16;
+/// The shortest line of a wrapped encoding.
+const MIN_WRAPPED: usize = 16;
+/// The shortest digests have 128 bits: this many characters of base64, and of hex.
+const DIGEST_IN_BASE64: usize = 22;
+const DIGEST_IN_HEX: usize = 32;
+/// How gzip begins in base64.
+const GZIP_IN_BASE64: &str = "H4sI";
+
+/// A text has more layers, or larger ones, than are read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct BeyondLimits;
+
+/// What the reader meets.
+#[derive(Clone, Copy)]
+pub(crate) enum Layer<'l> {
+    /// A decoded text.
+    Text(&'l str),
+    /// An encoding of something that is no text, such as a digest, a cipher text or an archive.
+    Unreadable(&'l str),
+}
+
+/// Calls `visit` for everything that is encoded in `text`.
+pub(crate) fn read(text: &str, visit: &mut dyn FnMut(Layer<'_>)) -> Result<(), BeyondLimits> {
+    LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH), visit }.text(text, 0)
+}
+
+/// The encodings in `text` that cannot be read to their end.
+pub(crate) fn unreadable(text: &str) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    let read = read(text, &mut |layer| {
+        if let Layer::Unreadable(run) = layer {
+            found.insert(run.to_owned());
+        }
+    });
+    found.extend(read.is_err().then(|| text.to_owned()));
+    found
+}
+
+/// The text of which all of `encoded` is the base64, with or without gzip. Nothing of `encoded` is left out.
+pub(crate) fn decoded(encoded: &str) -> Option<String> {
+    let digits = without_white_space(encoded);
+    let mut bytes = STANDARD_LENIENT.decode(&digits).ok().filter(|_| digits.len() >= MIN_BASE64)?;
+    if is_gzip(&bytes) {
+        let inflated = inflate(&bytes, digits.len().saturating_mul(MAX_GROWTH)).ok()?;
+        bytes = inflated.is_complete.then_some(inflated.bytes)?;
+    }
+    String::from_utf8(bytes).ok().filter(|text| is_text(text.as_bytes()) && !text.contains('\0'))
+}
+
+struct LayerReader<'v> {
+    bytes_left: usize,
+    visit: &'v mut dyn FnMut(Layer<'_>),
+}
+
+impl LayerReader<'_> {
+    fn text(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
+        self.encodings(text, depth)?;
+        if let Some(plain) = from_quoted_printable(text) {
+            self.charge(plain.len(), depth)?;
+            (self.visit)(Layer::Text(&plain));
+            self.encodings(&plain, depth + 1)?;
+        }
+        Ok(())
+    }
+
+    fn encodings(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
+        let plain = unescaped(text);
+        let text = plain.as_deref().unwrap_or(text);
+        for run in runs(text).filter_map(|place| text.get(place)) {
+            match run.contains('\n') {
+                true => self.run(&without_white_space(run), depth)?,
+                false => self.run(run, depth)?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads characters of base64. They can also be hex, or have a word before the encoding.
+    fn run(&mut self, run: &str, depth: usize) -> Result<(), BeyondLimits> {
+        let mut is_read = self.base64(run, depth)?;
+        if run.contains(GZIP_IN_BASE64) {
+            for (at, _) in run.match_indices(GZIP_IN_BASE64).filter(|(at, _)| *at > 0) {
+                self.base64(run.get(at..).unwrap_or_default(), depth)?;
+            }
+        }
+        for digits in parts(run).map(|part| part.trim_start_matches("0x")).filter(|part| is_hex(part, MIN_HEX)) {
+            let even = digits.get(..digits.len() / 2 * 2).unwrap_or_default();
+            let is_text = self.bytes(&hex::decode(even).unwrap_or_default(), depth)?;
+            is_read |= is_text && digits.len() + "0x".len() >= run.len();
+        }
+        if !is_read && is_encoding(run) {
+            (self.visit)(Layer::Unreadable(run));
+        }
+        Ok(())
+    }
+
+    /// Returns whether all of `run` is the base64 of a text.
+    fn base64(&mut self, run: &str, depth: usize) -> Result<bool, BeyondLimits> {
+        // Most runs are words or ids, and their first bytes tell that.
+        let first = from_base64(run.get(..MIN_BASE64).unwrap_or(run));
+        if !is_compressed(&first) && !begins_text(&first) {
+            return Ok(false);
+        }
+        self.bytes(&from_base64(run), depth)
+    }
+
+    /// Returns whether `bytes` are a text, or can be inflated to one.
+    fn bytes(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
+        if is_compressed(bytes) {
+            self.charge(bytes.len(), depth)?;
+            let inflated = inflate(bytes, self.bytes_left)?;
+            if is_gzip(bytes) || inflated.is_complete {
+                // An archive has its files in plain text between binary headers.
+                let is_text = match is_compressed(&inflated.bytes) {
+                    true => self.bytes(&inflated.bytes, depth + 1)?,
+                    false => self.layer(&inflated.bytes, depth)?,
+                };
+                return Ok(is_text && inflated.is_complete);
+            }
+        }
+        if begins_text(bytes.get(..8).unwrap_or(bytes)) { self.layer(bytes, depth) } else { Ok(false) }
+    }
+
+    fn layer(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
+        self.charge(bytes.len(), depth)?;
+        // Text in UTF-16 has a zero beside each ASCII character.
+        let text = String::from_utf8_lossy(bytes).replace('\0', "");
+        (self.visit)(Layer::Text(&text));
+        self.text(&text, depth + 1)?;
+        Ok(is_text(bytes))
+    }
+
+    fn charge(&mut self, bytes: usize, depth: usize) -> Result<(), BeyondLimits> {
+        self.bytes_left = self.bytes_left.checked_sub(bytes).filter(|_| depth < MAX_DEPTH).ok_or(BeyondLimits)?;
+        Ok(())
+    }
+}
+
+/// The places of `text` that have only characters of base64, with their padding. A wrapped encoding has one place.
+pub(super) fn runs(text: &str) -> impl Iterator<Item = Range<usize>> {
+    let bytes = text.as_bytes();
+    let mut from = 0;
+    std::iter::from_fn(move || {
+        // A run of the least length covers one of these positions.
+        while let Some(byte) = bytes.get(from + MIN_BASE64 - 1) {
+            if !is_digit(*byte) {
+                from += MIN_BASE64;
+                continue;
+            }
+            let before = bytes.get(from..from + MIN_BASE64 - 1).unwrap_or_default();
+            let start = from + before.iter().rposition(|byte| !is_digit(*byte)).map_or(0, |last| last + 1);
+            let mut line = start..end_of(bytes, start, is_digit);
+            while let Some(next) = next_line(bytes, &line) {
+                line = next;
+            }
+            from = end_of(bytes, line.end, |byte| byte == b'=').min(line.end + 2);
+            if line.end - start >= MIN_BASE64 {
+                return Some(start..from);
+            }
+            from += 1;
+        }
+        None
+    })
+}
+
+/// The digits that continue a wrapped encoding behind `line`.
+fn next_line(bytes: &[u8], line: &Range<usize>) -> Option<Range<usize>> {
+    let is_full = line.len() >= MIN_WRAPPED && line.len().is_multiple_of(4);
+    let rest = bytes.get(line.end..).filter(|_| is_full)?;
+    let behind = rest.strip_prefix(b"\r\n").or(rest.strip_prefix(b"\n"))?;
+    let start = end_of(bytes, bytes.len() - behind.len(), |byte| byte == b' ' || byte == b'\t');
+    let end = end_of(bytes, start, is_digit);
+    let following = bytes.get(end_of(bytes, end, |byte| byte == b'='));
+    let stands_alone = following.is_none_or(|byte| b"\r\n\"'".contains(byte));
+    let is_boundary = bytes.get(start..)?.starts_with(b"--");
+    (end > start && stands_alone && !is_boundary).then_some(start..end)
+}
+
+/// The first position from `start` on whose byte does not fit.
+fn end_of(bytes: &[u8], start: usize, fits: impl Fn(u8) -> bool) -> usize {
+    start + bytes.get(start..).unwrap_or_default().iter().take_while(|byte| fits(**byte)).count()
+}
+
+const fn is_digit(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/' | b'-' | b'_')
+}
+
+/// The bytes of a run, in either alphabet.
+fn from_base64(run: &str) -> Vec<u8> {
+    let standard = |byte| match byte {
+        b'-' => b'+',
+        b'_' => b'/',
+        other => other,
+    };
+    let mut digits: Vec<u8> = run.trim_end_matches('=').bytes().map(standard).collect();
+    // One character alone at the end of a group is no byte.
+    digits.truncate(digits.len() - usize::from(digits.len() % 4 == 1));
+    STANDARD_LENIENT.decode(digits).unwrap_or_default()
+}
+
+/// The text without the escapes and soft line breaks of MIME, if a header names them.
+fn from_quoted_printable(text: &str) -> Option<String> {
+    ["quoted-printable", "Quoted-Printable", "QUOTED-PRINTABLE"].iter().find(|name| text.contains(**name))?;
+    let joined = text.replace("=\r\n", "").replace("=\n", "");
+    let (mut bytes, mut rest) = (Vec::with_capacity(joined.len()), joined.as_bytes());
+    while let Some((first, tail)) = rest.split_first() {
+        let escaped = tail.split_at_checked(2).filter(|_| *first == b'=');
+        match escaped.and_then(|(digits, behind)| Some((hex::decode(digits).ok()?, behind))) {
+            Some((byte, behind)) => (bytes.extend(byte), rest = behind),
+            None => (bytes.push(*first), rest = tail),
+        };
+    }
+    Some(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+fn is_gzip(bytes: &[u8]) -> bool {
+    bytes.starts_with(&[0x1f, 0x8b, 8])
+}
+
+fn is_compressed(bytes: &[u8]) -> bool {
+    is_gzip(bytes) || matches!(bytes, [0x78, 0x01 | 0x5e | 0x9c | 0xda, ..])
+}
+
+struct Inflated {
+    /// Of a damaged stream, what comes before the damage.
+    bytes: Vec<u8>,
+    is_complete: bool,
+}
+
+fn inflate(compressed: &[u8], most_bytes: usize) -> Result<Inflated, BeyondLimits> {
+    let limit = most_bytes.min(MAX_INFLATED);
+    let decoder: Box<dyn Read> = match is_gzip(compressed) {
+        true => Box::new(MultiGzDecoder::new(compressed)),
+        false => Box::new(ZlibDecoder::new(compressed)),
+    };
+    let mut bytes = Vec::new();
+    let is_complete = decoder.take(limit as u64 + 1).read_to_end(&mut bytes).is_ok();
+    if bytes.len() > limit { Err(BeyondLimits) } else { Ok(Inflated { bytes, is_complete }) }
+}
+
+/// Whether a text in UTF-8 or UTF-16 can begin with these bytes. The last character may be incomplete.
+fn begins_text(bytes: &[u8]) -> bool {
+    let bytes = bytes.strip_prefix(&[0xff, 0xfe]).unwrap_or(bytes);
+    let is_utf8 = std::str::from_utf8(bytes).map_or_else(|error| error.error_len().is_none(), |_| true);
+    is_utf8 && !bytes.iter().any(is_binary)
+}
+
+fn is_text(bytes: &[u8]) -> bool {
+    std::str::from_utf8(bytes).is_ok() && !bytes.iter().any(is_binary)
+}
+
+fn is_binary(byte: &u8) -> bool {
+    byte.is_ascii_control() && !b"\0\t\n\r\x1b".contains(byte)
+}
+
+/// The letters and digits between other characters.
+fn parts(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_ascii_alphanumeric())
+}
+
+fn is_hex(part: &str, least: usize) -> bool {
+    part.len() >= least && part.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// Whether a run is base64 or hex of at least a digest, and no name. `cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY` is a name.
+fn is_encoding(run: &str) -> bool {
+    let has_both_cases = |part: &str| {
+        part.bytes().any(|byte| byte.is_ascii_uppercase()) && part.bytes().any(|byte| byte.is_ascii_lowercase())
+    };
+    let is_base64 = |part: &str| has_both_cases(part) && part.len() >= 10 && is_random(part);
+    let is_padded = run.ends_with('=') && run.len().is_multiple_of(4) && has_both_cases(run);
+    run.len() >= DIGEST_IN_BASE64
+        && (is_padded || parts(run).any(|part| is_hex(part, DIGEST_IN_HEX) || is_base64(part)))
+}
+
+/// Whether `text` has base64 or hex of at least the length of a digest. It is much faster than reading the layers.
+#[must_use]
+pub fn has_encoding(text: &str) -> bool {
+    runs(text).filter_map(|place| text.get(place)).any(is_encoding)
+}
+
+/// Whether a part of `text` with at least eight letters and digits is not made of words.
+pub(crate) fn has_random_part(text: &str) -> bool {
+    parts(text).any(|part| part.len() >= 8 && is_random(part))
+}
+
+/// Words and numbers have more than three characters on average: `Db`, `Password`, `2024`. Those in a random text have two.
+fn is_random(part: &str) -> bool {
+    let begins_word = |pair: &&[u8]| match pair {
+        [last, next] if last.is_ascii_digit() != next.is_ascii_digit() => true,
+        [last, next] => last.is_ascii_lowercase() && next.is_ascii_uppercase(),
+        _ => false,
+    };
+    let words = 1 + part.as_bytes().windows(2).filter(begins_word).count();
+    words >= 3 && part.len() < words * 4
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,103 @@
+//! Tells why an attribute is hidden, by places and rules and never by values.
+
+use crate::document::{PlanDocument, RowChange};
+use crate::mask::Mask;
+use crate::path::{self, OwnedPathStep};
+use crate::projection::addresses::DisplayedAddresses;
+use crate::projection::collect::newest;
+use crate::projection::echo::v4::Origin;
+use crate::projection::echo::{Cause, Echoes, Secrets};
+use crate::projection::masking::is_redacted;
+use crate::projection::redactions::Redactions;
+use crate::projection::rule_input::block_of_address;
+use crate::projection::unmarked::Extent;
+use crate::value::Value;
+
+/// Why a value is hidden.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Explanation {
+    /// The plan marks its place.
+    Marked,
+    /// The policy withholds its place.
+    Withheld,
+    /// It is or contains a secret with this cause. The place of that secret can be empty.
+    Copy(Cause, String),
+}
+
+/// Explains the hidden values of one plan.
+pub struct Explainer<'e, 'd> {
+    document: &'e PlanDocument<'d>,
+    redactions: &'e Redactions,
+    addresses: &'e DisplayedAddresses,
+    origins: Vec<Origin>,
+    echoes: Echoes,
+}
+
+impl<'e, 'd> Explainer<'e, 'd> {
+    /// `addresses` are those of the document's projection.
+    #[must_use]
+    pub fn of(document: &'e PlanDocument<'d>, redactions: &'e Redactions, addresses: &'e DisplayedAddresses) -> Self {
+        let (masked, echoes) = newest(document, redactions, Extent::All, true);
+        Self { document, redactions, addresses, origins: masked.origins(&redactions.public), echoes }
+    }
+
+    /// Why the value at `path` of the resource with this displayed `address` is hidden. Its time grows with all secrets of the plan.
+    #[must_use]
+    pub fn of_attribute(&self, address: &str, path: &str) -> Option<Explanation> {
+        let rows = self.document.planned().rows.iter().filter(|row| !row.is_unchanged());
+        let mut rows = rows
+            .chain(&self.document.additions().drift)
+            .filter(|row| self.addresses.displayed(&row.address) == address);
+        rows.find_map(|row| match is_redacted(&self.redactions.paths_for(&row.kind), path) {
+            true => Some(Explanation::Withheld),
+            false => self.of_change(&row.change(), path),
+        })
+    }
+
+    /// The same for an output.
+    #[must_use]
+    pub fn of_output(&self, name: &str) -> Option<Explanation> {
+        let output = self.document.planned().outputs.iter().find(|output| output.name == name)?;
+        if output.is_masked() {
+            Some(Explanation::Marked)
+        } else {
+            self.of_copy(&[output.after.as_ref(), output.before.as_ref()])
+        }
+    }
+
+    fn of_change(&self, change: &RowChange<'_, '_>, path: &str) -> Option<Explanation> {
+        let mut values = [change.after.as_ref(), change.before.as_ref()];
+        let mut masks: [&Mask<'_>; 2] = [change.after_sensitive, change.before_sensitive];
+        for step in path::parse(path)? {
+            (values, masks) = match &step {
+                OwnedPathStep::Key(key) => (values.map(|value| value?.field(key)), masks.map(|mask| mask.field(key))),
+                OwnedPathStep::Position(at) => {
+                    (values.map(|value| value?.element(*at)), masks.map(|mask| mask.element(*at)))
+                }
+            };
+        }
+        if masks.iter().all(|mask| mask.is_clear()) { self.of_copy(&values) } else { Some(Explanation::Marked) }
+    }
+
+    /// The first origin with a copy in `values`. It halves the origins, because building a search takes as long as they are many.
+    fn of_copy(&self, values: &[Option<&Value<'_>>]) -> Option<Explanation> {
+        let has_copy = |origins: &[Origin]| {
+            let texts: Vec<_> = origins.iter().flat_map(|origin| origin.texts.iter().cloned()).collect();
+            let echoes = Echoes::of(Secrets::of_texts(&texts));
+            values.iter().flatten().any(|value| echoes.in_value(value))
+        };
+        let mut origins = self.origins.as_slice();
+        while origins.len() > 1 {
+            let (first, second) = origins.split_at(origins.len() / 2);
+            origins = if has_copy(first) { first } else { second };
+        }
+        let origin = origins.first().filter(|_| has_copy(origins))?;
+        Some(Explanation::Copy(origin.cause, self.shown(&origin.place)))
+    }
+
+    /// A place without the keys that have a secret.
+    fn shown(&self, place: &str) -> String {
+        let places = [place.to_owned(), block_of_address(place)];
+        places.into_iter().find(|place| !self.echoes.in_text(place)).unwrap_or_default()
+    }
+}
