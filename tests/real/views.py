@@ -7,6 +7,7 @@ import re
 OUTPUTS = "outputs"
 VALUE = re.compile(r'"(?:[^"\\]|\\.)*"|\((?:known after apply|sensitive value)|(?<![\w.])(?:-?\d+(?:\.\d+)?|true|false)\b')
 ACTION = re.compile(r" (?:will|must) be (\w+)")
+OUR_WORDS = {"replaced": "destroyed and created again"}
 
 
 def engine_changes(text):
@@ -79,7 +80,8 @@ def missing(theirs, ours):
     weights = {"replaced": 2, "read": 0, OUTPUTS: 0}
     assert sum(weights.get(action, 1) for action, _ in changes.values()) == sum(map(int, counted.groups())), f"not understood:\n{theirs}"
     for address, (action, values) in changes.items():
-        block = next((block for block in blocks if action in block[0].lower() and (address == OUTPUTS or any(_names(line, address) for line in block))), None)
+        words = OUR_WORDS.get(action, action)
+        block = next((block for block in blocks if words in block[0].lower() and (address == OUTPUTS or any(_names(line, address) for line in block))), None)
         if block is None:
             lacking.append(f"{address}: {action}")
         else:
