@@ -105,6 +105,10 @@ fn name_of_field<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
     let names: &[&str] = match key {
         "value" => &["name", "key"],
         "Value" => &["Name", "Key"],
+        "insecure_value" => &["name"],
+        "ParameterValue" => &["ParameterKey", "ParameterName"],
+        "parameter_value" => &["parameter_key", "parameter_name"],
+        "values" => &["http_header_name"],
         _ => &[],
     };
     names.iter().find_map(|name| object.field(name)?.text()).unwrap_or(key)

@@ -24,6 +24,8 @@ const BEARER: &str = "Bearer ";
 const BASIC: &str = "Basic ";
 const KEY_BEGIN: &str = "-----BEGIN ";
 const URL: &str = "://";
+/// Their addresses have a key, and do not say that they are webhooks.
+const HOSTS_OF_HOOKS: [&str; 3] = ["chat.googleapis.com", "events.pagerduty.com", "events.eu.pagerduty.com"];
 
 /// A token has at least this many characters behind its prefix.
 const MIN_TOKEN: usize = 16;
@@ -118,10 +120,14 @@ fn in_url(name: &str, address: &str, found: Found<'_>) {
     {
         found(&unescaped(password).unwrap_or_else(|| password.to_owned()), Sign::Form);
     }
+    // A token can stand in the place of the user.
+    if let Some((user, _)) = authority.rsplit_once('@').filter(|(user, _)| !user.contains(':') && is_generated(user)) {
+        found(user, Sign::Form);
+    }
     let has_key = path.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| part.len() >= 12 && is_no_word(part));
     let is_for_hooks = authority.starts_with("hooks.") && path.matches('/').count() >= 3;
     let says_hook = |text: &str| text.to_ascii_lowercase().contains("hook");
-    if is_for_hooks || (has_key && (says_hook(address) || authority == "chat.googleapis.com")) {
+    if is_for_hooks || (has_key && (says_hook(address) || HOSTS_OF_HOOKS.contains(&authority))) {
         found(address, Sign::Form);
     } else if has_key && says_hook(name) {
         found(address, Sign::Name);

@@ -4,9 +4,9 @@ use std::sync::LazyLock;
 
 use aho_corasick::AhoCorasick;
 
-use crate::projection::credentials::Found;
 use crate::projection::credentials::forms::{first_bytes, leading};
 use crate::projection::credentials::names::sign_of;
+use crate::projection::credentials::{Found, Sign};
 
 const QUOTES: [char; 2] = ['"', '\''];
 const SPACES: [char; 2] = [' ', '\t'];
@@ -18,7 +18,7 @@ pub(super) fn find(text: &str, found: Found<'_>) {
     static WORDS: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
         AhoCorasick::builder().ascii_case_insensitive(true).build(["pass", "pwd", "secret", "token", "key"]).ok()
     });
-    if !text.contains(['=', ':', ' ']) {
+    if !text.contains(['=', ':', ' ', '>', ',']) {
         return;
     }
     let is_in_name = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
@@ -31,6 +31,11 @@ pub(super) fn find(text: &str, found: Found<'_>) {
         let before = before.trim_end_matches(is_in_name);
         end = hit.start() + leading(here, is_in_name).len();
         let (Some(name), Some(rest)) = (text.get(before.len()..end), text.get(end..)) else { continue };
+        if let Some((sign, block)) = block_below(before, name, rest) {
+            found(block.trim(), sign);
+            end += block.len();
+            continue;
+        }
         let rest = first_bytes(rest, MAX_VALUE);
         if let Some(value) = value_of(before, name, rest)
             && let Some(sign) = sign_of(name, value)
@@ -40,8 +45,47 @@ pub(super) fn find(text: &str, found: Found<'_>) {
     }
 }
 
+/// The lines below `name: |` in YAML that are indented more than the name, if they are a credential.
+fn block_below<'t>(before: &str, name: &str, rest: &'t str) -> Option<(Sign, &'t str)> {
+    let header = rest.strip_prefix(": |").or_else(|| rest.strip_prefix(": >"))?;
+    let lines = header.trim_start_matches(['-', '+', '\r']).strip_prefix('\n')?;
+    let indent = before.len() - before.trim_end_matches([' ', '-']).len();
+    let sign = sign_of(name, indented(first_bytes(lines, MAX_VALUE), indent).trim())?;
+    Some((sign, indented(lines, indent)))
+}
+
+/// The first of `lines` that are empty or begin with more than `indent` spaces.
+fn indented(lines: &str, indent: usize) -> &str {
+    let is_inside = |line: &&str| line.trim().is_empty() || line.len() - line.trim_start_matches(' ').len() > indent;
+    let length = lines.split_inclusive('\n').take_while(is_inside).map(str::len).sum();
+    lines.get(..length).unwrap_or_default()
+}
+
+/// The value in the syntaxes that have neither `=` nor `: ` behind the name.
+fn value_by_position<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
+    if before.ends_with('<') {
+        return Some(leading(rest.strip_prefix('>')?, |c| c != '<').trim()); // <password>…</password>
+    }
+    if before.ends_with("${") {
+        let default = rest.strip_prefix(":-").or_else(|| rest.strip_prefix(":="))?;
+        return Some(leading(default, |c| c != '}').trim_matches(QUOTES)); // ${PASSWORD:-…}
+    }
+    if before.ends_with("('") || before.ends_with("(\"") {
+        let argument = rest.strip_prefix(QUOTES)?.strip_prefix(',')?;
+        return quoted(argument.trim_start_matches(SPACES)); // define('PASSWORD', '…')
+    }
+    let argument = rest.strip_prefix(' ')?;
+    if before.ends_with("ENV ") {
+        return Some(quoted(argument).unwrap_or(word(argument))); // ENV PASSWORD …
+    }
+    quoted(argument).filter(|_| name.eq_ignore_ascii_case("password") && argument.starts_with('\'')) // WITH PASSWORD '…'
+}
+
 /// The value of the setting `name`, which stands between `before` and `rest`.
 fn value_of<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
+    if let Some(value) = value_by_position(before, name, rest) {
+        return Some(value);
+    }
     let is_quoted = rest.starts_with(QUOTES);
     let rest = rest.trim_start_matches(QUOTES);
     // `name: DB_PASSWORD`, and its `value: …` in the next line.
@@ -65,8 +109,11 @@ fn value_of<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
         let value = Some(value.trim_start_matches(SPACES)).filter(|_| is_key)?;
         let line = leading(value, |c| c != '\n');
         let plain = line.split_once(" #").map_or(line, |(plain, _)| plain).trim();
-        return quoted(value).or(Some(plain).filter(|plain| !plain.contains(SPACES) && !plain.ends_with(',')));
+        // The engine writes `random_password.db: Creating...`.
+        let is_value = !plain.contains(SPACES) && !plain.ends_with(',') && !plain.ends_with("...");
+        return quoted(value).or(is_value.then_some(plain));
     }
+    let spaced = spaced.strip_prefix("\\\n").map_or(spaced, |next_line| next_line.trim_start_matches(SPACES));
     let is_switch = ["--no-", "--with-", "--ask-", "--use-"].iter().any(|start| name.starts_with(start));
     let is_argument = name.starts_with("--") && !is_switch && spaced.len() < rest.len() && !spaced.starts_with('-');
     is_argument.then(|| quoted(spaced).unwrap_or(word(spaced)))

@@ -20,6 +20,8 @@ fn tokens_keys_passwords_of_urls_and_webhooks_are_found_by_their_form() {
         ("mysql://app:", "purple".into(), "@db.internal/app"),
         ("a://b,redis://:", "pur#ple/1".into(), "@cache:6379"),
         ("-H 'Authorization: Bearer ", TAIL.into(), "'"),
+        ("git clone https://", TAIL.into(), "@example.com/acme/shop"),
+        ("https://", format!("events.pagerduty.com/integration/{TAIL}/enqueue"), ""),
         ("Basic ", "c3ZjOnB1cnBsZQ==".into(), ""),
         ("https://", "hooks.example.com/services/T0/B0/x".into(), ""),
         ("curl https://", format!("chat.example.com/api/webhooks/12/{TAIL}"), " -d x"),
@@ -42,6 +44,15 @@ fn values_are_found_by_their_names_in_every_usual_syntax() {
         "join --NAME VALUE --quiet",
         "https://example.com/?NAME=VALUE&page=2",
         "Server=db;NAME=VALUE;User=app",
+        "a:\n  NAME: |\n    VALUE\n  b: 1",
+        "join --NAME \\\n  VALUE",
+        "A=${NAME:-VALUE}",
+        "ENV NAME VALUE\n",
+        "<a><NAME>VALUE</NAME></a>",
+        "define('NAME', 'VALUE');",
+        r#"[{"ParameterKey":"NAME","ParameterValue":"VALUE"}]"#,
+        r#"{"http_header_name":"NAME","values":["VALUE"]}"#,
+        r#"{"name":"/shop/NAME","insecure_value":"VALUE"}"#,
         "curl -d '{\"NAME\":\"VALUE\"}'",
         r#"[{"name":"NAME","value":"VALUE"}]"#,
         r#"{"command":["join","--NAME","VALUE"]}"#,
@@ -56,6 +67,8 @@ fn values_are_found_by_their_names_in_every_usual_syntax() {
             );
         }
     }
+    assert_eq!(under("", "CREATE USER app WITH PASSWORD 'purple-7';")[0].0, "purple-7");
+    assert_eq!(under("", "- password: >-\n    one\n\n    two\n  b: 1")[0].0, "one\n\n    two");
     for value in ["/wJalrK7MDENGbPxRfiCYzzTESTKEY0001", "MadeUp/wJalrK7MD", "48213377", "two words", "$ecretWord"] {
         assert_eq!(under("APP_SECRET", value).len(), 1, "{value}");
     }
@@ -87,6 +100,8 @@ fn references_settings_and_code_are_no_credentials() {
         "API_KEY=$(aws secretsmanager get-secret-value --secret-id agent) run",
         "TOKEN=`cat /run/token`",
         "const token = request.headers.token;\npassword = read(1)\nif (token == other) {}",
+        "random_password.db: Creating...",
+        "git clone ssh://git@example.com/acme/shop",
         "Rotates the password: weekly",
         "docker login --password-stdin registry.example.com",
         "postgres://app:${PASSWORD}@db/app https://example.com:8443/a@b registry/app@sha256:12",
@@ -119,6 +134,9 @@ fn whatever_is_found_in_any_text_is_hidden_by_the_search_for_it() {
         "\\",
         "&",
         "value",
+        ": |\n  ",
+        "<",
+        ">",
         "{",
         "}",
         "-----BEGIN PRIVATE KEY-----",
