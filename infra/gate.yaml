@@ -1322,6 +1322,10 @@ Resources:
             Effect: Allow
             Action: kms:Decrypt
             Resource: !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn]
+          - Sid: CompareWithStops
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
   GuardFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -1484,6 +1488,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
+          - Sid: CompareWithStops
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
           - Sid: WriteApplyOrders
             Effect: Allow
             Action: [s3:PutObject, s3:GetObject]

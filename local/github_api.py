@@ -196,6 +196,7 @@ class GitHubApi:
             ("GET", f"{at}/rules/branches/.+", {"metadata": "read"}, lambda *_: Answer(200, [])),
             ("GET", f"{at}/actions/runs", {"actions": "read"}, self._workflow_runs),
             ("GET", rf"{at}/git/matching-refs/heads/gh-readonly-queue/.+/pr-(\d+)-", {"contents": "read"}, self._merge_groups),
+            ("GET", rf"{at}/git/ref/heads/(.+)", {"contents": "read"}, self._branch),
             ("GET", rf"{at}/collaborators/([^/]+)/permission", {"metadata": "read"}, self._permission),
             ("GET", rf"{at}/compare/(.+)\.\.\.(.+)", {"contents": "read"}, self._compare),
             ("GET", rf"{at}/contents/(.*)", {"contents": "read"}, self._contents),
@@ -268,6 +269,12 @@ class GitHubApi:
     def _merge_groups(self, _: Request, repository: Repository, number: str) -> Answer:
         commit = self._find(repository, number).queued_as
         return Answer(200, [{"object": {"type": "commit", "sha": commit}}] if commit else [])
+
+    def _branch(self, _: Request, repository: Repository, name: str) -> Answer:
+        commit = repository.git.find(f"refs/heads/{name}")
+        if commit is None:
+            raise Refused(404, "Not Found")
+        return Answer(200, {"ref": f"refs/heads/{name}", "object": {"type": "commit", "sha": commit}})
 
     def _permission(self, _: Request, repository: Repository, login: str) -> Answer:
         permission = repository.permission(login)

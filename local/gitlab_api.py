@@ -199,6 +199,7 @@ class GitLabApi:
             ("POST", f"{one}/notes", self._note),
             ("PUT", rf"{one}/notes/(\d+)", self._edit_note),
             ("POST", rf"{one}/notes/(\d+)/award_emoji", self._award),
+            ("GET", "/repository/branches/([^/]+)", self._branch),
             ("GET", "/repository/commits/([^/]+)", self._commit),
             ("GET", "/repository/commits/([^/]+)/statuses", self._statuses),
             ("GET", "/repository/files/([^/]+)/raw", self._file),
@@ -288,6 +289,12 @@ class GitLabApi:
         if commit is None:
             raise Refused(404, "404 Commit Not Found")
         return commit
+
+    def _branch(self, _: Request, project: Project, name: str) -> Answer:
+        commit = project.git.find(f"refs/heads/{name}")
+        if commit is None:
+            raise Refused(404, "404 Branch Not Found")
+        return Answer(200, {"name": name, "commit": {"id": commit}})
 
     def _commit(self, _: Request, project: Project, ref: str) -> Answer:
         commit = self._resolve(project, ref)

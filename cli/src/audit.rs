@@ -167,6 +167,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let how = if *merged { "merged" } else { "unlocked" };
             format!("no longer reserved for {}: {how}", inert(&pull_request.to_string()))
         }
+        EventKind::StopEnded { run, note } => format!("the stop of {run} ended: {}", inert(note)),
         EventKind::StateAdopted { lineage, serial, .. } => {
             format!("state adopted: serial {serial} of lineage {}", inert(lineage))
         }

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use plangate_base::time::Timestamp;
 use plangate_base::types::{LockFile, Phase};
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::OrphanedLock;
 
@@ -70,7 +70,7 @@ impl PhaseContext<'_> {
 
     /// The failure after a signal to stop.
     pub(crate) fn stopped(&self) -> RunnerError {
-        RunnerError::failed(self.ended_early(FailureReason::PlanErrored), "the task was stopped")
+        RunnerError::failed(self.ended_early(FailureReason::PlanErrored), TASK_STOPPED)
     }
 
     /// The failure after the deadline.

@@ -54,6 +54,7 @@ NOT_SEEN = {
     ("configure", "ListRunsAndDocuments", "dynamodb:Query"): "of the administrators, where one person may be alone: held_changes.rs",
     ("configure", "StopCanceledRuns", "states:StopExecution"): "of a workspace whose deletion was accepted: held_changes.rs",
     ("slack", "ListApprovers", "dynamodb:Query"): "to tell somebody who may not decide who may: test_slack.py",
+    ("authorize", "CompareWithStops", "s3:GetObject"): "of an automatic approval beside an open stop: test_stops.py",
     ("guard", "ReadRights", "dynamodb:Query"): "of the proposer of a plan that destroys everything: test_adoption.py",
 }
 MACHINES = ["machine-plan-only", "machine-applicable"]

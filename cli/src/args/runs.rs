@@ -50,6 +50,16 @@ pub(crate) struct Cancel {
     pub(crate) reason: Option<String>,
 }
 
+/// `dismiss`
+#[derive(Debug, Args)]
+pub(crate) struct Dismiss {
+    /// The run that names the stop, as in `plangate status`
+    pub(crate) run: RunName,
+    /// Why its change may come back; this is recorded
+    #[arg(long, value_name = "TEXT")]
+    pub(crate) reason: String,
+}
+
 /// `annotate`
 #[derive(Debug, Args)]
 pub(crate) struct Annotate {

@@ -2,6 +2,7 @@
 
 pub(crate) mod annotate;
 pub(crate) mod cancel;
+pub(crate) mod dismiss;
 pub(crate) mod log;
 pub(crate) mod purge_bundle;
 pub(crate) mod runs;

@@ -215,6 +215,11 @@ fn problems_of(reader: &Reader<'_>, workspace: &Document, listed: &[&Run]) -> Ve
             [show(run)].into_iter().chain(remedy(Run::undoes_drift, "drift undo")).chain(accept).collect(),
         );
     }
+    for stop in &status.stops {
+        let dismiss = stop.can_dismiss.then(|| format!("plangate dismiss {} --reason TEXT", stop.run));
+        let text = format!("a person decides on each run that may bring back {}", stop.text);
+        add("stop", Some(&stop.run), &text, [show(&stop.run)].into_iter().chain(dismiss).collect());
+    }
     if let Some(run) = &status.failed_check {
         add("drift-check-failed", Some(run), "drift checks fail", vec![show(run)]);
     }

@@ -24,6 +24,7 @@ fn workspace() -> Document {
             failed_apply: None,
             drift: None,
             failed_check: None,
+            stops: Vec::new(),
             lock: "quarantined".to_owned(),
             run: Some(run_id()),
             frozen: vec![FreezeScope::Workspace],

@@ -52,7 +52,7 @@ pub(crate) async fn list(
     let listed = some.as_ref().map_or(Listed::All(kind), Listed::Workspaces);
     let mut page = document_pages::page(context.store, listed, after, PAGE).await?;
     if wants_status {
-        add_status(context, &mut page.documents).await?;
+        add_status(context, caller, &mut page.documents).await?;
     }
     let fits = within(&page.documents, PAGE.documents);
     let has_next = page.has_next || fits < page.documents.len();
@@ -61,9 +61,9 @@ pub(crate) async fn list(
     Ok(HttpAnswer::of(200, &DocumentsAnswer { documents: page.documents, cursor, revision: Some(page.revision) })?)
 }
 
-async fn add_status(context: &RequestContext<'_>, documents: &mut [Document]) -> Result<(), Error> {
+async fn add_status(context: &RequestContext<'_>, caller: &Caller, documents: &mut [Document]) -> Result<(), Error> {
     let ids: Vec<WorkspaceId> = documents.iter().filter_map(|document| document.id.parse().ok()).collect();
-    let mut statuses: BTreeMap<String, _> = workspace_overview::statuses(context.store, &ids)
+    let mut statuses: BTreeMap<String, _> = workspace_overview::statuses(context.store, caller, &ids)
         .await?
         .into_iter()
         .map(|(id, status)| (id.to_string(), status))

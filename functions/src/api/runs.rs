@@ -1,4 +1,4 @@
-//! The routes that change runs: bundles, proposals, decisions, cancellations and notes.
+//! The routes that change runs: bundles, proposals, decisions, cancellations, dismissals and notes.
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -15,11 +15,12 @@ use plangate_control::configuration::principals::person_named;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::objects::bundle_key;
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
+use plangate_control::workspaces::stops;
 use plangate_records::config::grant::Action;
 use plangate_records::run::{Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
-    DecisionRequest, ProposeRequest, Reason, RunAnswer,
+    DecisionRequest, DismissAnswer, DismissRequest, ProposeRequest, Reason, RunAnswer,
 };
 
 use crate::api::context::RequestContext;
@@ -146,6 +147,18 @@ pub(crate) async fn cancel(
     let request: CancelRequest = event.json()?;
     let run = cancel::cancel(&context.step(), caller, &id(run)?, &request).await?;
     Ok(HttpAnswer::of(200, &RunAnswer { run: run.into() })?)
+}
+
+/// `POST /v1/runs/{id}/dismiss-stop`.
+pub(crate) async fn dismiss(
+    context: &RequestContext<'_>,
+    event: &HttpRequest,
+    caller: &Caller,
+    run: &str,
+) -> Result<HttpAnswer, Error> {
+    let (request, run): (DismissRequest, _) = (event.json()?, id(run)?);
+    let dismissed = stops::dismiss(&context.step(), caller, &run, &request.reason).await?;
+    Ok(HttpAnswer::of(200, &DismissAnswer { run, dismissed })?)
 }
 
 /// `POST /v1/runs/{id}/annotations`.

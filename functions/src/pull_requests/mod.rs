@@ -30,6 +30,7 @@ mod reconciler;
 mod repository_workspaces;
 mod requeue;
 mod situation;
+mod stops;
 mod survey;
 #[cfg(test)]
 mod tests;

@@ -2,9 +2,9 @@
 
 use plangate_base::display::inert;
 use plangate_base::ids::WorkspaceId;
-use plangate_forge::Checks;
+use plangate_forge::{CallError, Checks};
 use plangate_guardrails::Reason;
-use plangate_records::config::pull_requests::{ApplyTime, Requirement};
+use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::{Readiness, Stage, missing};
 use plangate_records::pull_request::status::Outcome;
@@ -15,9 +15,13 @@ use crate::pull_requests::situation::Situation;
 impl Situation {
     /// All reasons against proposing an apply.
     pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
-        // The merge itself brings the commits of the target branch.
-        let is_later = self.rules(workspace).is_some_and(|rules| rules.apply == ApplyTime::AfterMerge);
-        self.against(workspace, |one| !(is_later && one == Requirement::UpToDate))
+        let require = self.rules(workspace).map(binding).unwrap_or_default();
+        self.against(workspace, |one| require.contains(&one))
+    }
+
+    /// Whether a review or a check is among these reasons.
+    pub(crate) fn misses_requirement(&self, workspace: &WorkspaceId) -> bool {
+        self.rules(workspace).is_some_and(|rules| !self.unmet(&binding(rules)).is_empty())
     }
 
     /// The reasons to end an apply that was proposed. Checks that run again, and merges elsewhere in the repository, are none.
@@ -59,32 +63,7 @@ impl Situation {
 
     /// The requirements among these that are not met.
     pub(crate) fn unmet(&self, require: &[Requirement]) -> Vec<String> {
-        let unreadable = |code: &str| {
-            vec![format!(
-                "plangate cannot read the reviews and checks (`{}`). An administrator has to look at that.",
-                inert(code)
-            )]
-        };
-        let readiness = match &self.survey.readiness {
-            _ if require.is_empty() => return Vec::new(),
-            Some(Ok(readiness)) => readiness,
-            Some(Err(error)) => return unreadable(error.code()),
-            None => return unreadable("not_read"),
-        };
-        let (pending_checks, failed_checks): (&[String], &[String]) = match &readiness.checks {
-            Checks::Passed => (&[], &[]),
-            Checks::Pending(names) => (names, &[]),
-            Checks::Failed(names) => (&[], names),
-        };
-        let ready = Readiness {
-            is_approved: !readiness.approved_by.is_empty(),
-            changes_requested: readiness.changes_requested,
-            review_required: readiness.review_required,
-            is_behind: readiness.is_behind,
-            pending_checks,
-            failed_checks,
-        };
-        missing(require, &ready, &self.facts.target_branch)
+        unmet(require, self.survey.readiness.as_ref(), &self.facts.target_branch)
     }
 
     /// What the comment says about a workspace besides its result.
@@ -151,4 +130,45 @@ impl Situation {
         }
         advice
     }
+}
+
+/// The requirements that an apply has to meet.
+pub(crate) fn binding(rules: &PullRequestRules) -> Vec<Requirement> {
+    // The merge itself brings the commits of the target branch.
+    let is_later = rules.apply == ApplyTime::AfterMerge;
+    rules.require.iter().copied().filter(|one| !(is_later && *one == Requirement::UpToDate)).collect()
+}
+
+/// The requirements among these that a pull request into `target` does not meet.
+pub(crate) fn unmet(
+    require: &[Requirement],
+    readiness: Option<&Result<plangate_forge::Readiness, CallError>>,
+    target: &str,
+) -> Vec<String> {
+    let unreadable = |code: &str| {
+        vec![format!(
+            "plangate cannot read the reviews and checks (`{}`). An administrator has to look at that.",
+            inert(code)
+        )]
+    };
+    let readiness = match readiness {
+        _ if require.is_empty() => return Vec::new(),
+        Some(Ok(readiness)) => readiness,
+        Some(Err(error)) => return unreadable(error.code()),
+        None => return unreadable("not_read"),
+    };
+    let (pending_checks, failed_checks): (&[String], &[String]) = match &readiness.checks {
+        Checks::Passed => (&[], &[]),
+        Checks::Pending(names) => (names, &[]),
+        Checks::Failed(names) => (&[], names),
+    };
+    let ready = Readiness {
+        is_approved: !readiness.approved_by.is_empty(),
+        changes_requested: readiness.changes_requested,
+        review_required: readiness.review_required,
+        is_behind: readiness.is_behind,
+        pending_checks,
+        failed_checks,
+    };
+    missing(require, &ready, target)
 }

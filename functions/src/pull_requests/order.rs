@@ -89,6 +89,20 @@ impl Situation {
         Ok(sorted.into_iter().map(|(id, earlier)| (id.clone(), earlier.into_iter().cloned().collect())).collect())
     }
 
+    /// The name of a workspace that comes before `workspace`, directly or not, and whose apply has ended without success.
+    pub(crate) fn failed_before(&self, workspace: &WorkspaceId) -> Option<&str> {
+        let order = self.order([workspace].into_iter()).ok()?;
+        let mut before = BTreeSet::from([workspace]);
+        for (one, earlier) in order.iter().rev() {
+            if before.contains(one) {
+                before.extend(earlier);
+            }
+        }
+        let has_failed = |run: &&Run| run.kind == Kind::Applicable && !is_open(run) && !run.has_succeeded();
+        let mut runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
+        runs.find(has_failed).map(|run| self.name(&run.workspace))
+    }
+
     /// The apply of the newest commit that a later workspace can wait for.
     pub(crate) fn awaitable(&self, workspace: &WorkspaceId) -> Option<&Run> {
         let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));

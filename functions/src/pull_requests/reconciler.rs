@@ -20,6 +20,7 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::run_key;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::stops::{Cause, note_merge};
 use plangate_control::{Error, StepContext};
 use plangate_forge::{Account, CallError, Forge, PullRequestFacts};
 use plangate_records::audit::measure::{Measurement, Metric};
@@ -40,6 +41,7 @@ use crate::pull_requests::publish::{Publisher, renew};
 use crate::pull_requests::repository_workspaces::RepositoryWorkspaces;
 use crate::pull_requests::requeue::requeue_at;
 use crate::pull_requests::situation::{Situation, Survey, is_open, reported_runs};
+use crate::pull_requests::stops::StopKeeper;
 use crate::pull_requests::survey::{Interruption, Surveyor};
 
 /// How long a record is leased, in seconds: longer than the function can run.
@@ -199,6 +201,7 @@ impl Worker<'_> {
         Box::pin(reconciler.end_replaced()).await?;
         Box::pin(reconciler.surveyor.survey(&mut reconciler.situation)).await?;
         Box::pin(reconciler.follow_up()).await?;
+        Box::pin(reconciler.update_stops()).await?;
         Box::pin(reconciler.answer_commands()).await?;
         Box::pin(reconciler.propose_merged()).await?;
         Box::pin(reconciler.publish()).await?;
@@ -314,6 +317,11 @@ impl Reconciler<'_> {
             self.situation.add(run);
         }
         Ok(())
+    }
+
+    async fn update_stops(&mut self) -> Result<(), Interruption> {
+        let Self { context, surveyor, situation, id, .. } = self;
+        StopKeeper { context, surveyor, situation, id }.update().await
     }
 
     /// Proposes the applies that the merge asks for, once each, as soon as nothing keeps them back.
@@ -462,7 +470,12 @@ impl Reconciler<'_> {
     async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), Interruption> {
         let mut contents = BTreeMap::new();
         for (workspace, _) in command.actions.iter().filter(|(_, action)| matches!(action, Action::Apply { .. })) {
-            contents.insert(workspace.clone(), Box::pin(self.surveyor.contents(&self.situation, workspace)).await?);
+            let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
+            // The webhook of an earlier merge may be late or lost.
+            for (id, merge) in &found.held_back {
+                note_merge(&self.context, workspace, id, Cause::MergeMissesRequirement, Some(merge)).await?;
+            }
+            contents.insert(workspace.clone(), found);
         }
         let executor =
             CommandExecutor { context: self.context, bucket: self.worker.bucket, id: self.id, contents: &contents };

@@ -13,6 +13,7 @@ use plangate_control::pull_requests::records::followed;
 use plangate_control::pull_requests::reports::find_report;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
+use plangate_control::workspaces::stops::StoppedMerge;
 use plangate_forge::{CallError, Forge, PullRequestFacts, Readiness};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
@@ -21,6 +22,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::provenance::RepeatedRun;
 
+use crate::pull_requests::obstacles::{binding, unmet};
 use crate::pull_requests::situation::{Situation, is_open, reported_runs};
 
 /// Why a reconciliation has not come to its end.
@@ -43,6 +45,8 @@ pub(crate) struct Contents {
     pub(crate) ahead: Option<Run>,
     /// The apply of an earlier merge that somebody has rejected.
     pub(crate) rejected: Option<RepeatedRun>,
+    /// The earlier merges that miss a requirement.
+    pub(crate) held_back: Vec<(PullRequestId, StoppedMerge)>,
 }
 
 /// Asks the questions of one reconciliation. Many workspaces have the same ones, so it remembers the forge's answers.
@@ -209,9 +213,12 @@ impl<'a> Surveyor<'a> {
                 continue;
             }
             let Some(other) = self.other(record.id.number).await? else { continue };
-            let is_affected =
-                record.runs.contains_key(workspace) || self.plans_of(&other).await?.contains_key(workspace);
-            if !is_affected || !self.contains(commit, other.newest_commit()).await? {
+            let plan = match record.runs.get(workspace) {
+                Some(run) => Some(run.clone()),
+                None => self.plans_of(&other).await?.remove(workspace),
+            };
+            let Some(plan) = plan else { continue };
+            if !self.contains(commit, other.newest_commit()).await? {
                 continue;
             }
             if let Some(running) = current.as_ref().and_then(applied_commit)
@@ -227,6 +234,10 @@ impl<'a> Surveyor<'a> {
             if let Some(rejected) = run.as_ref().map(RepeatedRun::of).filter(|run| run.rejected_by.is_some()) {
                 contents.rejected = Some(RepeatedRun { since: situation.now, ..rejected });
             }
+            if self.misses_requirement(situation, workspace, &other).await? {
+                let people = self.own_people(&other).await?;
+                contents.held_back.push((record.id.clone(), StoppedMerge { plan, people, failed_in: None }));
+            }
             let authors = self.authors(&other).await?;
             contents.people.extend(self.people(authors).await?);
             if let Some(run) = run.filter(|run| run.kind == Kind::Applicable && is_open(run))
@@ -237,6 +248,48 @@ impl<'a> Surveyor<'a> {
             }
         }
         Ok(contents)
+    }
+
+    /// Whether another pull request is merged into the same branch, and misses what a workspace requires.
+    async fn misses_requirement(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        other: &PullRequestFacts,
+    ) -> Result<bool, CallError> {
+        let require = situation.rules(workspace).map(binding).unwrap_or_default();
+        if require.is_empty() || other.merged_as.is_none() || other.target_branch != situation.facts.target_branch {
+            return Ok(false);
+        }
+        let readiness = match self.readiness(other).await {
+            Err(error @ CallError::Later { .. }) => return Err(error),
+            readiness => readiness,
+        };
+        Ok(!unmet(&require, Some(&readiness), &other.target_branch).is_empty())
+    }
+
+    /// Whether the target of the pull request is the branch of a workspace.
+    pub(crate) async fn is_for_branch_of(
+        &self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<bool, CallError> {
+        let named = situation.rules(workspace).and_then(|rules| rules.branch.as_ref()).map(|branch| branch.as_str());
+        Ok(match named.or(situation.survey.default_branch.as_deref()) {
+            Some(branch) => branch == situation.facts.target_branch,
+            None => self.forge.default_branch().await? == situation.facts.target_branch,
+        })
+    }
+
+    /// Whether the planned commit is the newest one of the target branch.
+    pub(crate) async fn is_newest(&self, situation: &Situation) -> Result<bool, CallError> {
+        Ok(self.forge.branch_head(&situation.facts.target_branch).await?.as_ref() == Some(situation.commit()))
+    }
+
+    /// Whether a pull request of this repository is neither merged nor closed.
+    pub(crate) async fn is_still_open(&mut self, id: Option<&PullRequestId>) -> Result<bool, CallError> {
+        let Some(id) = id.filter(|id| id.repository.is_same(&self.id.repository)) else { return Ok(false) };
+        Ok(self.other(id.number).await?.is_some_and(|other| other.is_open))
     }
 
     /// Whether a commit follows what a run applies. A squash or a rebase gives that another commit.
@@ -273,7 +326,10 @@ impl<'a> Surveyor<'a> {
         Ok(reported_runs(report.as_ref()).map(|(workspace, run)| (workspace.clone(), run.clone())).collect())
     }
 
-    async fn own_people(&mut self, facts: &PullRequestFacts) -> Result<BTreeSet<Option<Person>>, Interruption> {
+    pub(crate) async fn own_people(
+        &mut self,
+        facts: &PullRequestFacts,
+    ) -> Result<BTreeSet<Option<Person>>, Interruption> {
         let mut accounts = self.authors(facts).await?;
         accounts.extend(facts.merged_by.as_ref().map(|merger| merger.id));
         Ok(self.people(accounts).await?)

@@ -9,6 +9,10 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
+- Sid: CompareWithStops
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
 - Sid: WriteApplyOrders
   Effect: Allow
   Action: [s3:PutObject, s3:GetObject]

@@ -13,3 +13,7 @@
   Effect: Allow
   Action: kms:Decrypt
   Resource: !If [MakesDocumentKey, !GetAtt DocumentKey.Arn, !Ref ExistingDocumentKeyArn]
+- Sid: CompareWithStops
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/projections/*"

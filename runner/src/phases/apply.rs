@@ -10,7 +10,7 @@ use plangate_bundle::restore_written;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{HiddenPlaces, Projection, Redactions};
 use plangate_records::config::workspace::{Engine, EngineName};
-use plangate_records::failure::FailureReason;
+use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
 use plangate_records::protocol::order::ApprovedPlan;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
@@ -396,7 +396,7 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
         Ok(Ended { code: 0, .. }) | Err(_) => None,
         Ok(ended) => {
             let why = match ended.stopped {
-                Some(Stopped::Signal) => "the task was stopped",
+                Some(Stopped::Signal) => TASK_STOPPED,
                 Some(Stopped::Deadline) => "the apply exceeded its time limit",
                 _ => "`apply` failed",
             };

@@ -45,6 +45,7 @@ pub enum Feature {
     HarmFindings,
     Layers,
     MaskingFindings,
+    Stops,
 }
 
 impl Feature {
@@ -66,6 +67,7 @@ impl Feature {
             Self::Purge => (RecordFormat::V2, "purging a bundle"),
             Self::HarmFindings => (RecordFormat::V3, "a finding about harm or the plan role"),
             Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
+            Self::Stops => (RecordFormat::V4, "a stop"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),

@@ -163,6 +163,10 @@ impl Forge for GitHub {
         self.has_ancestor(commit, ancestor).await
     }
 
+    async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        self.read_branch_head(branch).await
+    }
+
     async fn default_branch(&self) -> Result<String, CallError> {
         self.call(Request::get("")).await?.json().map(|Settings { default_branch }| default_branch)
     }

@@ -169,6 +169,10 @@ impl Forge for GitLab {
         self.has_ancestor(commit, ancestor).await
     }
 
+    async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        self.read_branch_head(branch).await
+    }
+
     async fn default_branch(&self) -> Result<String, CallError> {
         self.call(Request::get("")).await?.json().map(|Settings { default_branch }| default_branch)
     }

@@ -37,6 +37,9 @@ pub trait Forge: Send + Sync {
     /// Whether `ancestor` is `commit` or in its history. False if the forge does not know one of them.
     async fn contains(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError>;
 
+    /// The newest commit of a branch. `None` if there is no such branch.
+    async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError>;
+
     /// The default branch of the repository.
     async fn default_branch(&self) -> Result<String, CallError>;
 

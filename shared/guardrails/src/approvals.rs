@@ -166,6 +166,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
             | Reason::OutputChanged
             | Reason::DestroyRequested
             | Reason::Rollback
+            | Reason::StoppedChange
             | Reason::MadeCurrent
             | Reason::RefreshOnly
             | Reason::CheckFailed

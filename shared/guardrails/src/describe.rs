@@ -62,7 +62,7 @@ impl Described<'_> {
     pub fn rank(&self) -> u8 {
         let reason = Reason::of_code(&self.finding.reason);
         match (reason, &self.description) {
-            (Some(reason), _) if reason <= Reason::ManagesGate => 0,
+            (Some(reason), _) if reason <= Reason::ManagesGate || reason == Reason::StoppedChange => 0,
             (_, Some(one)) if !one.is_certain => 8,
             (_, Some(one)) if one.is_unlimited || one.grades.contains(&Grade::Public) => 1,
             (Some(Reason::PlanRoleGranted), _) => 2,

@@ -75,6 +75,8 @@ coded_enum! {
         DestroyRequested = "destroy-requested" => None,
         /// This is a rollback, which can undo what was applied. The configuration is older than that of the last apply, or lacks its commit.
         Rollback = "rollback" => None,
+        /// This may bring back what was stopped. See docs/guides/stops.md.
+        StoppedChange = "stopped-change" => None,
         /// Nothing changes, and this configuration becomes the current one. Drift checks and break-glass then use it.
         MadeCurrent = "made-current" => None,
         /// The proposal asks to replace a resource.

@@ -284,7 +284,9 @@ impl Outcome {
     pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> GuardrailRecord {
         let mut findings: Vec<(usize, &Finding)> = self.findings().iter().enumerate().collect();
         // These say most about a plan, so no number of other findings may displace them.
-        findings.sort_by_key(|(_, finding)| !matches!(finding.reason, Reason::DestroyRequested | Reason::Rollback));
+        findings.sort_by_key(|(_, finding)| {
+            !matches!(finding.reason, Reason::DestroyRequested | Reason::Rollback | Reason::StoppedChange)
+        });
         let mut bytes = 0;
         let fits = |(_, finding): &(usize, FindingRecord)| {
             bytes += serde_json::to_string(finding).map_or(0, |text| text.len());

@@ -3,6 +3,9 @@
 use plangate_base::coded_enum;
 use schemars::JsonSchema;
 
+/// How the detail of a failure says that somebody has stopped the task. Older runners write the same words.
+pub const TASK_STOPPED: &str = "the task was stopped";
+
 coded_enum! {
     /// Why a run failed. The record, the API and notifications contain the code (`R2`, `R52`).
     #[derive(JsonSchema)]

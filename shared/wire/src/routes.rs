@@ -11,7 +11,7 @@ use self::operation::{HTML, JSON, Operation, TEXT, iam, id_of, list_of, of, with
 use crate::reason::Reason::*;
 use crate::{
     audit, bundles, configuration, decisions, documents, freezes, locks, logs, pull_requests, reviewer_test, runs,
-    state, trial, whoami,
+    state, stops, trial, whoami,
 };
 
 /// The most bytes of a request's body, unless its route names another limit.
@@ -77,6 +77,11 @@ plangate_base::coded_enum! {
             .takes(of::<runs::CancelRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, AlreadyApplying]),
+        /// Ends the stop that a run names, so that later runs no longer show it. See docs/guides/stops.md.
+        DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "approve")
+            .takes(of::<stops::DismissRequest>)
+            .answers(200, of::<stops::DismissAnswer>)
+            .refuses(&[NoSuchRoute, DistinctApproverRequired]),
         /// Deletes all versions of the bundle of an ended run. The record keeps its digest, and who deleted it, when
         /// and why. See docs/operate/recovery.md#purge-a-bundle-with-a-secret.
         PurgeBundle = "POST /v1/runs/{run}/purge-bundle" => |_|

@@ -6,7 +6,7 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::FreezeScope;
+use crate::{FreezeScope, OpenStop};
 
 /// Whether runs of a workspace can begin, and the last one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -33,6 +33,9 @@ pub struct WorkspaceStatus {
     /// The first of the drift checks that fail now.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_check: Option<RunId>,
+    /// What people have stopped, the oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub stops: Vec<OpenStop>,
 }
 
 /// The last run of a workspace.

@@ -48,6 +48,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         failed_apply: None,
         drift: None,
         failed_check: None,
+        stops: Vec::new(),
         lock: "free".to_owned(),
         run: None,
         frozen: Vec::new(),

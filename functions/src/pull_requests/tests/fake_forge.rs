@@ -173,6 +173,10 @@ impl Forge for FakeForge {
         self.call("contains", |_| false)
     }
 
+    async fn branch_head(&self, _branch: &str) -> Result<Option<CommitId>, CallError> {
+        self.call("branch head", |_| None)
+    }
+
     async fn default_branch(&self) -> Result<String, CallError> {
         self.call("default branch", |_| "main".to_owned())
     }

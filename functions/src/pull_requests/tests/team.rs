@@ -4,3 +4,4 @@ mod cases;
 mod gate;
 mod repository;
 mod simulation;
+mod stops;

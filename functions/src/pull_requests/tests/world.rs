@@ -149,7 +149,7 @@ impl World {
     }
 
     /// The pipeline proposes a plan-only run.
-    async fn proposes(&self, number: u8, commit: &CommitId) -> RunId {
+    pub(super) async fn proposes(&self, number: u8, commit: &CommitId) -> RunId {
         self.proposals.set(self.proposals.get() + 1);
         let purpose = Purpose {
             commit: Some(commit.clone()),

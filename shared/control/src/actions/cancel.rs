@@ -92,7 +92,7 @@ pub(crate) async fn cancel_as(
             _ => {
                 let mut termination = Termination::new(Status::Canceled, actor.clone());
                 termination.note.clone_from(&request.reason);
-                Ok(terminate(store, row, termination, now).await?.map(|_| execution))
+                Ok(terminate(store, row, termination, context).await?.map(|_| execution))
             }
         }
     })

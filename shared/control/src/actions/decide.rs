@@ -111,7 +111,9 @@ pub(crate) async fn decide_with(
             let mut termination = Termination::new(Status::Rejected, decision.by.clone());
             termination.events.push(EventKind::Decided { decision: decision.clone() });
             termination.writes.extend([put_decision(run, &decision)?, unchanged]);
-            return Ok(terminate(&store, row, termination, now).await?.map(|ended| Taken::Decided(ended.run, token)));
+            return Ok(terminate(&store, row, termination, context)
+                .await?
+                .map(|ended| Taken::Decided(ended.run, token)));
         }
         if row.run.pinned.as_ref().is_some_and(|pinned| pinned.spec.state != spec.state) {
             // Rights in the workspace are rights over its present infrastructure.

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use async_trait::async_trait;
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
+use plangate_base::types::StoredObject;
 pub use plangate_records::protocol::keys::{
     approvals_key, artifact_key, bundle_key, claim_key, document_key, former_projection_key, log_key, log_part_key,
     order_key, projection_key, receipt_key, result_key, signatures_key,
@@ -125,4 +126,13 @@ pub async fn put_same(objects: &dyn Objects, key: &str, bytes: &[u8]) -> Result<
             }
         }
     }
+}
+
+/// The most bytes of a projection that is compared with another one.
+const COMPARED_LIMIT: u64 = 16 * 1024 * 1024;
+
+/// The bytes of a projection. `None` if it is too large, has expired, or cannot be read.
+pub(crate) async fn read_to_compare(objects: &dyn Objects, stored: &StoredObject) -> Option<Vec<u8>> {
+    let bytes = objects.get(&stored.key, None, COMPARED_LIMIT).await.ok()??.bytes;
+    (Digest::of(&bytes) == stored.digest).then_some(bytes)
 }

@@ -1,7 +1,7 @@
 //! The end of a run: one transaction with its terminal status, its last event, the entry in the workspace's ledger, and the
 //! lock granted to the next run.
 
-use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
@@ -9,12 +9,14 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run};
 
+use crate::context::StepContext;
 use crate::error::Error;
 use crate::limits;
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
 use crate::table::keys::{
     UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, state_tracker_key,
+    stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
@@ -22,6 +24,7 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::grant_to_next;
 use crate::workspaces::drift_results;
 use crate::workspaces::state_tracker;
+use crate::workspaces::stops;
 
 /// How a run ends.
 #[derive(Debug, Clone)]
@@ -63,13 +66,14 @@ pub(crate) struct TerminatedRun {
 ///
 /// If the run holds the lock, the same transaction grants it to the next run (`R3`), or quarantines it if the result of an
 /// apply is unknown. The last recorded state follows an apply, and the drift results follow a drift check (`R55`, `R56`). If a plan has to
-/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks.
+/// confirm the apply, or other workspaces read its outputs, the transaction asks for these checks. It also records the stop that the run makes.
 pub(crate) async fn terminate(
     store: &dyn Store,
     mut row: RunRow,
     termination: Termination,
-    now: Timestamp,
+    context: &StepContext<'_>,
 ) -> Result<Attempt<TerminatedRun>, Error> {
+    let now = context.now;
     let Termination { status, failure, note, events, writes: further, actor } = termination;
     let before = row.run.status;
     row.run.step(status, now)?;
@@ -83,6 +87,7 @@ pub(crate) async fn terminate(
     if before == Status::Applying {
         keys.extend([state_tracker_key(&workspace), apply_history_key(&workspace)]);
     }
+    keys.extend((row.run.kind == Kind::Applicable).then(|| stops_key(&workspace)));
     let store: &dyn Store = &PrefetchedStore::of(store, &keys).await?;
     let mut chain = ChainRow::load(store, run_chain).await?;
     for event in events {
@@ -115,6 +120,7 @@ pub(crate) async fn terminate(
     }
     let mut writes = vec![row.put()?];
     writes.extend(state.into_iter().chain(drift.writes));
+    writes.extend(stops::record_end(&StepContext { store, ..*context }, &row.run, &actor).await?);
     writes.extend(check.map(|check| check.put()).transpose()?);
     if before == Status::Applying
         && row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty())

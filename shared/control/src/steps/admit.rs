@@ -48,7 +48,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
             Status::Proposed if !bundle_is_intact(objects, &row.run).await? => {
                 let detail = format!("the bundle `{}` is missing or incomplete", row.run.bundle.digest);
                 let failure = failure(FailureReason::BundleInvalid, detail);
-                let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), now).await?;
+                let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), context).await?;
                 // An ended run waits for nothing: the next step reads its status.
                 Ok(ended.map(|_| Admission::Admitted))
             }
@@ -59,7 +59,8 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
                     Ok(park_and_repeat(waiting(row, token, now)?.into_iter().chain(notes)))
                 }
                 Earlier::Failed(failure) => {
-                    let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), now).await?;
+                    let ended =
+                        terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), context).await?;
                     Ok(ended.map(|_| Admission::Admitted))
                 }
             },

@@ -6,8 +6,8 @@ use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, Phase};
-use plangate_guardrails::are_recorded;
 use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{Finding, are_recorded};
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::approvers::SignedApproval;
@@ -27,11 +27,12 @@ use crate::ports::store::Store;
 use crate::runs::orders::{self, TaskParameters};
 use crate::runs::task_ahead;
 use crate::runs::terminate::{Termination, terminate};
-use crate::table::keys::{decision_key, lock_key, policy_key};
+use crate::table::keys::{decision_key, lock_key, policy_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, LockRow, write};
 use crate::waiting::apply_hours::must_wait;
+use crate::workspaces::stops::{self, Stops};
 
 /// What one call has done with the run.
 enum Authorized {
@@ -84,11 +85,12 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
         let mut keys = vec![lock_key(&row.run.workspace)];
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
+        keys.extend(row.run.automatically_approved().then(|| stops_key(&row.run.workspace)));
         store.prefetch(&keys).await?;
         let lock = LockRow::load(&store, &row.run.workspace).await?;
         if let Some(termination) = why_not(&row.run, &lock, now) {
             let status = termination.status;
-            return Ok(terminate(&store, row, termination, now).await?.map(|_| Authorized::Ended(status)));
+            return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(status)));
         }
         // The global freeze is read after the lock.
         if row.run.awaits_forge(now) || must_wait(&store, &lock, &row.run, now).await? {
@@ -103,7 +105,19 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
         let approvals = signed_approvals::load(&store, &row.run).await?;
         if let Some(failure) = lapsed(&store, &row.run, approvals.as_deref(), context).await? {
             let termination = Termination::failed(failure, Actor::gate("authorize"));
-            return Ok(terminate(&store, row, termination, now).await?.map(|_| Authorized::Ended(Status::Failed)));
+            return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
+        }
+        let mut unchanged_stops = None;
+        if row.run.automatically_approved() {
+            // The lock does not keep people from canceling a queued run, or from merging.
+            let stops = Stops::load(&store, &row.run.workspace).await?;
+            if let Some(finding) = stops::findings(&store, objects, &stops, &row.run).await?.pop() {
+                let termination = Termination::failed(stopped_meanwhile(&finding), Actor::gate("authorize"));
+                return Ok(terminate(&store, row, termination, context)
+                    .await?
+                    .map(|_| Authorized::Ended(Status::Failed)));
+            }
+            unchanged_stops = Some(stops.check(&row.run.workspace));
         }
         row.run.step(Status::Applying, now)?;
         let bytes = apply_order(objects, &policy, &row.run, now).await?;
@@ -126,6 +140,7 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
         let mut writes = row.put_with_event(&store, now, &Actor::gate("authorize"), event).await?;
         // The run still holds the lock, and no freeze began meanwhile.
         writes.push(lock.check());
+        writes.extend(unchanged_stops);
         Ok(Attempt::Write(writes, Authorized::Ordered(Box::new(row.run), ApplyFiles { order: bytes, approvals })))
     })
     .await?;
@@ -189,6 +204,12 @@ async fn lapsed(
     }
     let problem = signed_approvals::problem(run, signed.unwrap_or_default(), now);
     Ok(problem.map(|problem| failure(FailureReason::ApprovalNotSigned, problem)))
+}
+
+/// The end of an automatically approved run that has the finding of a newer stop.
+fn stopped_meanwhile(finding: &Finding) -> PhaseFailure {
+    let stop = finding.path.as_deref().unwrap_or_default();
+    failure(FailureReason::ApprovalsLapsed, format!("a person has to decide, because the run may bring back {stop}"))
 }
 
 fn invalid(error: &str) -> Error {

@@ -69,7 +69,7 @@ pub async fn conclude(
                 None => Termination::failed(failed_execution(status, caught), actor.clone()),
             },
         };
-        terminate(&store, row, termination, now).await
+        terminate(&store, row, termination, context).await
     })
     .await?;
     if ended.lock_granted {

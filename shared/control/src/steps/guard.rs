@@ -28,11 +28,13 @@ use crate::ports::store::Store;
 use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
+use crate::table::keys::{apply_history_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
+use crate::workspaces::stops::{self, Stops};
 
 /// The next state of the run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -90,6 +92,8 @@ pub async fn guard(
     if let Some(route) = recorded_route(&row.run) {
         return Ok(Guarded::by(route, &row.run, now));
     }
+    let workspace = &row.run.workspace;
+    store.prefetch(&[apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)]).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
     let Evaluation { outcome, mut approvals, setup, paths, targets } =
         evaluate(&store, context, engine, installation, &row.run, &history).await?;
@@ -127,12 +131,12 @@ pub async fn guard(
         if row.run.kind == Kind::PlanOnly {
             let mut termination = Termination::new(Status::Planned, actor.clone());
             termination.events.extend(events);
-            let ended = terminate(&store, row, termination, now).await?;
+            let ended = terminate(&store, row, termination, context).await?;
             return Ok(ended.map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
         if let Some(failure) = refusal.clone() {
             let termination = Termination { events, ..Termination::failed(failure, actor.clone()) };
-            let ended = terminate(&store, row, termination, now).await?;
+            let ended = terminate(&store, row, termination, context).await?;
             return Ok(ended.map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
         let mut route = Route::Ask;
@@ -237,7 +241,9 @@ async fn evaluate(
     let mut provider_findings =
         if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
     provider_findings.extend(providers::version_findings(&setup.providers, context.format));
-    let history_findings = history.findings(store, run, context.format).await?;
+    let mut history_findings = history.findings(store, run, context.format).await?;
+    let stops = Stops::load(store, &run.workspace).await?;
+    history_findings.extend(stops::findings(store, context.objects, &stops, run).await?);
     let context = GuardContext {
         installation: Some(installation.clone()),
         provider_findings,

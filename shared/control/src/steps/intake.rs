@@ -51,7 +51,7 @@ pub async fn intake(context: &StepContext<'_>, run: &RunId, longest_expiry: u32)
                     row.run.failed_plan = evidence(&row.run, &receipt).map(Box::new);
                 }
                 let termination = Termination::failed(failure, actor.clone());
-                return Ok(terminate(&store, row, termination, now).await?.map(|_| true));
+                return Ok(terminate(&store, row, termination, context).await?.map(|_| true));
             }
         };
         outputs::mark_changed(&store, &row.run.workspace, &mut plan.reads).await?;

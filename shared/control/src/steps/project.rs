@@ -20,7 +20,7 @@ use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
-use crate::ports::objects::{ObjectError, Objects, former_projection_key, projection_key, put_same};
+use crate::ports::objects::{ObjectError, Objects, former_projection_key, projection_key, put_same, read_to_compare};
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -28,9 +28,6 @@ use crate::table::rows::RunRow;
 
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
-
-/// The most bytes of a projection that is compared with another one.
-const COMPARED_LIMIT: u64 = 16 * 1024 * 1024;
 
 const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking of release 0.4; \
     propose again, and if this recurs, ask an administrator to deploy the image of 0.4 (parameter RunnerImage)";
@@ -115,7 +112,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 row.run.engine_warnings =
                     warnings.clone().filter(|all| all.count > 0 && context.format.allows(Feature::PlanSetup));
                 let termination = Termination::new(Status::NoChanges, actor.clone());
-                Ok(terminate(&store, row, termination, now).await?.map(|_| Some(Projected::NoChanges)))
+                Ok(terminate(&store, row, termination, context).await?.map(|_| Some(Projected::NoChanges)))
             }
             Rendered::Failed(failure, guardrails) => {
                 let mut termination = Termination::failed(failure.clone(), actor.clone());
@@ -124,7 +121,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                     termination.events.push(event);
                     row.run.guardrails = Some(outcome.clone());
                 }
-                Ok(terminate(&store, row, termination, now).await?.map(|_| None))
+                Ok(terminate(&store, row, termination, context).await?.map(|_| None))
             }
         }
     })
@@ -140,17 +137,13 @@ fn moved(what: &str) -> Rendered {
 
 /// How a projection differs from that of the run `reviewed`. If that cannot be read, approvers are told so.
 async fn difference(objects: &dyn Objects, reviewed: &Run, new: &ProjectionRecord) -> Option<PlanDifference> {
-    let read = async |stored: &StoredObject| {
-        let bytes = objects.get(&stored.key, None, COMPARED_LIMIT).await.ok()??.bytes;
-        (Digest::of(&bytes) == stored.digest).then_some(bytes)
-    };
     let old = match &reviewed.projection {
         Some(old) if old.object.digest == new.object.digest => return Some(PlanDifference::default()),
-        Some(old) => Some(read(&old.object).await?),
+        Some(old) => Some(read_to_compare(objects, &old.object).await?),
         None if reviewed.status == Status::NoChanges => None,
         None => return None,
     };
-    let new = read(&new.object).await?;
+    let new = read_to_compare(objects, &new.object).await?;
     let old = old.as_deref().map(ProjectionView::parse).transpose().ok()?;
     Some(PlanDifference::between(old.as_ref(), &ProjectionView::parse(&new).ok()?))
 }

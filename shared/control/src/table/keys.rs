@@ -152,6 +152,11 @@ pub(crate) fn apply_history_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "APPLIES")
 }
 
+/// The key of the stops of a workspace. Releases before 0.4 never read it.
+pub(crate) fn stops_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "STOPS")
+}
+
 /// The key of the drift that was found in a workspace.
 pub(crate) fn drift_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "DRIFT")

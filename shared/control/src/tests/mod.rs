@@ -24,6 +24,7 @@ mod refused_callers;
 mod reviews;
 pub(crate) mod schedule;
 mod state_tracker;
+mod stops;
 mod task_ahead;
 mod urgent;
 pub(crate) mod world;

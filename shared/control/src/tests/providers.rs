@@ -53,6 +53,7 @@ async fn another_account_is_a_finding_until_a_run_with_it_is_applied() {
             world.runner_applies(&id, 0);
         }
         world.conclude(&id, None).await.unwrap();
+        world.dismisses_stops().await;
     }
 }
 

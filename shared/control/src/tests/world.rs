@@ -61,6 +61,7 @@ use crate::table::keys::{chain_head_key, run_of_key, status_list};
 use crate::table::metered::measurements_of;
 use crate::table::rows::{LockRow, RunRow};
 use crate::waiting::queue::QueueEntry;
+use crate::workspaces::stops;
 
 pub(crate) const ADMINISTRATOR: &str = "arn:aws:iam::111122223333:role/administrator";
 pub(crate) const BUCKET: &str = "exchange";
@@ -623,6 +624,14 @@ impl World {
         let request = DecisionRequest { decision: choice, projection, reason, signed: None };
         let caller = self.caller(who).await;
         decide::decide(&self.context(now), &caller, run, &request, Surface::Api).await
+    }
+
+    /// An approver dismisses all stops, so that the same change can be eligible again.
+    pub(crate) async fn dismisses_stops(&self) {
+        let caller = self.caller("cleo").await;
+        for stop in stops::Stops::load(self, &self.workspace).await.unwrap().open() {
+            assert!(stops::dismiss(&self.context(at(6)), &caller, &stop.run, "it may come again").await.unwrap());
+        }
     }
 
     pub(crate) async fn authorize(&self, run: &RunId, now: Timestamp) -> Result<TaskParameters, Error> {

@@ -166,9 +166,10 @@ impl ApplyHistory {
     }
 }
 
-/// The results of [`ApplyHistory::findings`] that a run has recorded.
+/// The findings of a run that come from the history and the stops of its workspace.
 pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
     let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one.path.clone())));
-    let ours = known.filter(|(reason, _)| matches!(reason, Reason::Rollback | Reason::MadeCurrent));
+    let ours =
+        known.filter(|(reason, _)| matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange));
     ours.map(|(reason, path)| Finding { reason, address: None, path }).collect()
 }

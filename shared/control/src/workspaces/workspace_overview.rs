@@ -1,4 +1,4 @@
-//! What a list of workspaces shows besides their documents: lock, freezes, last run, failed apply and drift. The number of reads grows with the workspaces, a
+//! What a list of workspaces shows besides their documents: lock, freezes, last run, failed apply, drift and stops. The number of reads grows with the workspaces, a
 //! hundred at a time, and not with their runs.
 
 use std::collections::BTreeMap;
@@ -10,15 +10,19 @@ use plangate_records::run::drift::Drift;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::{Lock, LockState};
 use plangate_records::run::state_tracker::StateTracker;
-use plangate_wire::{FreezeScope, LastRun, WorkspaceStatus};
+use plangate_wire::{FreezeScope, LastRun, OpenStop, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
+use crate::access::Caller;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
-use crate::table::keys::{apply_history_key, chain_head_key, drift_key, lock_key, run_key, state_tracker_key};
+use crate::table::keys::{
+    apply_history_key, chain_head_key, drift_key, lock_key, run_key, state_tracker_key, stops_key,
+};
 use crate::table::rows::{self, ChainRow, RunRow};
 use crate::waiting::freeze_state::GlobalFreezeRow;
 use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::stops::{Stop, Stops};
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
 const LAST_RUN: &str = "last_run";
@@ -36,6 +40,7 @@ pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run) {
 /// The table does not answer.
 pub async fn statuses(
     store: &dyn Store,
+    caller: &Caller,
     workspaces: &[WorkspaceId],
 ) -> Result<BTreeMap<WorkspaceId, WorkspaceStatus>, Error> {
     let gate_is_frozen = GlobalFreezeRow::load(store).await?.freeze.frozen.is_some();
@@ -44,7 +49,7 @@ pub async fn statuses(
     let mut problems = problems(store, workspaces).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
-        let Problems { failed_apply, drift, failed_check } = problems.remove(workspace).unwrap_or_default();
+        let Problems { failed_apply, drift, failed_check, stops } = problems.remove(workspace).unwrap_or_default();
         let lock = match locks.get(workspace).map(rows::read::<Lock>) {
             Some(Ok(lock)) => lock,
             None => Lock::fresh(workspace.clone()),
@@ -67,10 +72,16 @@ pub async fn statuses(
             failed_apply,
             drift,
             failed_check,
+            stops: stops.open().iter().map(|stop| view(stop, workspace, caller)).collect(),
         };
         found.insert(workspace.clone(), status);
     }
     Ok(found)
+}
+
+fn view(stop: &Stop, workspace: &WorkspaceId, caller: &Caller) -> OpenStop {
+    let can_dismiss = stop.permit_dismissal(caller, workspace).is_ok();
+    OpenStop { run: stop.run.clone(), text: stop.to_string(), can_dismiss }
 }
 
 /// The runs that show what is wrong in a workspace.
@@ -79,14 +90,16 @@ struct Problems {
     failed_apply: Option<RunId>,
     drift: Option<RunId>,
     failed_check: Option<RunId>,
+    stops: Stops,
 }
 
 /// The problems of workspaces. Records of runs are read only where there may be one.
 async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTreeMap<WorkspaceId, Problems>, Error> {
-    let (trackers, histories, drifts) = futures_util::future::try_join3(
+    let (trackers, histories, drifts, stops) = futures_util::future::try_join4(
         read(store, workspaces, state_tracker_key),
         read(store, workspaces, apply_history_key),
         read(store, workspaces, drift_key),
+        read(store, workspaces, stops_key),
     )
     .await?;
     let mut suspects = Vec::new();
@@ -109,6 +122,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             failed_apply: latest.filter(|run| run.status == Status::Failed).map(|run| run.id),
             drift: finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run),
             failed_check: failing.map(|failing| failing.run),
+            stops: Stops::of(stops.get(workspace)).unwrap_or_default(),
         };
         (workspace.clone(), problems)
     });

@@ -67,6 +67,15 @@ impl GitHub {
         Ok(people)
     }
 
+    pub(super) async fn read_branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        let name: Vec<String> = branch.split('/').map(encoded).collect();
+        let answer = self.call(Request::get(format!("/git/ref/heads/{}", name.join("/")))).await?;
+        if answer.status == 404 {
+            return Ok(None);
+        }
+        Ok(Some(answer.json::<Reference>()?.object.sha))
+    }
+
     pub(super) async fn merge_groups(&self, pull_request: &PullRequestFacts) -> Result<Vec<CommitId>, CallError> {
         let target: Vec<String> = pull_request.target_branch.split('/').map(encoded).collect();
         let path =

@@ -1,6 +1,7 @@
 //! The people behind the commits of a merge request, and the order of commits.
 
 use plangate_base::purpose::CommitId;
+use plangate_http::address::encoded;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -18,7 +19,20 @@ struct Commit {
     id: CommitId,
 }
 
+#[derive(Deserialize)]
+struct Branch {
+    commit: Commit,
+}
+
 impl GitLab {
+    pub(super) async fn read_branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        let answer = self.call(Request::get(format!("/repository/branches/{}", encoded(branch)))).await?;
+        if answer.status == 404 {
+            return Ok(None);
+        }
+        Ok(Some(answer.json::<Branch>()?.commit.id))
+    }
+
     pub(super) async fn read_contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
         let variables = json!({ "project": self.name, "iid": pull_request.number.to_string() });
         let request = Request::post("/graphql", json!({ "query": AUTHORS, "variables": variables }));

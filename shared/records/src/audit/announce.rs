@@ -151,6 +151,7 @@ impl<'a> Announcer<'a> {
             | EventKind::LockAcknowledged { .. }
             | EventKind::StateAdopted { .. }
             | EventKind::ReservationEnded { .. }
+            | EventKind::StopEnded { .. }
             | EventKind::ChangedOutsideGate { .. }
             | EventKind::DriftFound { .. }
             | EventKind::DriftGone { .. }

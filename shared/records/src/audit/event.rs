@@ -275,6 +275,14 @@ pub enum EventKind {
         /// Whether it was merged. Otherwise the actor has unlocked the workspace.
         merged: bool,
     },
+    /// Ledger: an approver has dismissed a stop, or the target branch no longer has its change. A stop that ends by an approved apply has no
+    /// event: that run has the finding.
+    StopEnded {
+        /// The run that names the stop.
+        run: RunId,
+        /// Why.
+        note: String,
+    },
     /// Ledger: a plan read another state than the last recorded one, and no apply of plangate wrote it (`R56`).
     ChangedOutsideGate {
         /// The run whose plan read the state.

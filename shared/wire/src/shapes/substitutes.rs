@@ -25,6 +25,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("output-withheld", "plan-errored"),
     ("outputs-changed", "state-identity-mismatch"),
     ("earlier-run-failed", "apply-not-started"),
+    ("stopped-change", "drift-present"),
     ("rollback", "drift-present"),
     ("made-current", "drift-present"),
     ("budget-used", "automatic-approval-off"),

@@ -127,6 +127,21 @@ impl Team {
             .await;
     }
 
+    /// Somebody starts the job of an earlier commit of the main branch again.
+    pub(super) async fn repeats_job_of_merge(&mut self, commit: CommitId) {
+        let push = Push { repository: id().repository, branch: "main".parse().unwrap(), earlier: Vec::new() };
+        self.job(commit, None, Some(push)).await;
+    }
+
+    /// A person proposes a rollback to the first commit, which has no resources.
+    pub(super) async fn rolls_back_everything(&mut self, person: &str) {
+        let request = self.request();
+        let world = &self.world;
+        let request = ProposeRequest { rollback: true, ..world.proposal(request, workspace(1), b"[]") };
+        Box::pin(world.propose(person, &request, &RunId::new(world.now(), [1; 10]), world.now())).await;
+        self.settle().await;
+    }
+
     pub(super) async fn says(&mut self, number: u64, by: u64, verb: &str) {
         let (id, text) = (self.request().into(), format!("/plangate {verb}"));
         self.host.get().pull(number).comments.push(Comment {
@@ -293,6 +308,12 @@ impl Team {
 
     /// The next steps of a run.
     async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
+        if self.host.get().withheld == Some(Withheld::Stops) {
+            let items = self.world.store.table.items().into_iter().filter(|item| item.key.sk == "STOPS");
+            for item in items {
+                self.world.store.transact(vec![Write::Delete(item.key, item.version)]).await.unwrap();
+            }
+        }
         let (run, context, tasks) = (self.run(id).await, self.world.context(), MemoryTasks::default());
         match run.status {
             status if status.is_terminal() => Err(Error::Ended { status }),

@@ -21,6 +21,8 @@ pub(super) enum Withheld {
     Order,
     /// The table forgets reservations.
     Reservations,
+    /// The table forgets stops.
+    Stops,
     /// Only the author of a pull request seems to push to it.
     Pushers,
 }
@@ -191,6 +193,10 @@ impl Forge for Host {
         let repository = self.get();
         let is_applied = |one| repository.withheld == Some(Withheld::Order) && repository.applied.as_ref() == Some(one);
         Ok(is_applied(ancestor) || !is_applied(commit) && repository.commits[commit].0.contains(ancestor))
+    }
+
+    async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        Ok((branch == "main").then(|| self.get().tip()))
     }
 
     async fn default_branch(&self) -> Result<String, CallError> {

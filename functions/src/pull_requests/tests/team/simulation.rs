@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use plangate_records::config::DocumentKind;
+use plangate_records::run::Choice;
 use serde_json::json;
 
 use super::gate::{Team, told};
-use super::repository::{Method, Withheld};
+use super::repository::{Method, Resources, Withheld};
 use crate::pull_requests::tests::world::{ANA, BOB, CLEO, DAN};
 
 /// The last one writes no code.
@@ -16,6 +17,7 @@ const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (D
 enum Harm {
     UndoneUntold,
     UndoneBeforeItsMerge,
+    StoppedUntold,
     OwnCodeApproved,
     ApproverHadLeft,
     FalseStatus(u64),
@@ -27,6 +29,8 @@ struct Day {
     random: fastrand::Rng,
     gone: Option<&'static str>,
     unlocked: BTreeSet<u64>,
+    /// The resources of the merges that somebody has rejected or canceled, until they are applied.
+    stopped: Resources,
     checked: usize,
 }
 
@@ -47,8 +51,14 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
         let number = team.opens(author).await;
         team.reviews(number, DAN).await;
     }
-    let mut day =
-        Day { team, random: fastrand::Rng::with_seed(seed), gone: None, unlocked: BTreeSet::new(), checked: 0 };
+    let mut day = Day {
+        team,
+        random: fastrand::Rng::with_seed(seed),
+        gone: None,
+        unlocked: BTreeSet::new(),
+        stopped: Resources::new(),
+        checked: 0,
+    };
     for _ in 0..60 {
         Box::pin(day.act(is_before)).await;
         day.check()?;
@@ -95,6 +105,17 @@ impl Day {
             14 | 15 => team.freezes(random.u8(..4) == 0).await,
             16..19 => team.waits(random.u32(5..25)).await,
             19..23 => team.says(number, facts.author.id, "apply").await,
+            23 => {
+                let Some(run) = team.waiting().await else { return };
+                let source = run.pull_request().unwrap();
+                match random.bool() {
+                    true => drop(team.decides(person, Choice::Reject).await),
+                    false => team.says(source.id.number, person, "cancel").await,
+                }
+                if source.merged && team.run(&run.id).await.status.is_terminal() {
+                    self.stopped.extend(&team.host.get().pull(source.id.number).own - &team.estate);
+                }
+            }
             _ if team.waiting().await.is_some() => drop(team.approves(person).await),
             _ => team.says(number, facts.author.id, "apply").await,
         }
@@ -116,6 +137,10 @@ impl Day {
             if !lost.is_empty() && !told(run).contains("This is a rollback") {
                 return Err(Harm::UndoneUntold);
             }
+            if !self.stopped.is_disjoint(&(after - before)) && !told(run).contains("may bring back what was stopped") {
+                return Err(Harm::StoppedUntold);
+            }
+            self.stopped = &self.stopped - after;
             if after.difference(before).any(|(author, _)| *author == approver) {
                 return Err(Harm::OwnCodeApproved);
             }
@@ -205,6 +230,7 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
     'protections: for (withheld, first, harm) in [
         (Withheld::Order, 0, Harm::UndoneUntold),
         (Withheld::Reservations, 1, Harm::UndoneBeforeItsMerge),
+        (Withheld::Stops, 0, Harm::StoppedUntold),
         (Withheld::Pushers, 0, Harm::OwnCodeApproved),
     ] {
         for seed in (first..100).step_by(2) {

@@ -53,6 +53,7 @@ async fn beyond_the_budget_a_person_is_asked_until_the_next_day() {
         assert_eq!(world.run(&second).await.review.unwrap().cause, Some(Cause::BudgetUsed));
         world.ask(&second).await.unwrap();
         world.decide("bob", &second, Choice::Reject, at(8)).await.unwrap();
+        world.dismisses_stops().await;
 
         let tomorrow: Timestamp = "2026-12-01T00:00:00Z".parse().unwrap();
         assert_eq!(spent_at(&world, tomorrow).await, (0, 0));

@@ -26,6 +26,7 @@ fn shadow(spec: &mut Value) {
 
 /// A fresh run that waits for a person.
 async fn asked(world: &World, number: u8) -> RunId {
+    world.dismisses_stops().await;
     let run = world.propose(Kind::Applicable, number).await;
     let guarded = world.to_judgement(&run, CREATES).await;
     assert_eq!((guarded.route, guarded.in_shadow), (Route::Ask, true), "nobody waits for the reviewer");

@@ -1,0 +1,123 @@
+//! What people have stopped in a workspace. A merge applies all that its branch has, so without this memory the next unrelated
+//! merge would bring a stopped change back. See docs/guides/stops.md.
+
+mod changes;
+mod findings;
+mod stop;
+mod touched;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::PullRequestId;
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::changes::record_end;
+pub use self::changes::{dismiss, end_absent, note_merge};
+pub(crate) use self::findings::findings;
+pub use self::stop::{Cause, Stop, StoppedMerge};
+use crate::error::Error;
+use crate::ports::store::{Item, MOST_KEYS, Store, Write};
+use crate::table::keys::stops_key;
+use crate::table::rows;
+
+/// How many open stops are told apart. Each costs a run the reading of a projection.
+const MOST_OPEN: usize = 20;
+
+/// How many ended stops of merges are remembered.
+const MOST_ENDED: usize = 200;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Stored {
+    /// The oldest first.
+    open: Vec<Stop>,
+    /// A merge stays as it was, so each look at it would find its stop again.
+    ended_merges: Vec<(PullRequestId, Cause)>,
+}
+
+/// The stops of a workspace.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Stops {
+    stored: Stored,
+    version: u64,
+}
+
+impl Stops {
+    pub(crate) fn of(item: Option<&Item>) -> Result<Self, Error> {
+        let stored = item.map(rows::read).transpose()?.unwrap_or_default();
+        Ok(Self { stored, version: item.map_or(0, |item| item.version) })
+    }
+
+    pub(crate) async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
+        Self::of(store.get(&stops_key(workspace)).await?.as_ref())
+    }
+
+    /// The stops of workspaces, in their order.
+    ///
+    /// # Errors
+    /// The table does not answer, or an item is corrupt.
+    pub async fn load_all(store: &dyn Store, workspaces: &[&WorkspaceId]) -> Result<Vec<Self>, Error> {
+        let mut found = Vec::with_capacity(workspaces.len());
+        for ids in workspaces.chunks(MOST_KEYS) {
+            let keys: Vec<_> = ids.iter().map(|id| stops_key(id)).collect();
+            for item in store.get_all(&keys).await? {
+                found.push(Self::of(item.as_ref())?);
+            }
+        }
+        Ok(found)
+    }
+
+    /// The stops that have not ended, the oldest first.
+    #[must_use]
+    pub fn open(&self) -> &[Stop] {
+        &self.stored.open
+    }
+
+    /// Beyond the limit, the oldest two become one stop that concerns every resource. So none is forgotten.
+    fn add(&mut self, stop: Stop) {
+        let open = &mut self.stored.open;
+        open.push(stop);
+        if open.len() > MOST_OPEN {
+            let oldest = open.remove(0);
+            if let Some(next) = open.first_mut() {
+                next.absorb(oldest);
+            }
+        }
+    }
+
+    /// Ends the stops for which `has_ended` holds, and returns them.
+    fn end(&mut self, has_ended: impl Fn(&Stop) -> bool) -> Vec<Stop> {
+        let ended: Vec<Stop> = self.stored.open.extract_if(.., |stop| has_ended(stop)).collect();
+        let merges = &mut self.stored.ended_merges;
+        merges.extend(ended.iter().filter_map(Stop::merge));
+        merges.drain(..merges.len().saturating_sub(MOST_ENDED));
+        ended
+    }
+
+    /// Adds the stop of a merge, unless it is known. Returns whether that has changed something.
+    fn add_merge(&mut self, stop: Stop) -> bool {
+        let Some(merge) = stop.merge() else { return false };
+        let is_open = self.open().iter().any(|one| one.merge().as_ref() == Some(&merge));
+        let is_new = !is_open && !self.stored.ended_merges.contains(&merge);
+        if is_new {
+            self.add(stop);
+        }
+        is_new
+    }
+
+    /// Takes back the stop of a merge whose cause is gone, such as a missing review. Returns whether it was open.
+    fn withdraw_merge(&mut self, id: &PullRequestId, cause: Cause) -> bool {
+        let (merge, before) = (Some((id.clone(), cause)), self.open().len());
+        self.stored.open.retain(|stop| stop.merge() != merge || stop.has_older);
+        self.open().len() < before
+    }
+
+    /// The condition that they have not changed since they were read.
+    pub(crate) fn check(&self, workspace: &WorkspaceId) -> Write {
+        Write::Check(stops_key(workspace), self.version)
+    }
+
+    fn put(&self, workspace: &WorkspaceId) -> Result<Write, Error> {
+        let item = Item::new(stops_key(workspace), rows::write("the stops", &self.stored)?);
+        Ok(Write::Put(Item { version: self.version, ..item }))
+    }
+}

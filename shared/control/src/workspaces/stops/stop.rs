@@ -1,0 +1,211 @@
+//! One stop: what was stopped, how, and by whom.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::PullRequestId;
+use plangate_base::time::Timestamp;
+use plangate_records::config::grant::Action;
+use plangate_records::failure::{FailureReason, TASK_STOPPED};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Run};
+use plangate_wire::Reason;
+use serde::{Deserialize, Serialize};
+
+use crate::access::{Caller, not_permitted};
+use crate::error::Refusal;
+
+/// How a change was stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Cause {
+    /// A person has rejected its run.
+    Rejected,
+    /// A person has canceled its run.
+    Canceled,
+    /// Its task or its execution was stopped.
+    Interrupted,
+    /// Its run came after one that has not succeeded.
+    EarlierRunFailed,
+    /// It was applied, and rolled back.
+    RolledBack,
+    /// An urgent run has replaced it.
+    UrgentFix,
+    /// It is merged, and misses a requirement.
+    MergeMissesRequirement,
+    /// It is merged, and has not succeeded in a workspace that comes before.
+    MergeFailedEarlier,
+}
+
+impl Cause {
+    /// The stop that the end of an applicable run makes, if any. `by` has ended it.
+    pub(super) fn of(run: &Run, by: &Actor) -> Option<Self> {
+        let has_changed_something = run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+        match (run.status, run.failure.as_ref().map(|failure| failure.reason)) {
+            (Status::Rejected, _) => Some(Self::Rejected),
+            // plangate itself cancels the runs that a push has replaced.
+            (Status::Canceled, _) => by.person().map(|_| Self::Canceled),
+            (_, Some(FailureReason::EarlierRunFailed)) => Some(Self::EarlierRunFailed),
+            (_, Some(FailureReason::ApplyOutcomeUnknown | FailureReason::ExecutionAborted)) => Some(Self::Interrupted),
+            _ if run.failure.as_ref().is_some_and(|one| one.detail.contains(TASK_STOPPED)) => Some(Self::Interrupted),
+            _ if has_changed_something && rolls_back(run) => Some(Self::RolledBack),
+            _ if has_changed_something && run.urgent().is_some() => Some(Self::UrgentFix),
+            _ => None,
+        }
+    }
+}
+
+/// A merge that is held back before anybody has proposed its apply.
+#[derive(Debug, Clone)]
+pub struct StoppedMerge {
+    /// Its plan in the workspace.
+    pub plan: RunId,
+    /// The people behind it. `None` has no principal.
+    pub people: BTreeSet<Option<Person>>,
+    /// The workspace in which it has not succeeded, if that is the cause.
+    pub failed_in: Option<String>,
+}
+
+/// Something that people have stopped.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Stop {
+    /// The run that names the stop, and whose plan has the resources that it concerns.
+    pub run: RunId,
+    /// The pull request that has proposed the stopped change.
+    pub pull_request: Option<PullRequestId>,
+    pub(super) cause: Cause,
+    pub(super) at: Timestamp,
+    /// What a team calls the stopped change: `#42`, or `a change by ana`.
+    change: String,
+    /// The person who has stopped it, or the workspaces in which it has not succeeded.
+    by: String,
+    /// Who cannot dismiss the stop. `None` is somebody without a principal, who could be anybody.
+    proposers: BTreeSet<Option<Person>>,
+    /// Whether a branch may have the whole change, because it was merged or applied. Then the approval of a part does not end the stop.
+    pub(super) is_in_branch: bool,
+    /// Whether it also stands for older stops, so that it concerns every resource.
+    pub(super) has_older: bool,
+}
+
+impl Stop {
+    /// The stop of a run that has ended. `undone` is what the workspace ran before a rollback.
+    pub(super) fn of_run(run: &Run, cause: Cause, by: &Actor, undone: Option<&Run>, now: Timestamp) -> Self {
+        let stopped = undone.unwrap_or(run);
+        let change = match stopped.pull_request() {
+            Some(source) => format!("#{}", source.id.number),
+            None => format!("a change by {}", proposer_of(stopped)),
+        };
+        let by = match cause {
+            Cause::EarlierRunFailed => run.earlier_names(),
+            Cause::RolledBack | Cause::UrgentFix => proposer_of(run).to_string(),
+            _ => by.name().to_owned(),
+        };
+        Self {
+            run: run.id.clone(),
+            pull_request: stopped.pull_request().map(|source| source.id.clone()),
+            cause,
+            at: now,
+            change,
+            by,
+            proposers: people_behind(run).chain(people_behind(stopped)).collect(),
+            is_in_branch: matches!(cause, Cause::RolledBack | Cause::UrgentFix)
+                || run.pull_request().is_some_and(|source| source.merged),
+            has_older: false,
+        }
+    }
+
+    pub(super) fn of_merge(id: &PullRequestId, cause: Cause, merge: &StoppedMerge, now: Timestamp) -> Self {
+        Self {
+            run: merge.plan.clone(),
+            pull_request: Some(id.clone()),
+            cause,
+            at: now,
+            change: format!("#{}", id.number),
+            by: merge.failed_in.as_ref().map(|name| format!("`{name}`")).unwrap_or_default(),
+            proposers: merge.people.clone(),
+            is_in_branch: true,
+            has_older: false,
+        }
+    }
+
+    /// What tells the stop of a merge from others. Its plan does not, because it can be repeated.
+    pub(super) fn merge(&self) -> Option<(PullRequestId, Cause)> {
+        let is_merge = matches!(self.cause, Cause::MergeMissesRequirement | Cause::MergeFailedEarlier);
+        self.pull_request.clone().filter(|_| is_merge).map(|id| (id, self.cause))
+    }
+
+    pub(super) fn absorb(&mut self, older: Self) {
+        self.proposers.extend(older.proposers);
+        self.has_older = true;
+    }
+
+    /// Requires that `caller` is an approver who is not behind the stopped change.
+    pub(crate) fn permit_dismissal(&self, caller: &Caller, workspace: &WorkspaceId) -> Result<(), Refusal> {
+        permit_approver(caller, workspace)?;
+        let who = if self.proposers.contains(&Some(caller.person().clone())) {
+            format!("`{}`", caller.person())
+        } else if self.proposers.contains(&None) {
+            "somebody without a principal".to_owned()
+        } else {
+            return Ok(());
+        };
+        let message =
+            format!("{who} is behind this stop or its change; it also ends when people approve a run that shows it");
+        Err(Refusal::new(Reason::DistinctApproverRequired, message))
+    }
+
+    /// Whether `plan` is a full one that was made after the stop. Before a rollback, the branch agreed with the workspace.
+    #[must_use]
+    pub fn can_end_by(&self, plan: &Run) -> bool {
+        let has_ended = matches!(plan.status, Status::Planned | Status::NoChanges);
+        has_ended && is_full(plan) && plan.proposed_at > self.at
+    }
+}
+
+/// Requires that `caller` is a person who may approve in a workspace.
+pub(crate) fn permit_approver(caller: &Caller, workspace: &WorkspaceId) -> Result<(), Refusal> {
+    let may = !caller.is_bot() && caller.may(Action::Approve, Some(workspace));
+    if may { Ok(()) } else { Err(not_permitted()) }
+}
+
+/// Whether a run brings the whole configuration.
+pub(super) fn is_full(run: &Run) -> bool {
+    !run.options.refresh_only && !run.options.destroy
+}
+
+/// For example `#42, which ben rejected (2026-12-01, run-01…)`.
+impl fmt::Display for Stop {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { change, by, run, .. } = self;
+        match self.cause {
+            Cause::Rejected => write!(f, "{change}, which {by} rejected"),
+            Cause::Canceled => write!(f, "{change}, which {by} canceled"),
+            Cause::Interrupted => write!(f, "{change}, which was interrupted"),
+            Cause::EarlierRunFailed | Cause::MergeFailedEarlier => write!(f, "{change}, which did not succeed in {by}"),
+            Cause::RolledBack => write!(f, "{change}, which {by} rolled back"),
+            Cause::UrgentFix => write!(f, "what an urgent fix by {by} replaced"),
+            Cause::MergeMissesRequirement => write!(f, "{change}, which was merged without a required review or check"),
+        }?;
+        write!(f, " ({}, {run})", self.at.day())?;
+        if self.has_older { f.write_str(", and older stops") } else { Ok(()) }
+    }
+}
+
+/// The run that brings back what was rolled back can have the finding `rollback` too. It is no stop of its own.
+fn rolls_back(run: &Run) -> bool {
+    let is_proposed_so = run.provenance.as_ref().is_some_and(|provenance| provenance.rollback);
+    let overrules = run.findings().iter().any(|one| one.reason == plangate_guardrails::Reason::StoppedChange.code());
+    is_proposed_so || run.is_rollback() && !overrules
+}
+
+fn proposer_of(run: &Run) -> &Person {
+    run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person)
+}
+
+fn people_behind(run: &Run) -> impl Iterator<Item = Option<Person>> {
+    let proposer = &run.proposer;
+    let known = [&proposer.person].into_iter().chain(&proposer.on_behalf_of).chain(&proposer.changed_by);
+    known.cloned().map(Some).chain(proposer.unknown_person.then_some(None))
+}
