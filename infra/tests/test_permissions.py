@@ -274,7 +274,8 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
     assert refused(gate.client(f"plangate-{name}", "s3").list_objects_v2, Bucket=gate.bucket) == (name not in MISSES)
     assert refused(gate.client(f"plangate-{name}", "logs").filter_log_events, logGroupName=gate.outputs["LogGroup"])
     s3 = gate.client(f"plangate-{name}", "s3")
-    assert refused(s3.get_object, Bucket=gate.bucket, Key=f"projections/{OURS}/{RUN}.json") == (name not in ("api", "project", "review", "notify", "page", "pull-requests"))
+    assert refused(s3.get_object, Bucket=gate.bucket, Key=f"projections/{OURS}/{RUN}.json") == (
+        name not in ("api", "project", "guard", "review", "authorize", "notify", "page", "pull-requests"))
 
 
 def test_purge_alone_deletes_bundles_and_only_by_version(gate, estate):

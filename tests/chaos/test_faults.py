@@ -24,7 +24,7 @@ RUNNER = (("die-before", 1), ("die-after", 1), ("fail", 5), ("lose-answer", 1), 
 # The sweeper sweeps by its clock, and what has happened by then differs from one time to the next. These calls it comes to in each of its
 # lives; what else it comes to only if it looks while something is under way is struck where it does.
 SWEPT_FOR_SURE = ("plangate-sweep dynamodb.Query open", "plangate-sweep dynamodb.GetItem RUN#run", "plangate-sweep states.ListExecutions",
-                  "plangate-sweep states.SendTaskSuccess", "plangate-sweep dynamodb.TransactWriteItems put(RUN#run) put(WS#ws/LOCK)")
+                  "plangate-sweep states.SendTaskSuccess", "plangate-sweep dynamodb.TransactWriteItems put(RUN#run) put(WS#ws/STOPS) put(WS#ws/LOCK)")
 # The lives in which the sweeper does something, by the calls that it makes then.
 SWEPT = {"states.SendTaskSuccess": "asleep", "states.DescribeExecution": "aborted", "states.StopExecution": "withdrawn_early", "states.": "asleep", "dynamodb.": "aborted", "": "aborted_in_apply"}
 # The lives whose calls are struck in `make test-rare`.

@@ -237,7 +237,11 @@ def a_failed_apply_is_rolled_back(team: Team, shop: Any) -> None:
     assert "This is a rollback" in team.world.slack.about(back.id).text
     approved(back, reviewer)
     state = shop.state()[0].decode()
-    assert "migration" not in state and shop.secret.split()[-1] in state and team.problems() == {}
+    assert "migration" not in state and shop.secret.split()[-1] in state
+    problems = team.problems()
+    assert list(problems) == ["stop"] and problems["stop"]["next"] == [f"plangate show {back.id}"], "its proposer cannot dismiss it"
+    reviewer.cli("dismiss", back.id, "--reason", "the migration is gone from the folder")
+    assert team.problems() == {}
 
 
 def drift_is_undone_and_then_accepted(team: Team, shop: Any) -> None:

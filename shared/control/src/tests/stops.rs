@@ -128,6 +128,18 @@ async fn each_kind_of_stop_is_shown_by_the_runs_that_change_its_resources() {
 }
 
 #[tokio::test]
+async fn undoing_drift_with_the_bundle_of_a_rollback_is_no_further_stop() {
+    let mut shop = Shop::new().await;
+    let rollback = shop.applied("app", json!({ "rollback": true })).await;
+    let request = json!({ "undo_drift": true, "derived_from": rollback });
+    let undo = proposes(&shop.world, "ana", 2, "bundle 1", request).await.unwrap();
+    shop.world.to_applying(&undo).await;
+    shop.world.runner_applies(&undo, 0);
+    assert!(shop.world.conclude(&undo, None).await.unwrap().is_rollback());
+    assert_eq!(shop.open().await, 1);
+}
+
+#[tokio::test]
 async fn in_doubt_every_run_shows_the_stop() {
     let mut shop = Shop::new().await;
     let unplanned = shop.proposes(json!({})).await;

@@ -193,8 +193,12 @@ impl fmt::Display for Stop {
     }
 }
 
-/// The run that brings back what was rolled back can have the finding `rollback` too. It is no stop of its own.
+/// Two kinds of runs can be marked as rollbacks and stop nothing: one that undoes drift with the bundle of a rollback, and one that
+/// brings back what was rolled back.
 fn rolls_back(run: &Run) -> bool {
+    if run.undoes_drift() {
+        return false;
+    }
     let is_proposed_so = run.provenance.as_ref().is_some_and(|provenance| provenance.rollback);
     let overrules = run.findings().iter().any(|one| one.reason == plangate_guardrails::Reason::StoppedChange.code());
     is_proposed_so || run.is_rollback() && !overrules
