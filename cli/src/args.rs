@@ -112,7 +112,7 @@ pub(crate) enum Command {
     Reject(Reject),
     /// Cancel a run that is not being applied yet
     Cancel(Cancel),
-    /// End a stop, so that later runs no longer show it (docs/guides/stops.md)
+    /// End a stop, so that later runs no longer show it
     Dismiss(Dismiss),
     /// Add a note to the audit events of a run, also after its end
     Annotate(Annotate),
