@@ -139,10 +139,13 @@ def test_each_change_that_the_engine_prints_is_in_our_view_or_has_a_secret(story
     lacking = []
     for step in STEPS:
         theirs, ours = story.views[step]
-        for line in views.missing(theirs, ours):
-            encoded = re.search(r'"(H4sI[^"]+)"', line)
-            text = script(encoded[1]) if encoded else line
-            is_decoded = encoded and all(row.strip() in ours for row in text.splitlines())
+        missing = views.missing(theirs, ours)
+        scripts = {line: script(encoded[1]) for line in missing if (encoded := re.search(r'"(H4sI[^"]+)"', line))}
+        for line in missing:
+            text = scripts.get(line, line)
+            # A script is shown as a difference, without the lines that the other side has too.
+            other_side = [row for other, rows in scripts.items() if other != line and other.split(":")[0] == line.split(":")[0] for row in rows.splitlines()]
+            is_decoded = line in scripts and all(row.strip() in ours for row in text.splitlines() if row not in other_side)
             if not is_decoded and not any(secret in text for secret in story.secrets):
                 lacking.append(line)
     assert [line for line in lacking if not any(re.match(pattern, line) for pattern in EXCEPTIONS)] == []

@@ -26,7 +26,7 @@ variable "phrase" {
   sensitive = true
 }
 resource "terraform_data" "copy" { input = "postgres://shop:${nonsensitive(var.phrase)}@db" }
-resource "terraform_data" "agent" { input = { API_TOKEN = "green-ladder-4471" } }
+resource "terraform_data" "agent" { input = { API_TOKEN = "green-ladder-4471", watches = "shop@db" } }
 '''
 
 
