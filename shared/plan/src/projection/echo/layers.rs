@@ -282,15 +282,20 @@ fn is_hex(part: &str, least: usize) -> bool {
     part.len() >= least && part.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-/// Whether a run is base64 or hex of at least a digest, and no name. `cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY` is a name.
+/// Whether a run is base64, base32 or hex of at least a digest, and no name. `cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY` is a name.
 fn is_encoding(run: &str) -> bool {
     let has_both_cases = |part: &str| {
         part.bytes().any(|byte| byte.is_ascii_uppercase()) && part.bytes().any(|byte| byte.is_ascii_lowercase())
     };
     let is_base64 = |part: &str| has_both_cases(part) && part.len() >= 10 && is_random(part);
     let is_padded = run.ends_with('=') && run.len().is_multiple_of(4) && has_both_cases(run);
+    let is_base32 = |part: &str| {
+        // The generated parts of AWS's names have these digits too, but at most 26 and no padding.
+        let is_long = part.len() >= 32 || (run.ends_with('=') && part.len() >= MIN_BASE64);
+        is_long && part.bytes().all(|byte| matches!(byte, b'A'..=b'Z' | b'2'..=b'7'))
+    };
     run.len() >= DIGEST_IN_BASE64
-        && (is_padded || parts(run).any(|part| is_hex(part, DIGEST_IN_HEX) || is_base64(part)))
+        && (is_padded || parts(run).any(|part| is_hex(part, DIGEST_IN_HEX) || is_base64(part) || is_base32(part)))
 }
 
 /// Whether `text` has base64 or hex of at least the length of a digest. It is much faster than reading the layers.

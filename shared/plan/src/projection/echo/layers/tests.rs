@@ -95,6 +95,9 @@ fn digests_are_unreadable_and_names_are_not() {
             assert!(has_encoding(&text) && unreadable(&format!("sha:{text}")).contains(&text), "{text}");
         }
     }
+    for base32 in ["NNSXSIC2OE4DC6CMNUYFA52UG53EWZJT", "LJYTQMLYJRWTAUDXKQ3XMS3FGM======"] {
+        assert!(has_encoding(base32) && !unreadable(base32).is_empty(), "{base32}");
+    }
     let names = "cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY AROA6C172948512346769 f8c52907-a6d6-4221-e9bf-2327153185b3 \
         eu-central-1_aB3dE5gH7 AmazonEC2ContainerRegistryReadOnly terraform-20261226072234000000000001 /aws/lambda/orders-worker";
     assert_eq!(unreadable(names), BTreeSet::new());
