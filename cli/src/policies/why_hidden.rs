@@ -1,4 +1,4 @@
-//! Tells the author of a plan why a change cannot be read, and how to avoid that.
+//! Explains why a change cannot be read, and how to avoid that.
 
 use plangate_base::display::inert;
 use plangate_overview::{Overview, Unreadable};

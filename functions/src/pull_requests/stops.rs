@@ -1,4 +1,4 @@
-//! What a merged pull request means for the stops of its workspaces: it can be one, and its plan can end others.
+//! Records a stop for a merge that is held back, and ends the stops that the plan of a merge has made obsolete.
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
@@ -37,7 +37,7 @@ impl StopKeeper<'_, '_> {
         Ok(())
     }
 
-    /// Notes why the merge is held back. Once its apply is proposed, the end of that run tells what a failure before it means.
+    /// Records why the merge is held back. If its apply was proposed, that run records a failure in an earlier workspace itself.
     async fn note_own(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), Interruption> {
         let situation = self.situation;
         let Some(run) = situation.newest_run(workspace).filter(|_| situation.is_unapplied(workspace)) else {

@@ -4,7 +4,7 @@
 use plangate_plan::projection::has_encoding;
 use serde_json::{Map, Value};
 
-/// Stands for such an id.
+/// The placeholder for such an id.
 const NOT_SHOWN: &str = "(not shown)";
 
 /// The text of a message, without an id that is random or may be computed from a secret.

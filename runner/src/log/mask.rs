@@ -255,7 +255,7 @@ impl Masker {
     }
 }
 
-/// `text` without the credentials that no plan and no state has told of, such as one that a script prints.
+/// `text` without the credentials that are in neither the plan nor the state, such as one that a script prints.
 fn without_credentials(text: String) -> String {
     let credentials = credentials_in(&text).into_iter().filter(|credential| credential.len() >= SHORTEST);
     let texts: Vec<_> = credentials.map(|text| SensitiveText { text, is_word: false }).collect();

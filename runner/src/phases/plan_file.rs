@@ -1,4 +1,4 @@
-//! What a plan tells its apply besides the plan itself: further members of the plan file, which engines ignore.
+//! The data that the plan phase passes to the apply: further members of the plan file, which engines ignore.
 
 use std::io::{Cursor, Read as _, Write as _};
 
