@@ -44,7 +44,7 @@ use self::reassemble::Reassemble;
 use self::recovery::{DriftCommand, Rollback};
 use self::repo::RepoCommand;
 use self::reviewer::ReviewerCommand;
-use self::runs::{Annotate, Cancel, Dismiss, Log, PurgeBundle, Runs};
+use self::runs::{Annotate, Cancel, Dismiss, Log, PurgeBundle, Renew, Runs};
 use self::show::Show;
 use crate::exit;
 
@@ -112,6 +112,8 @@ pub(crate) enum Command {
     Reject(Reject),
     /// Cancel a run that is not being applied yet
     Cancel(Cancel),
+    /// Plan an expired run again, without becoming its proposer
+    Renew(Renew),
     /// End a stop, so that later runs no longer show it
     Dismiss(Dismiss),
     /// Add a note to the audit events of a run, also after its end

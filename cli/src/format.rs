@@ -1,7 +1,7 @@
 //! Formats values for people: times, sizes, tables, and text of unknown origin, whose control characters are escaped.
 
 use jiff::tz::TimeZone;
-pub(crate) use plangate_base::display::{inert, inert_line, moment_utc};
+pub(crate) use plangate_base::display::{inert, inert_line, moment_utc, quoted_for_shell, shell_word};
 use plangate_base::time::Timestamp;
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_records::review::verdict::Remark;
@@ -131,17 +131,6 @@ pub(crate) fn table(
         text.push('\n');
     }
     text
-}
-
-/// A text as one word of a POSIX shell.
-pub(crate) fn quoted_for_shell(text: &str) -> String {
-    format!("'{}'", text.replace('\'', r"'\''"))
-}
-
-/// A text as one word of a POSIX shell, with quotes only if it needs some.
-pub(crate) fn shell_word(text: &str) -> String {
-    let is_plain = text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
-    if is_plain && !text.is_empty() && !text.starts_with('-') { text.to_owned() } else { quoted_for_shell(text) }
 }
 
 /// A size: `812 B`, `12.4 kB`, `3.1 MB`.

@@ -5,15 +5,18 @@ mod order;
 
 use std::path::Path;
 
+use plangate_base::ids::RunId;
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
+use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer};
+use plangate_wire::{ChangesAnswer, Document, Reason, RunsAnswer, WhoamiAnswer};
 use serde::Serialize;
 
 use self::entries::{Entry, Reader};
 use crate::api::Api;
-use crate::api::configuration::workspaces_with_status;
+use crate::api::configuration::{document, workspaces_with_status};
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -58,7 +61,18 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     let reader = Reader::new(&me, &workspaces, clock::now()?);
 
     let (mine, others): (Vec<_>, Vec<_>) = undecided.iter().partition(|view| reader.can_approve(&view.run));
-    let mut waiting: Vec<Entry> = mine.into_iter().map(|view| reader.run(view, "approve")).collect();
+    let mut waiting: Vec<Entry> =
+        mine.into_iter().map(|view| reader.run(view, |adviser, run| adviser.approve(run))).collect();
+    let listed = Vec::from_iter(undecided.iter().chain(&moving.runs).map(|view| &view.run));
+    let mut open: Vec<Entry> =
+        others.into_iter().map(|view| reader.run(view, |adviser, run| adviser.show(run))).collect();
+    for view in &moving.runs {
+        match reader.can_make_way(&view.run, &listed) {
+            Some(step) if step.by.is_none() => waiting.push(reader.run(view, |_, _| step.clone())),
+            Some(step) => open.push(reader.run(view, |_, _| step.clone())),
+            None => open.push(reader.run(view, |adviser, run| adviser.watch(run))),
+        }
+    }
     if me.grants.iter().any(|grant| grant.actions.contains(&Action::Administer)) {
         match api.get::<ChangesAnswer>(&["v1", "configuration", "changes"], &[]) {
             Ok(answer) => waiting.extend(answer.changes.iter().filter_map(|change| reader.change(change))),
@@ -66,18 +80,20 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
             Err(error) => return Err(error),
         }
     }
-    let open = others.into_iter().map(|view| reader.run(view, "show"));
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
-        problems: reader.problems(&Vec::from_iter(undecided.iter().chain(&moving.runs).map(|view| &view.run))),
-        open: open.chain(moving.runs.iter().map(|view| reader.run(view, "watch"))).collect(),
+        problems: reader.problems(&listed, &ended_holders(api, &workspaces, &listed)?),
+        open,
         complete: moving.cursor.is_none(),
     };
     match html {
         Some(file) => {
-            let recent: Vec<Entry> =
-                runs(api, Status::is_terminal, RECENT)?.runs.iter().map(|view| reader.run(view, "show")).collect();
+            let recent: Vec<Entry> = runs(api, Status::is_terminal, RECENT)?
+                .runs
+                .iter()
+                .map(|view| reader.run(view, |adviser, run| adviser.show(run)))
+                .collect();
             let order = order::entries(&workspaces, reader.now);
             let sections = vec![
                 section("waiting", WAITING, &overview.waiting),
@@ -95,6 +111,21 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
         None => console.out(&overview.text(console))?,
     }
     Ok(Exit::Success)
+}
+
+/// The runs that have ended and still hold a lock. Most holders that are not `listed` have only ended between two requests, or the
+/// list is too short for them, so their workspaces are read again.
+fn ended_holders(api: &Api<'_>, workspaces: &[Document], listed: &[&Run]) -> Result<Vec<RunId>, CliError> {
+    let mut found = Vec::new();
+    for workspace in workspaces {
+        let holder =
+            workspace.status.as_ref().filter(|status| status.lock == "held").and_then(|status| status.run.as_ref());
+        if holder.is_some_and(|holder| listed.iter().all(|run| run.id != *holder)) {
+            let lock = document(api, DocumentKind::Workspace, &workspace.id)?.document.lock;
+            found.extend(lock.filter(|lock| lock.state == "held" && lock.reason.is_some()).and_then(|lock| lock.run));
+        }
+    }
+    Ok(found)
 }
 
 fn runs(api: &Api<'_>, is_wanted: impl Fn(Status) -> bool, most: usize) -> Result<RunsAnswer, CliError> {

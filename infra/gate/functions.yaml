@@ -110,6 +110,7 @@ functions:
     timeout: 5
     concurrency: Slack
     variables:
+    - PLANGATE_MACHINE_APPLICABLE
     - PLANGATE_SLACK_SIGNING_SECRET
     - PLANGATE_SLACK_PREVIOUS_SECRET
     - PLANGATE_SLACK_BOT_TOKEN

@@ -285,7 +285,7 @@ def answered(method, path, status, kind, body):
 # What the command line tool prints with `--json` where it is the API's answer.
 PRINTED = {
     "propose": "RunAnswer", "approve": "DecisionAnswer", "reject": "DecisionAnswer", "cancel": "RunAnswer", "annotate": "AnnotationAnswer", "log": "LogAnswer",
-    "dismiss": "DismissAnswer", "runs": "RunsAnswer", "whoami": "WhoamiAnswer"}
+    "dismiss": "DismissAnswer", "renew": "RenewAnswer", "runs": "RunsAnswer", "whoami": "WhoamiAnswer"}
 
 
 def printed(command, text):

@@ -20,6 +20,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
             "approve",
             "reject",
             "cancel",
+            "renew",
             "dismiss",
             "output",
         ],

@@ -13,7 +13,8 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["discard"], "`plangate reject RUN` rejects a run, and `plangate cancel RUN` withdraws your own"),
     (
         &["unlock", "force-unlock"],
-        "`plangate workspace get NAME` shows the lock of a workspace, and `plangate show RUN` one that remained on the state",
+        "`plangate workspace get NAME` shows the lock of a workspace, and `plangate show RUN` one that remained on the state; \
+         `/plangate unlock` in a pull request ends its reservation",
     ),
     (
         &["login", "logout", "auth"],

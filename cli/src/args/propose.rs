@@ -42,6 +42,9 @@ pub(crate) struct Propose {
     /// Come first in the queue and ignore the hours of applies, for this reason. This needs the action `urgent` and another approver
     #[arg(long, value_name = "REASON", conflicts_with = "plan_only")]
     pub(crate) urgent: Option<Message>,
+    /// With `--urgent`: cancel a run that holds the lock and only waits for a decision or for the hours
+    #[arg(long, requires = "urgent")]
+    pub(crate) cancel_waiting: bool,
     /// The origin of the proposal
     #[arg(long, value_enum, default_value_t = From::Person)]
     pub(crate) origin: From,

@@ -22,6 +22,9 @@ pub(crate) struct Recovery {
     /// Come first in the queue and ignore the hours of applies, for this reason. This needs the action `urgent` and another approver
     #[arg(long, value_name = "REASON")]
     pub(crate) urgent: Option<Message>,
+    /// With `--urgent`: cancel a run that holds the lock and only waits for a decision or for the hours
+    #[arg(long, requires = "urgent")]
+    pub(crate) cancel_waiting: bool,
     /// The person that a bot proposes for
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,

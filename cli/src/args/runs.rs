@@ -50,6 +50,18 @@ pub(crate) struct Cancel {
     pub(crate) reason: Option<String>,
 }
 
+/// `renew`
+#[derive(Debug, Args)]
+pub(crate) struct Renew {
+    /// The expired run: its id, or the beginning of its id
+    pub(crate) run: RunName,
+    /// Follow the new run until it ends or waits for approval
+    #[arg(long)]
+    pub(crate) watch: bool,
+    #[command(flatten)]
+    pub(crate) follow: super::follow::Follow,
+}
+
 /// `dismiss`
 #[derive(Debug, Args)]
 pub(crate) struct Dismiss {

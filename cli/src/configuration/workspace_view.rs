@@ -1,8 +1,9 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
+use plangate_records::advice::NextStep;
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
-use plangate_wire::{ApplyHoursView, Document, DriftView, KnownView, LockView, SuggestedCommand};
+use plangate_wire::{AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockView, SuggestedCommand};
 
 use crate::configuration::automatic_approval_view;
 use crate::format::{self, inert, moment};
@@ -11,14 +12,23 @@ use crate::output::style::Tone;
 
 /// Adds what the document contains besides configuration.
 pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
+    let workspace = AdvisedWorkspace::of(document);
+    let adviser = workspace.as_ref().map(AdvisedWorkspace::adviser);
     if let Some(lock) = &document.lock {
         add_lock(sheet, lock);
+        if let (Some(holder), Some(adviser)) = (&lock.reserved_for, &adviser) {
+            sheet.row("reserved", &format!("for #{}, which was applied; merge it, or unlock:", holder.number));
+            add_next(sheet, &adviser.reserved(holder));
+        }
     }
     if let Some(known) = &document.known {
         add_state(sheet, known);
     }
     if let Some(drift) = &document.drift {
-        add_drift(sheet, drift, &document.id);
+        let current = document.known.as_ref().and_then(|known| known.current.as_ref()?.pull_request.as_ref());
+        let mut steps = adviser.map(|one| [one.undo_drift(current), one.accept_drift()].concat()).unwrap_or_default();
+        steps.dedup();
+        add_drift(sheet, drift, &steps);
     }
     if let Some(spent) = &document.automatic_approvals {
         automatic_approval_view::add_budget(sheet, spent, &document.spec);
@@ -26,6 +36,10 @@ pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {
     if let Some(comparison) = &document.shadow_reviews {
         automatic_approval_view::add_comparison(sheet, comparison);
     }
+}
+
+fn add_next(sheet: &mut Sheet, steps: &[NextStep]) {
+    steps.iter().for_each(|step| sheet.row("", &format!("  {}", inert(&step.line()))));
 }
 
 /// Numbered steps, each with its command on a line of its own.
@@ -101,7 +115,7 @@ fn add_state(sheet: &mut Sheet, known: &KnownView) {
     add_steps(sheet, &change.who);
 }
 
-fn add_drift(sheet: &mut Sheet, drift: &DriftView, workspace: &str) {
+fn add_drift(sheet: &mut Sheet, drift: &DriftView, steps: &[NextStep]) {
     let schedule = drift.hours.map_or("not checked regularly".to_owned(), |hours| format!("checked every {hours} h"));
     let due = drift.due.map_or(String::new(), |due| format!(", next due {}", moment(due)));
     sheet.row("drift", &format!("{schedule}{due}"));
@@ -126,11 +140,7 @@ fn add_drift(sheet: &mut Sheet, drift: &DriftView, workspace: &str) {
                 ),
             );
             sheet.row("", &text);
-            let id = inert(workspace);
-            sheet.row(
-                "",
-                &format!("`plangate drift undo {id}` undoes it, and `plangate drift accept {id} FOLDER` keeps it"),
-            );
+            add_next(sheet, steps);
         }
         (None, Some(at)) => sheet.row("", &format!("none at {}", moment(at))),
         (None, None) => {}

@@ -74,6 +74,7 @@ pub(super) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
         rollback: false,
         undo_drift: false,
         urgent: None,
+        cancel_waiting: false,
         after: Vec::new(),
         bundle: run.bundle.digest,
         origin: Origin::Person,

@@ -74,6 +74,7 @@ impl Proposal {
             rollback,
             undo_drift: false,
             urgent: None,
+            cancel_waiting: false,
             after: Vec::new(),
             purpose: background.purpose(&source.planned(), bundle.sources(), self.message),
         })

@@ -35,13 +35,17 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
     let message = message(args.message.as_deref())?;
     let after =
         args.after.iter().map(|run| find(api, console, Some(run), Candidates::Newest)).collect::<Result<_, _>>()?;
-    let urgent = args.urgent.clone();
+    let (urgent, cancel_waiting) = (args.urgent.clone(), args.cancel_waiting);
     let request = match &args.again {
         Some(run) => again::request(api, console, run, message, &args)?,
         None => folder_request(api, console, message, args)?,
     };
-    let (view, exit) =
-        submit(api, console, ProposeRequest { after, urgent, ..request }, is_followed.then_some((until, interval)))?;
+    let (view, exit) = submit(
+        api,
+        console,
+        ProposeRequest { after, urgent, cancel_waiting, ..request },
+        is_followed.then_some((until, interval)),
+    )?;
     let is_refused = view.run.guardrails.as_ref().is_some_and(|judged| !judged.eligible);
     if let Some((folder, values)) = search.filter(|_| is_refused) {
         let search = Reassemble { run: RunName::Id(view.run.id), folder, values, yes: false, write: false, interval };

@@ -85,7 +85,7 @@ fn previous(mut runs: Vec<Run>, workspace: &WorkspaceId) -> Result<Run, CliError
     let refuse = |problem: &str| CliError::Usage(format!("{problem}; {}", choose(workspace)));
     let last = runs.pop().ok_or_else(|| refuse("no recent run was applied"))?;
     let is_other = |run: &Run| last.options.destroy || run.bundle.digest != last.bundle.digest;
-    if last.is_rollback() {
+    if last.is_proposed_as_rollback() {
         // The default would be the configuration that was just given up.
         return Err(refuse(&format!("the last apply, {}, was a rollback itself", last.id)));
     }
@@ -156,6 +156,7 @@ fn request(api: &Api<'_>, view: &RunView, args: &Recovery, default: &str) -> Res
         kind: Kind::Applicable,
         options: PlanOptions::default(),
         urgent: args.urgent.clone(),
+        cancel_waiting: args.cancel_waiting,
         on_behalf_of: args.on_behalf_of.clone(),
         ..request
     })

@@ -292,7 +292,7 @@ impl Results<'_> {
                 Err(_) => SectionContent::Failed(error.as_deref().unwrap_or_default()),
             };
             let (name, folder) = (planned.workspace.name(), planned.workspace.folder.as_str());
-            Section { name, folder, content, can_apply: false, can_decide: false, missing: &[] }
+            Section { name, folder, content, next: None, can_decide: false, missing: &[] }
         });
         let mut sections: Vec<Section<'_>> = sections.collect();
         sections.sort_by_key(|section| section.name);

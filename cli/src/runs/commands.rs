@@ -5,6 +5,7 @@ pub(crate) mod cancel;
 pub(crate) mod dismiss;
 pub(crate) mod log;
 pub(crate) mod purge_bundle;
+pub(crate) mod renew;
 pub(crate) mod runs;
 pub(crate) mod show;
 pub(crate) mod watch;

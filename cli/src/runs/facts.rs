@@ -44,7 +44,7 @@ pub(crate) fn add_facts(
     findings: &[Explained],
     now: Timestamp,
 ) {
-    sheet.row("workspace", &inert(view.run.workspace_name()));
+    sheet.row("workspace", &inert(view.workspace_name.as_deref().unwrap_or(view.run.workspace_name())));
     let mut last = "";
     let mut facts = plangate_overview::facts(&view.run, overview, findings, view.waiting());
     let behind_findings = facts.iter().rposition(|fact| fact.label == "finding").map_or(0, |at| at + 1);

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
+use plangate_records::advice::either;
 use plangate_records::config::DocumentKind;
-use plangate_records::failure::FailureReason;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::state::StateIdentity;
@@ -17,7 +17,7 @@ use crate::api::configuration::document;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{actor, age, inert, moment, shell_word, span, time_of_day};
+use crate::format::{actor, age, inert, moment, span, time_of_day};
 use crate::output::console::Console;
 use crate::output::interrupt::Interruptible;
 use crate::output::style::{Paint, Tone};
@@ -220,21 +220,16 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     if let Some(error) = &error {
         console.out(error)?;
     }
-    let next = match &run.failure {
-        // The engine's own message is printed above, so the next step is not the log.
-        Some(failure) if failure.reason == FailureReason::ApplyErrored && error.is_some() => Some(format!(
-            "correct the cause and propose again; for the same configuration, use `plangate propose --again {}`; to go back, use `plangate rollback {}`",
-            run.id,
-            shell_word(&inert(run.workspace_name()))
-        )),
-        Some(_) if error.is_some() => Some(format!(
-            "correct the cause and propose again; for the same configuration, use `plangate propose --again {}`",
-            run.id
-        )),
-        _ => view.next_step.as_deref().map(inert),
+    // The engine's own message is printed above, so the next step is not the log.
+    let advice = if error.is_some() {
+        Some("correct the cause and propose again".to_owned())
+    } else {
+        view.next_step.as_deref().map(inert)
     };
-    if let Some(next) = next {
-        console.out(&format!("next: {next}\n"))?;
+    let steps = either(&view.next_steps).filter(|_| run.status.is_terminal());
+    let next: Vec<String> = advice.into_iter().chain(steps).collect();
+    if !next.is_empty() {
+        console.out(&format!("next: {}\n", next.join("; ")))?;
     }
     Ok(exit)
 }
@@ -273,8 +268,7 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
         },
         Status::Expired => {
             let plan = run.plan.as_ref()?;
-            let again = format!("propose it again with `plangate propose --again {}`", run.id);
-            format!("{status}: no decision before {}; {again}", moment(plan.expires_at))
+            format!("{status}: no decision before {}", moment(plan.expires_at))
         }
         _ => return None,
     })

@@ -55,6 +55,9 @@ pub(crate) fn summary(
         let text = format!("{} by {}, {}{reason}", sheet.tone(tone, choice), decision.by.name(), moment(decision.at));
         sheet.row("decided", &text);
     }
+    if let Some(cancel) = run.cancel.as_ref().filter(|cancel| cancel.by.person().is_some()) {
+        cancel.reason.iter().for_each(|reason| sheet.row("reason", &inert(reason)));
+    }
     if let Some(plan) =
         run.plan.as_ref().filter(|_| !run.status.is_terminal() && run.status != Status::AwaitingApproval)
     {
@@ -103,7 +106,7 @@ pub(crate) fn record(view: &RunView, now: Timestamp, paint: Paint) -> String {
             sheet.row("reason", &inert(reason));
         }
     }
-    if run.failure.is_some() || view.next_step.is_some() {
+    if run.failure.is_some() || view.next_step.is_some() || !view.next_steps.is_empty() {
         sheet.heading("Outcome");
         add_outcome(&mut sheet, view);
     }
@@ -119,6 +122,10 @@ fn add_outcome(sheet: &mut Sheet, view: &RunView) {
     }
     if let Some(next) = &view.next_step {
         sheet.row("next", &inert(next));
+    }
+    for (number, step) in view.next_steps.iter().enumerate() {
+        let label = if number == 0 && view.next_step.is_none() { "next" } else { "" };
+        sheet.row(label, &inert(&step.line()));
     }
 }
 

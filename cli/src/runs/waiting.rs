@@ -1,6 +1,7 @@
 //! What a run waits for, in sentences.
 
 use plangate_base::time::Timestamp;
+use plangate_records::advice::either;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{LockHolder, QueueView, RunView};
 
@@ -25,12 +26,7 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     }
     if let Some(holder) = &queue.holder {
         lines.push(format!("waits for {}", holder_text(holder, now)));
-        if view.run.urgent().is_some() && holder.status != Status::Applying {
-            lines.push(format!(
-                "that run keeps the lock; an approver can free it with `plangate cancel {}`",
-                holder.run
-            ));
-        }
+        lines.extend(either(&view.next_steps).map(|step| format!("that run keeps the lock; to free it: {step}")));
     }
     lines.extend(position(queue).map(|position| format!("position {position} in the queue")));
     if view.run.status == Status::AwaitingApproval && queue.length > 0 {

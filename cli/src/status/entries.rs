@@ -4,22 +4,23 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
+use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ChangeStatus, ChangeView, Document, FreezeScope, RunView, WhoamiAnswer};
+use plangate_wire::{
+    AdvisedWorkspace, ChangeStatus, ChangeView, Document, FROZEN, FreezeScope, Problem, RunView, WhoamiAnswer,
+};
 use serde::Serialize;
 
-use crate::format::{age, count, shell_word, short_moment};
+use crate::format::{age, count, short_moment};
 use crate::runs::run_table::size;
 
 /// How many documents of a change are named.
 const NAMED: usize = 3;
-const FROZEN: &str = "frozen until an administrator lifts it";
 
 /// One line of the status. Its texts are not escaped yet.
 #[derive(Debug, Serialize)]
@@ -33,6 +34,15 @@ pub(super) struct Entry {
     pub(super) text: String,
     /// The commands for the next step.
     pub(super) next: Vec<String>,
+    /// The same as data, if they are about a workspace.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) steps: Vec<NextStep>,
+}
+
+impl Entry {
+    fn of(name: &str, Problem { state, run, text, steps }: Problem) -> Self {
+        Self { name: name.to_owned(), state, run, text, next: steps.iter().map(NextStep::line).collect(), steps }
+    }
 }
 
 /// The name of a workspace.
@@ -81,8 +91,22 @@ impl<'a> Reader<'a> {
         has_grant && rights.awaits(approver, &self.me.groups) && !self.is_frozen(run)
     }
 
-    /// A run, with the command `verb` as its next step.
-    pub(super) fn run(&self, view: &RunView, verb: &str) -> Entry {
+    /// The step by which the caller can free the lock for a queued urgent run. `open` are the runs in progress.
+    pub(super) fn can_make_way(&self, run: &Run, open: &[&Run]) -> Option<NextStep> {
+        let is_urgent = run.status == Status::Queued && run.urgent().is_some() && !run.cancels_waiting();
+        let document = self.workspaces.get(run.workspace.as_str()).filter(|_| is_urgent)?;
+        let holder = document.status.as_ref()?.run.as_ref()?;
+        let holder = open.iter().find(|one| one.id == *holder && one.urgent().is_none())?;
+        let workspace = AdvisedWorkspace::of(document)?;
+        self.adviser(&workspace, document).urgent_behind(&holder.id, holder.status, &holder.proposer.person).pop()
+    }
+
+    fn adviser<'w>(&'w self, workspace: &'w AdvisedWorkspace, document: &Document) -> Adviser<'w> {
+        workspace.adviser().for_reader(self.me.person.as_ref(), |action| self.may(action, Some(document)))
+    }
+
+    /// A run, with the step that `choose` returns.
+    pub(super) fn run(&self, view: &RunView, choose: impl Fn(&Adviser<'_>, &RunId) -> NextStep) -> Entry {
         let run = &view.run;
         let proposer = run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person);
         let mut parts = vec![run.status_in_words()];
@@ -107,17 +131,10 @@ impl<'a> Reader<'a> {
         parts.extend(plan.map(|plan| format!("expires in {}", age(self.now.seconds_until(plan.expires_at)))));
         let why = run.urgent().or_else(|| run.purpose.as_ref()?.message.as_ref());
         let why = why.map(|message| format!(": {}", message.subject())).unwrap_or_default();
-        Entry {
-            name: self
-                .workspaces
-                .get(run.workspace.as_str())
-                .map_or(run.workspace_name(), |one| name_of(one))
-                .to_owned(),
-            state: run.status.as_str(),
-            run: Some(run.id.clone()),
-            text: format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", ")),
-            next: vec![format!("plangate {verb} {}", run.id)],
-        }
+        let name = self.workspaces.get(run.workspace.as_str()).map_or(run.workspace_name(), |one| name_of(one));
+        let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
+        let steps = vec![choose(&Adviser::new(&run.workspace, name, None), &run.id)];
+        Entry::of(name, Problem { state: run.status.as_str(), run: Some(run.id.clone()), text, steps })
     }
 
     /// A change of the configuration, if it waits for a second person and is not the caller's.
@@ -134,12 +151,14 @@ impl<'a> Reader<'a> {
             run: None,
             text: format!("{documents} by {}{effect}", change.by.name()),
             next: vec![format!("plangate config accept {}", change.id)],
+            steps: Vec::new(),
         })
     }
 
-    /// The problems of all workspaces, by their names. A lock is none if one of the `listed` runs holds it.
-    pub(super) fn problems(&self, listed: &[&Run]) -> Vec<Entry> {
-        let mut found: Vec<Entry> = self.workspaces.values().flat_map(|one| problems_of(self, one, listed)).collect();
+    /// The problems of all workspaces, by their names. `open` are the runs in progress, and `stuck` ended runs that hold a lock.
+    pub(super) fn problems(&self, open: &[&Run], stuck: &[RunId]) -> Vec<Entry> {
+        let mut found: Vec<Entry> =
+            self.workspaces.values().flat_map(|one| problems_of(self, one, open, stuck)).collect();
         found.sort_by(|one, other| one.name.cmp(&other.name));
         let mut statuses = self.workspaces.values().filter_map(|one| one.status.as_ref());
         let steps = [(Action::Read, "plangate gate"), (Action::Administer, "plangate unfreeze --gate --reason TEXT")];
@@ -150,78 +169,24 @@ impl<'a> Reader<'a> {
             run: None,
             text: FROZEN.to_owned(),
             next: steps.map(|(_, command)| command.to_owned()).collect(),
+            steps: Vec::new(),
         });
         gate.into_iter().chain(found).collect()
     }
 }
 
-fn problems_of(reader: &Reader<'_>, workspace: &Document, listed: &[&Run]) -> Vec<Entry> {
-    let name = name_of(workspace);
-    // A command would take a name that begins with a hyphen for an option.
-    let word = shell_word(if name.starts_with('-') { &workspace.id } else { name });
-    let on = |command: &str| format!("plangate {command} {word}");
-    let show = |run: &RunId| format!("plangate show {run}");
-    let if_allowed = |action: Action, command: String| reader.may(action, Some(workspace)).then_some(command);
-    let open = || listed.iter().filter(|run| run.workspace.as_str() == workspace.id);
-    // A second proposal would only queue behind the first.
-    let remedy =
-        |is_it: fn(&Run) -> bool, command: &str| match open().find(|run| run.kind == Kind::Applicable && is_it(run)) {
-            Some(run) => Some(show(&run.id)),
-            None => if_allowed(Action::Propose, on(command)),
-        };
-    let mut found = Vec::new();
-    let mut add = |state, run: Option<&RunId>, text: &str, next: Vec<String>| {
-        found.push(Entry { name: name.to_owned(), state, run: run.cloned(), text: text.to_owned(), next });
-    };
-    let Some(status) = &workspace.status else {
-        add("unknown", None, "the status is unknown", vec![on("workspace get")]);
-        return found;
-    };
-    let is_quarantined = status.lock == "quarantined";
-    match &status.run {
-        run if is_quarantined => add(
-            "quarantined",
-            run.as_ref(),
-            "locked, because the result of an apply is unknown",
-            vec![on("workspace get")],
-        ),
-        Some(run) if !open().any(|one| one.id == *run) => {
-            add("locked", Some(run), &format!("locked by {run}"), vec![on("workspace get")])
+fn problems_of(reader: &Reader<'_>, document: &Document, open: &[&Run], stuck: &[RunId]) -> Vec<Entry> {
+    let Some(workspace) = AdvisedWorkspace::of(document) else { return Vec::new() };
+    let adviser = reader.adviser(&workspace, document);
+    let inspected = |state, run, text| Problem { state, run, text, steps: vec![adviser.inspect()] };
+    let problems = match &document.status {
+        None => vec![inspected("unknown", None, "the status is unknown".to_owned())],
+        Some(status) => {
+            let open: Vec<&Run> = open.iter().copied().filter(|run| run.workspace.as_str() == document.id).collect();
+            let holder = status.run.as_ref().filter(|run| stuck.contains(run));
+            let locked = holder.map(|run| inspected("locked", Some(run.clone()), format!("locked by {run}")));
+            locked.into_iter().chain(status.problems(&adviser, &open)).collect()
         }
-        _ => {}
-    }
-    if status.frozen.contains(&FreezeScope::Workspace) {
-        let lift = if_allowed(Action::Administer, on("unfreeze") + " --reason TEXT");
-        add("frozen", None, FROZEN, [on("workspace get")].into_iter().chain(lift).collect());
-    }
-    if let Some(run) = status.failed_apply.as_ref().filter(|_| !is_quarantined) {
-        add(
-            "apply-failed",
-            Some(run),
-            "the last apply has failed; propose a correction, or go back",
-            [show(run)].into_iter().chain(remedy(Run::is_rollback, "rollback")).collect(),
-        );
-    }
-    let last = status.last_run.as_ref().filter(|last| last.status == Status::Failed);
-    if let Some(run) = last.map(|last| &last.id).filter(|run| status.failed_apply.as_ref() != Some(*run)) {
-        add("failed", Some(run), "the last run has failed", vec![show(run)]);
-    }
-    if let Some(run) = &status.drift {
-        let accept = if_allowed(Action::Propose, on("drift accept") + " FOLDER");
-        add(
-            "drifted",
-            Some(run),
-            "has drifted; undo that, or accept it",
-            [show(run)].into_iter().chain(remedy(Run::undoes_drift, "drift undo")).chain(accept).collect(),
-        );
-    }
-    for stop in &status.stops {
-        let dismiss = stop.can_dismiss.then(|| format!("plangate dismiss {} --reason TEXT", stop.run));
-        let text = format!("a person decides on each run that may bring back {}", stop.text);
-        add("stop", Some(&stop.run), &text, [show(&stop.run)].into_iter().chain(dismiss).collect());
-    }
-    if let Some(run) = &status.failed_check {
-        add("drift-check-failed", Some(run), "drift checks fail", vec![show(run)]);
-    }
-    found
+    };
+    problems.into_iter().map(|problem| Entry::of(name_of(document), problem)).collect()
 }

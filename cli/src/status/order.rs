@@ -57,7 +57,14 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
             Some(last.unwrap_or_else(|| "no run yet".to_owned())),
         ];
         let text = parts.into_iter().flatten().collect::<Vec<_>>().join("; ");
-        Entry { name: name_of(workspace).to_owned(), state: "workspace", run: None, text, next: Vec::new() }
+        Entry {
+            name: name_of(workspace).to_owned(),
+            state: "workspace",
+            run: None,
+            text,
+            next: Vec::new(),
+            steps: Vec::new(),
+        }
     };
     sorted.into_iter().map(entry).collect()
 }

@@ -123,6 +123,7 @@ pub(crate) fn events(status: Status) -> Vec<SealedEvent> {
     let (at, chain) = (now(), Chain::Run(run.id.clone()));
     let person = Actor::Person { person: run.proposer.person.clone(), arn: run.proposer.arn.clone() };
     let proposed = EventKind::RunProposed {
+        renews: None,
         urgent: None,
         kind: Kind::Applicable,
         bundle: run.bundle.digest,

@@ -14,6 +14,7 @@ use plangate_control::configuration::{configure_rights, grant_warnings, too_few_
 use plangate_control::documents;
 use plangate_control::runs::shadow_reviews;
 use plangate_control::waiting::apply_hours;
+use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::last_applied::last_applied;
 use plangate_control::workspaces::state_tracker::StateTrackerRow;
 use plangate_records::config::grant::Action;
@@ -57,6 +58,10 @@ pub(crate) async fn get(
         let mut lock = workspace_status::lock(context, &workspace).await?;
         let policy = documents::readable_policy(context.store, &spec.policy).await?;
         lock.apply_hours = policy.as_ref().and_then(|policy| apply_hours::view_in(policy, context.now));
+        if spec.pull_requests.is_some() {
+            let histories = ApplyHistory::load_all(context.store, &[&workspace]).await?;
+            lock.reserved_for = histories.first().and_then(|history| history.reserved_for(&spec)).cloned();
+        }
         document.lock = Some(lock);
         reassembly = policy.and_then(|policy| policy.reassembly);
         document.drift = workspace_status::drift(context, &workspace, &spec, &known).await?;

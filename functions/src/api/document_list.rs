@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
 use plangate_control::access::Caller;
+use plangate_control::advice;
 use plangate_control::configuration::document_pages::{self, Listed, PageSize};
 use plangate_control::documents;
-use plangate_control::workspaces::workspace_overview;
 use plangate_control::{Error, Refusal};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
@@ -63,7 +63,7 @@ pub(crate) async fn list(
 
 async fn add_status(context: &RequestContext<'_>, caller: &Caller, documents: &mut [Document]) -> Result<(), Error> {
     let ids: Vec<WorkspaceId> = documents.iter().filter_map(|document| document.id.parse().ok()).collect();
-    let mut statuses: BTreeMap<String, _> = workspace_overview::statuses(context.store, caller, &ids)
+    let mut statuses: BTreeMap<String, _> = advice::statuses(context.store, caller, &ids)
         .await?
         .into_iter()
         .map(|(id, status)| (id.to_string(), status))

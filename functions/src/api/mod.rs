@@ -17,6 +17,7 @@ mod decode;
 mod document_list;
 mod freezes;
 mod held_changes;
+mod next_steps;
 mod old_clients;
 mod outputs;
 mod policy_tests;

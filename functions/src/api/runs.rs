@@ -1,4 +1,4 @@
-//! The routes that change runs: bundles, proposals, decisions, cancellations, dismissals and notes.
+//! The routes that change runs: bundles, proposals, decisions, renewals, cancellations, dismissals and notes.
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -14,17 +14,18 @@ use plangate_control::actions::propose;
 use plangate_control::configuration::principals::person_named;
 use plangate_control::documents::known_workspace;
 use plangate_control::ports::objects::bundle_key;
+use plangate_control::renewals::{self, Renewed};
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
 use plangate_control::workspaces::stops;
 use plangate_records::config::grant::Action;
 use plangate_records::run::{Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
-    DecisionRequest, DismissAnswer, DismissRequest, ProposeRequest, Reason, RunAnswer,
+    DecisionRequest, DismissAnswer, DismissRequest, ProposeRequest, Reason, RenewAnswer, RunAnswer,
 };
 
 use crate::api::context::RequestContext;
-use crate::api::waiting;
+use crate::api::{next_steps, waiting};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 /// `POST /v1/bundles`: the address for the upload of a bundle (`R4`).
@@ -77,17 +78,8 @@ pub(crate) async fn propose(
     };
     let store = propose::prefetch(context.store, &request, &proposer, context.now).await?;
     let spec = known_workspace(&store, &request.workspace).await?;
-    let is_applicable = request.kind == Kind::Applicable;
-    if let Some(rules) = spec.pull_requests.as_ref().filter(|rules| rules.only && is_applicable) {
-        let message = format!(
-            "this workspace accepts applies only from pull requests of `{}`: open one, or only plan",
-            rules.repository
-        );
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
-    }
-    if is_applicable && caller.is_bot() && request.on_behalf_of.is_none() && spec.distinct_approver {
-        let message = "this workspace requires another approver, so a bot must name the person in `on_behalf_of`";
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+    if request.kind == Kind::Applicable {
+        propose::require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
     }
     if request.on_behalf_of.is_some() && !caller.is_bot() {
         let message = "only a bot may set `on_behalf_of`";
@@ -121,7 +113,15 @@ pub(crate) async fn propose(
     if let Err(error) = waiting::add_to(context, &mut run, Some(&spec.policy)).await {
         tracing::warn!(%error, "the answer does not say what the run waits for");
     }
+    next_steps::add_with(context, caller, &mut run, &spec).await;
     Ok(HttpAnswer::of(201, &RunAnswer { run })?)
+}
+
+/// `POST /v1/runs/{id}/renew`.
+pub(crate) async fn renew(context: &RequestContext<'_>, caller: &Caller, run: &str) -> Result<HttpAnswer, Error> {
+    let Renewed { run, later } = Box::pin(renewals::renew(&context.step(), caller, &id(run)?)).await?;
+    let later = later.into_iter().map(|run| run.id).collect();
+    Ok(HttpAnswer::of(201, &RenewAnswer { run: run.into(), later })?)
 }
 
 /// `POST /v1/runs/{id}/decision`.

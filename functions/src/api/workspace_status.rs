@@ -138,8 +138,12 @@ pub(crate) fn known(
         before: change.before,
         after: change.after,
     });
-    let current =
-        current.map(|run| CurrentView { commit: run.commit().cloned(), bundle: run.bundle.digest, run: run.id });
+    let current = current.map(|run| CurrentView {
+        commit: run.commit().cloned(),
+        pull_request: run.pull_request().map(|source| source.id.clone()),
+        bundle: run.bundle.digest,
+        run: run.id,
+    });
     Some(KnownView { seen: known.seen, unsettled: known.unsettled, outside, current })
 }
 

@@ -1,4 +1,4 @@
-//! Messages about what a run has found: a state change outside plangate, new drift, a lock that remained on the state, or a plan that expires soon. Each is
+//! Messages about what a run has found: a state change outside plangate, new drift, a lock that remained on the state, that it is urgent, or a plan that expires soon. Each is
 //! posted once.
 
 use plangate_control::Error;
@@ -26,20 +26,25 @@ impl<C> Notifier<'_, C> {
     {
         let drift = run.drift.as_ref().is_some_and(DriftStatus::is_news);
         let reminds = notices::needs_reminder(self.store, run, self.now).await?;
-        if run.external_change().is_none() && !drift && !reminds && run.remaining_state_lock().is_none() {
+        // From `awaiting_approval` on, it has its own message. As long as it is `proposed`, it is not known whether it has to wait.
+        let is_admitted = run.status != Status::Proposed || !run.after.is_empty();
+        let is_urgent = run.urgent().is_some() && is_admitted && run.status < Status::AwaitingApproval;
+        if run.external_change().is_none() && !drift && !reminds && !is_urgent && run.remaining_state_lock().is_none() {
             return Ok(());
         }
         let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
-        let Some(slack) = workspace.slack else { return Ok(()) };
+        let Some(slack) = &workspace.slack else { return Ok(()) };
         let shown = if run.status == Status::Planned && drift { self.projection(run).await? } else { None };
-        let subject = Subject { run, workspace: &workspace.name, projection: shown.as_deref(), limits: None };
+        let next = &self.next_steps(run, &workspace).await?;
+        let subject = Subject { run, workspace: &workspace.name, projection: shown.as_deref(), limits: None, next };
         let messages: [(Topic<'_>, MessageOf); 3] = [
             (Topic::ExternalChange(&run.id), Message::outside),
             (Topic::Drift(&run.id), Message::drift),
             (Topic::StateLock(&run.id), Message::state_lock),
         ];
         let reminder = reminds.then_some((Topic::Reminder(&run.id), Message::reminder as MessageOf));
-        for (topic, message_of) in messages.into_iter().chain(reminder) {
+        let urgent = is_urgent.then_some((Topic::Urgent(&run.id), Message::urgent as MessageOf));
+        for (topic, message_of) in messages.into_iter().chain(reminder).chain(urgent) {
             let Some(message) = message_of(&subject) else { continue };
             if notices::find(self.store, topic).await?.is_some_and(|notice| notice.shown.is_some()) {
                 continue;

@@ -9,6 +9,10 @@ use plangate_control::ports::store::{Key, Store};
 use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::{REPLIES, change_of_key, run_of_key};
 use plangate_control::table::rows::RunRow;
+use plangate_control::{Error, advice};
+use plangate_records::advice::{Adviser, NextStep};
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Run;
 use tracing::Instrument as _;
 use tracing::field::Empty;
 
@@ -49,6 +53,11 @@ pub(crate) struct Notifier<'a, C> {
 impl<C> Notifier<'_, C> {
     fn lease(&self) -> Lease<'_> {
         Lease { by: self.by, at: self.now, seconds: LEASE_SECONDS }
+    }
+
+    /// What the readers of a message can do about a run.
+    async fn next_steps(&self, run: &Run, workspace: &WorkspaceSpec) -> Result<Vec<NextStep>, Error> {
+        Box::pin(advice::next_steps(self.store, &Adviser::of(&run.workspace, workspace), run, self.now)).await
     }
 }
 

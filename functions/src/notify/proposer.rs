@@ -1,4 +1,6 @@
-//! Private messages to proposers: their run was rejected, or failed before a decision. Each is sent once.
+//! Private messages to proposers: their run was rejected, failed before a decision, or has made way for an urgent one. Each is sent once.
+
+use std::collections::BTreeSet;
 
 use plangate_base::ids::Person;
 use plangate_base::types::Kind;
@@ -7,6 +9,7 @@ use plangate_control::background::notices::{self, Topic};
 use plangate_control::configuration::principals::slack_users;
 use plangate_control::documents::find_workspace;
 use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, Message, Subject};
 
 use crate::notify::Notifier;
@@ -28,32 +31,53 @@ impl<C> Notifier<'_, C> {
         C: AsyncFn() -> Result<M, CallError>,
     {
         let is_news = run.ended_at.is_some_and(|ended| ended.seconds_until(self.now) < NEWS_SECONDS);
-        let Some(person) = recipient(run).filter(|_| is_news) else { return Ok(()) };
-        let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
-        let subject = Subject { run, workspace: &workspace.name, projection: None, limits: None };
-        let Some(message) = Message::for_proposer(&subject) else { return Ok(()) };
-        if !workspace.slack.is_some_and(|slack| slack.private_messages) {
+        let recipients = recipients(run);
+        if !is_news || recipients.is_empty() {
             return Ok(());
         }
-        if notices::find(self.store, Topic::Proposer(&run.id)).await?.is_some_and(|notice| notice.shown.is_some()) {
+        let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
+        if !workspace.slack.as_ref().is_some_and(|slack| slack.private_messages) {
+            return Ok(());
+        }
+        let next = &self.next_steps(run, &workspace).await?;
+        let subject = Subject { run, workspace: &workspace.name, projection: None, limits: None, next };
+        let Some(message) = Message::for_proposer(&subject) else { return Ok(()) };
+        for person in recipients {
+            let topic = if person == proposer(run) { Topic::Proposer(&run.id) } else { Topic::Author(&run.id, person) };
+            self.tell(run, person, topic, &message).await?;
+        }
+        Ok(())
+    }
+
+    async fn tell<M: Messenger>(
+        &self,
+        run: &Run,
+        person: &Person,
+        topic: Topic<'_>,
+        message: &Message,
+    ) -> Result<(), Error>
+    where
+        C: AsyncFn() -> Result<M, CallError>,
+    {
+        if notices::find(self.store, topic).await?.is_some_and(|notice| notice.shown.is_some()) {
             return Ok(());
         }
         let users = slack_users(self.store, person, &run.workspace, self.now).await?;
         let Some(first) = users.first() else { return Ok(()) };
-        let mut leased = notices::acquire(self.store, Topic::Proposer(&run.id), &first.user, self.lease()).await?;
+        let mut leased = notices::acquire(self.store, topic, &first.user, self.lease()).await?;
         if leased.notice.shown.is_some() {
             return notices::release(self.store, leased, None, self.now).await;
         }
         let called = match (self.connect)().await {
             Err(error) => Err(error),
             Ok(messenger) => {
-                let mut called = self.backoff.show(&messenger, &first.user, None, &message, None).await;
+                let mut called = self.backoff.show(&messenger, &first.user, None, message, None).await;
                 // Users of other teams are unknown to the app.
                 for other in users.iter().skip(1) {
                     if !matches!(&called, Err(CallError::Never { code }) if code != SWITCHED_OFF) {
                         break;
                     }
-                    called = self.backoff.show(&messenger, &other.user, None, &message, None).await;
+                    called = self.backoff.show(&messenger, &other.user, None, message, None).await;
                 }
                 called
             }
@@ -67,10 +91,18 @@ impl<C> Notifier<'_, C> {
     }
 }
 
-/// The person to inform: the one behind a bot, otherwise the proposer. Nobody if that person has rejected the run. The results of
-/// plan-only runs are where they were proposed: in a terminal or a pull request.
-fn recipient(run: &Run) -> Option<&Person> {
-    let person = run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person);
-    let knows = run.decision.as_ref().is_some_and(|decision| decision.by.name() == person.as_str());
-    (run.kind == Kind::Applicable && !knows).then_some(person)
+/// The person behind a bot, otherwise the proposer.
+fn proposer(run: &Run) -> &Person {
+    run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person)
+}
+
+/// The people to inform: all proposers of a run that has made way for an urgent one, otherwise the first, unless that person has
+/// rejected it. The results of plan-only runs are where they were proposed: in a terminal or a pull request.
+fn recipients(run: &Run) -> BTreeSet<&Person> {
+    if run.has_made_way() {
+        return run.proposer.changed_by.iter().chain([proposer(run)]).collect();
+    }
+    let knows = run.decision.as_ref().is_some_and(|decision| decision.by.person() == Some(proposer(run)));
+    let is_bad_news = run.kind == Kind::Applicable && matches!(run.status, Status::Rejected | Status::Failed);
+    BTreeSet::from_iter((is_bad_news && !knows).then(|| proposer(run)))
 }

@@ -52,7 +52,13 @@ impl<C> Notifier<'_, C> {
         }
         let subjects = read.iter().map(|(projection, limits, waits, run)| {
             (
-                Subject { run, workspace: run.workspace_name(), projection: projection.as_deref(), limits: *limits },
+                Subject {
+                    run,
+                    workspace: run.workspace_name(),
+                    projection: projection.as_deref(),
+                    limits: *limits,
+                    next: &[],
+                },
                 *waits,
             )
         });

@@ -32,7 +32,8 @@ impl<C> Notifier<'_, C> {
             return Ok(());
         }
         let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
-        let channel = known.map(|notice| notice.channel).or(workspace.slack.map(|slack| slack.channel));
+        let channel =
+            known.map(|notice| notice.channel).or(workspace.slack.as_ref().map(|slack| slack.channel.clone()));
         let Some(channel) = channel else { return Ok(()) };
 
         let leased = notices::acquire(self.store, Topic::Run(&run.id), &channel, self.lease()).await?;
@@ -40,7 +41,9 @@ impl<C> Notifier<'_, C> {
         let Some(RunRow { run, .. }) = RunRow::find(self.store, &run.id).await? else { return Ok(()) };
         let projection = self.projection(&run).await?;
         let limits = judged_limits(self.store, &run).await;
-        let subject = Subject { run: &run, workspace: &workspace.name, projection: projection.as_deref(), limits };
+        let next = &self.next_steps(&run, &workspace).await?;
+        let subject =
+            Subject { run: &run, workspace: &workspace.name, projection: projection.as_deref(), limits, next };
         let page = match &self.pages {
             Some(links) => links.of(&run, self.now).await.unwrap_or_else(|error| {
                 // The message is useful without the link.

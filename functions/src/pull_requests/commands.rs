@@ -28,7 +28,8 @@ pub(crate) const FORK: &str = "Pull requests from forks get no plan, because a p
                                Somebody who may write to this repository can push the branch here and open a pull request from it.";
 
 const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the newest commit, and `/plangate cancel` \
-                    cancels that. `/plangate accept` proposes to make a commit without changes the current configuration, and \
+                    cancels that. `/plangate apply --urgent REASON` comes first in the queue, and `/plangate renew` plans an expired \
+                    apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
                     `/plangate unlock` frees workspaces that are reserved for this pull request. \
                     Each of them takes names of workspaces, and means all affected ones without a name.";
 
@@ -48,7 +49,7 @@ pub(crate) struct Message {
 impl Message {
     /// Whether the command may need to know reviews and checks.
     pub(crate) fn is_apply(&self) -> bool {
-        Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Apply | Verb::Accept))
+        Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Apply | Verb::Accept | Verb::Renew))
     }
 }
 
@@ -146,6 +147,9 @@ impl Judge<'_> {
         if command.verb == Verb::Accept {
             self.format.require(Feature::Provenance).map_err(|error| sentence(&error.to_string()))?;
         }
+        if command.verb == Verb::Renew || command.urgency.is_some() {
+            self.format.require(Feature::WaysOut).map_err(|error| sentence(&error.to_string()))?;
+        }
         let known = self.known();
         let one = |workspace: &Named<'_>, action: Action| Response::Accept {
             actions: BTreeMap::from([(workspace.id.clone(), action)]),
@@ -217,6 +221,9 @@ impl Judge<'_> {
             let run = open_apply.ok_or_else(|| nothing_to_do("There is no apply to cancel."))?;
             return Ok(Action::Cancel { run: run.id.clone() });
         }
+        if verb == Verb::Renew {
+            return self.renewal(workspace);
+        }
         if !caller.may(Permission::Propose, Some(workspace)) {
             let text = format!("`{}` may not propose runs. An administrator can grant it.", caller.person());
             return Err(text.into());
@@ -228,6 +235,9 @@ impl Judge<'_> {
                 Some(holder) => Err(format!("It is reserved for #{}. Write the command there.", holder.number).into()),
                 None => Err(nothing_to_do("It is not reserved. `/plangate cancel` cancels an apply.")),
             };
+        }
+        if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
+            return Err(nothing_to_do(&format!("It was reverted by {by}.")));
         }
         if let Some(other) = self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!(
@@ -275,6 +285,15 @@ impl Judge<'_> {
             return Err(obstacles.join(" ").into());
         }
         Ok(Action::Apply { bundle_of: bundle_of.clone() })
+    }
+
+    /// The renewal itself knows who may ask for it, and which runs can be renewed.
+    fn renewal(&self, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
+        let has_ended_badly = |run: &&Run| run.kind == Kind::Applicable && self.situation.is_unapplied(&run.workspace);
+        let run = self.situation.newest_run(workspace).filter(has_ended_badly);
+        let run = run.ok_or_else(|| nothing_to_do("It has no expired apply."))?;
+        let obstacles = self.situation.obstacles(workspace);
+        if obstacles.is_empty() { Ok(Action::Renew { run: run.id.clone() }) } else { Err(obstacles.join(" ").into()) }
     }
 
     /// The run that the pipeline has proposed for the newest commit.

@@ -5,10 +5,11 @@ use plangate_base::purpose::CommitId;
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_forge as forge;
+use plangate_records::advice::NextStep;
 use plangate_records::config::pull_requests::Requirement;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::listed;
-use plangate_records::pull_request::requirements::{Stage, wrong_time};
+use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::{Outcome, Summary, of_all, of_workspace};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
@@ -32,8 +33,8 @@ pub(crate) struct Row<'a> {
     pub(crate) folder: &'a str,
     pub(crate) outcome: Outcome<'a>,
     pub(crate) summary: Summary,
-    /// Whether `/plangate apply` can propose the change now.
-    pub(crate) can_apply: bool,
+    /// The command that proposes the change, if that is possible now.
+    pub(crate) next: Option<NextStep>,
     /// Whether people can decide about a run in a comment.
     pub(crate) can_decide: bool,
     /// What an apply needs, in words.
@@ -93,6 +94,7 @@ pub(crate) struct Allowed {
 impl<'a> Display<'a> {
     pub(crate) fn of(situation: &'a Situation, record: &'a PullRequestRecord, allowed: Allowed) -> Self {
         let (stage, is_from_fork) = (situation.stage(), situation.is_from_fork());
+        let mut steps = situation.next_steps(&record.id);
         let mut rows: Vec<Row<'_>> = situation
             .workspaces
             .iter()
@@ -114,7 +116,7 @@ impl<'a> Display<'a> {
                     folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
                     summary,
                     outcome,
-                    can_apply: situation.is_unapplied(id) && wrong_time(rules.apply, stage).is_none(),
+                    next: steps.remove(id),
                     can_decide: rules.decide && allowed.decisions,
                     missing: situation.advice(id),
                     always_status: rules.always_status.unwrap_or(!situation.is_new(id)),
@@ -171,7 +173,7 @@ impl<'a> Display<'a> {
             .filter(|row| {
                 self.has_rows
                     || row.run().is_some()
-                    || matches!(row.outcome, Outcome::AppliedWith(_) | Outcome::Undone(_))
+                    || matches!(row.outcome, Outcome::AppliedWith(_) | Outcome::Undone(_) | Outcome::Reverted(_))
             })
             .collect();
         rows.sort_by_key(|row| !row.is_affected());
@@ -220,7 +222,7 @@ impl<'a> Display<'a> {
                 return json!([row.name, row.folder, row.missing]);
             }
             let changed = run.filter(|_| row.summary.state != State::Running).map(|run| run.updated_at);
-            json!([row.name, row.folder, row.summary.text, row.missing, run.map(|run| &run.id), changed])
+            json!([row.name, row.folder, row.summary.text, row.missing, row.next, run.map(|run| &run.id), changed])
         };
         let rows: Vec<Value> = self.rows.iter().map(row).collect();
         let seen =

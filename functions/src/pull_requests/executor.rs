@@ -9,6 +9,7 @@ use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::decide::decide;
 use plangate_control::pull_requests::proposals::{ApplyRequest, apply, end_reservation, plan_again};
+use plangate_control::renewals::renew;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
@@ -53,7 +54,8 @@ impl CommandExecutor<'_> {
             Err(Error::Refused(refusal)) => Err(refusal),
             Err(error) => return Err(error),
         };
-        let applies = command.actions.values().any(|action| matches!(action, Action::Apply { .. }));
+        let applies =
+            command.actions.values().any(|action| matches!(action, Action::Apply { .. } | Action::Renew { .. }));
         let unordered = || command.actions.keys().map(|workspace| (workspace.clone(), Vec::new())).collect();
         let order = if applies { situation.order(command.actions.keys()) } else { Ok(unordered()) };
         let order = order.unwrap_or_else(|cycle| {
@@ -152,15 +154,20 @@ impl CommandExecutor<'_> {
                     reviewed: situation.survey.reviewed.get(workspace).cloned(),
                     difference: None,
                     verified_at: None,
+                    partly_reverted_by: None,
                 };
-                let accepts = Command::parse(&command.command).is_ok_and(|command| command.verb == Verb::Accept);
+                let parsed = Command::parse(&command.command).ok();
+                let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);
+                let urgency = parsed.and_then(|command| command.urgency);
                 let provenance = Provenance {
                     pull_request: Some(source),
                     repeats: first.map(RepeatedRun::of).or_else(|| rejected.clone()),
                     makes_current: accepts && plan.status == Status::NoChanges,
                     rollback: false,
                     undoes_drift: false,
-                    urgent: None,
+                    cancels_waiting: urgency.as_ref().is_some_and(|urgency| urgency.cancels_waiting),
+                    urgent: urgency.map(|urgency| urgency.reason),
+                    renewal: None,
                 };
                 let changed_by =
                     people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();
@@ -169,6 +176,7 @@ impl CommandExecutor<'_> {
                 let request = ApplyRequest { plan, changed_by, has_unknown_person, request, provenance, after };
                 apply(context, bucket, caller, &request).await
             }
+            Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
             Action::Cancel { run } => {
                 let reason = Some(format!("canceled in the pull request {}", self.id));
                 cancel(context, caller, run, &CancelRequest { reason }).await
@@ -232,6 +240,7 @@ const fn text(action: &Action) -> &'static str {
     match action {
         Action::Plan { .. } => "A new plan is being made.",
         Action::Apply { .. } => "An apply was proposed. It begins with a plan of its own.",
+        Action::Renew { .. } => "The apply is planned again. A person decides on it.",
         Action::Unlock {} => "It is no longer reserved. What was applied remains until the next apply.",
         Action::Cancel { .. } => "The apply was canceled.",
         Action::Approve { .. } => "The run was approved.",

@@ -4,6 +4,7 @@ use plangate_base::display::inert;
 use plangate_base::ids::WorkspaceId;
 use plangate_forge::{CallError, Checks};
 use plangate_guardrails::Reason;
+use plangate_records::advice::Adviser;
 use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::{Readiness, Stage, missing};
@@ -16,7 +17,11 @@ impl Situation {
     /// All reasons against proposing an apply.
     pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
         let require = self.rules(workspace).map(binding).unwrap_or_default();
-        self.against(workspace, |one| require.contains(&one))
+        let mut found = self.against(workspace, |one| require.contains(&one));
+        found.extend(self.survey.behind.get(workspace).map(|number| {
+            format!("#{number} has to be applied first: until then, its authors cannot approve this apply, and nobody else can.")
+        }));
+        found
     }
 
     /// Whether a review or a check is among these reasons.
@@ -26,10 +31,16 @@ impl Situation {
 
     /// The reasons to end an apply that was proposed. Checks that run again, and merges elsewhere in the repository, are none.
     pub(crate) fn lapses(&self, workspace: &WorkspaceId) -> Vec<String> {
-        match self.survey.applied_with.get(workspace) {
-            Some(other) => vec![format!("It was applied with {}.", other.short_name())],
-            None => self.against(workspace, |one| one == Requirement::ApprovedReview),
+        if let Some(by) = self.survey.reverted.get(workspace) {
+            return vec![format!("It was reverted by {by}.")];
         }
+        if let Some(other) = self.survey.applied_with.get(workspace) {
+            return vec![format!("It was applied with {}.", other.short_name())];
+        }
+        // Slack and the command line renew a run without the forge, so the checks of a proposal come here.
+        let is_renewal = self.newest_run(workspace).is_some_and(|run| run.renewal().is_some());
+        let require = self.rules(workspace).filter(|_| is_renewal).map(binding).unwrap_or_default();
+        self.against(workspace, |one| one == Requirement::ApprovedReview || require.contains(&one))
     }
 
     fn against(&self, workspace: &WorkspaceId, counts: impl Fn(Requirement) -> bool) -> Vec<String> {
@@ -53,7 +64,7 @@ impl Situation {
         self.is_new(workspace) || self.rules(workspace).is_some_and(|rules| rules.branch.is_some())
     }
 
-    fn other_target(&self, workspace: &WorkspaceId) -> Option<String> {
+    pub(crate) fn other_target(&self, workspace: &WorkspaceId) -> Option<String> {
         let named = self.rules(workspace)?.branch.as_ref().map(|branch| branch.as_str());
         let (wanted, target) = (named.or(self.survey.default_branch.as_deref())?, self.facts.target_branch.as_str());
         (wanted != target).then(|| {
@@ -71,6 +82,12 @@ impl Situation {
         let (mut advice, stage) = (Vec::new(), self.stage());
         if let Some(ahead) = self.survey.ahead.get(workspace) {
             advice.push(format!("It waits for {} by `{}`.", ahead.short_name(), ahead.proposer.person));
+        }
+        if let Some(spec) = self.workspaces.get(workspace).filter(|_| self.survey.quarantined.contains(workspace)) {
+            let inspect = Adviser::of(workspace, spec).inspect();
+            advice.push(format!(
+                "The workspace is quarantined, because the result of an apply is unknown. Next: {inspect}."
+            ));
         }
         if self.holds(workspace) {
             advice.push(String::from(match (stage, self.outcome(workspace)) {
@@ -105,7 +122,7 @@ impl Situation {
             let first = if obstacles.is_empty() { "" } else { " Before you merge:" };
             advice.push(format!("It is applied after the merge.{first}"));
         }
-        let is_stuck = stage == Stage::Merged && !obstacles.is_empty();
+        let is_stuck = stage == Stage::Merged && !obstacles.is_empty() && !self.survey.behind.contains_key(workspace);
         advice.extend(obstacles);
         advice.extend(is_stuck.then(|| "The apply of a later pull request also includes this one.".to_owned()));
         if let Some(text) = self.other_target(workspace).filter(|_| !self.insists_on_target(workspace)) {

@@ -66,7 +66,7 @@ impl Situation {
     /// Whether the pull request has nothing left to do in a workspace.
     fn is_settled(&self, workspace: &WorkspaceId) -> bool {
         match self.outcome(workspace) {
-            Outcome::Unaffected | Outcome::Unassigned | Outcome::AppliedWith(_) => true,
+            Outcome::Unaffected | Outcome::Unassigned | Outcome::AppliedWith(_) | Outcome::Reverted(_) => true,
             Outcome::Run(run) => run.has_succeeded() && !self.is_unapplied(workspace),
             _ => !self.workspaces.contains_key(workspace),
         }

@@ -15,7 +15,7 @@ use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Sta
 use plangate_plan::projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::pull_request::status::{Outcome, says_queued};
+use plangate_records::pull_request::status::{Outcome, is_long_wait};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_wire::{QueueView, RunView};
@@ -94,10 +94,11 @@ impl Publisher<'_> {
                     (Outcome::Deferred(sources), _) => SectionContent::Deferred(sources),
                     (Outcome::AppliedWith(run), _) => SectionContent::AppliedWith(run),
                     (Outcome::Undone(run), _) => SectionContent::Undone(run),
+                    (Outcome::Reverted(by), _) => SectionContent::Reverted(by),
                     (_, Some(Told { view, .. })) => SectionContent::Run { view, change: change.as_ref() },
                     (_, None) => SectionContent::Waiting,
                 },
-                can_apply: row.can_apply,
+                next: row.next.as_ref(),
                 can_decide: row.can_decide,
                 missing: &row.missing,
             })
@@ -163,8 +164,8 @@ impl Publisher<'_> {
             // What is in progress can have any text, but a wait in the queue can be long.
             let is_running = |present: &ShownStatus| {
                 [present.state, wanted.status.state] == [State::Running; 2]
-                    && !says_queued(&present.summary)
-                    && !says_queued(&wanted.status.summary)
+                    && !is_long_wait(&present.summary)
+                    && !is_long_wait(&wanted.status.summary)
             };
             if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
                 continue;

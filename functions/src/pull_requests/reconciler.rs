@@ -37,9 +37,11 @@ use crate::pull_requests::commands::{Judge, Message, Response};
 use crate::pull_requests::display::{Allowed, Display};
 use crate::pull_requests::executor::CommandExecutor;
 use crate::pull_requests::forges::Forges;
+use crate::pull_requests::next_steps::follow_renewals;
 use crate::pull_requests::publish::{Publisher, renew};
 use crate::pull_requests::repository_workspaces::RepositoryWorkspaces;
 use crate::pull_requests::requeue::requeue_at;
+use crate::pull_requests::reverts::notice_reverts;
 use crate::pull_requests::situation::{Situation, Survey, is_open, reported_runs};
 use crate::pull_requests::stops::StopKeeper;
 use crate::pull_requests::survey::{Interruption, Surveyor};
@@ -197,15 +199,21 @@ impl Worker<'_> {
             leased,
             id: &id,
         };
+        Box::pin(follow_renewals(self.store, &mut reconciler.leased.record, &mut reconciler.situation)).await?;
         Box::pin(reconciler.complete_accepted()).await?;
         Box::pin(reconciler.end_replaced()).await?;
         Box::pin(reconciler.surveyor.survey(&mut reconciler.situation)).await?;
+        let Reconciler { context, leased, situation, .. } = &mut reconciler;
+        Box::pin(notice_reverts(context, forge.as_ref(), &mut leased.record, situation)).await?;
         Box::pin(reconciler.follow_up()).await?;
         Box::pin(reconciler.update_stops()).await?;
         Box::pin(reconciler.answer_commands()).await?;
         Box::pin(reconciler.propose_merged()).await?;
         Box::pin(reconciler.publish()).await?;
         let record = &mut reconciler.leased.record;
+        if self.format.allows(Feature::WaysOut) {
+            record.unapplied = reconciler.situation.unapplied();
+        }
         record.next = requeue_at(&reconciler.situation, record);
         record.ended = record.next.is_none();
         Ok(())

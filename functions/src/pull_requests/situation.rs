@@ -52,6 +52,14 @@ pub(crate) struct Survey {
     pub(crate) deferred: BTreeMap<WorkspaceId, String>,
     /// The runs for which those of the pull request wait.
     pub(crate) ahead: BTreeMap<WorkspaceId, Run>,
+    /// Where the runs of the pull request wait for the end of a quarantine.
+    pub(crate) quarantined: BTreeSet<WorkspaceId>,
+    /// The later merges or commits that have taken the change back.
+    pub(crate) reverted: BTreeMap<WorkspaceId, String>,
+    /// The numbers of earlier merges that are not applied, and whose authors are the only approvers of this one.
+    pub(crate) behind: BTreeMap<WorkspaceId, u64>,
+    /// The runs that can be renewed.
+    pub(crate) renewable: BTreeSet<RunId>,
     pub(crate) default_branch: Option<String>,
     /// Reviews and checks, or why the forge never shows them.
     pub(crate) readiness: Option<Result<Readiness, CallError>>,
@@ -224,6 +232,9 @@ impl Situation {
         }
         if let Some(run) = run.filter(|run| run.status == Status::Applied && self.stage() == Stage::Merged) {
             return Outcome::Run(run);
+        }
+        if let Some(by) = self.survey.reverted.get(workspace) {
+            return Outcome::Reverted(by);
         }
         if let Some(other) = self.survey.applied_with.get(workspace) {
             return Outcome::AppliedWith(other);

@@ -9,8 +9,9 @@ use plangate_control::Error;
 use plangate_control::access::person_of_account;
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::ports::store::Store;
-use plangate_control::pull_requests::records::followed;
+use plangate_control::pull_requests::records::{PullRequestRecord, followed};
 use plangate_control::pull_requests::reports::find_report;
+use plangate_control::renewals;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::stops::StoppedMerge;
@@ -81,10 +82,17 @@ impl<'a> Surveyor<'a> {
         situation.survey.reviewed = self.plans_of(&situation.facts).await?;
         for workspace in &ids {
             self.compare(situation, workspace).await?;
-            if situation.newest_run(workspace).is_some_and(|run| run.status == Status::Queued)
-                && let LockState::Held { run } = LockRow::load(self.store, workspace).await?.lock.lock
-            {
-                situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
+            let Some(run) = situation.newest_run(workspace) else { continue };
+            if run.status == Status::Queued {
+                match LockRow::load(self.store, workspace).await?.lock.lock {
+                    LockState::Held { run } => {
+                        situation.survey.ahead.insert(workspace.clone(), RunRow::load(self.store, &run).await?.run);
+                    }
+                    LockState::Quarantined { .. } => drop(situation.survey.quarantined.insert(workspace.clone())),
+                    LockState::Free => {}
+                }
+            } else if renewals::is_possible(self.store, run, situation.now).await? {
+                situation.survey.renewable.insert(run.id.clone());
             }
         }
         situation.defer();
@@ -126,12 +134,47 @@ impl<'a> Surveyor<'a> {
             return Ok(());
         }
         let excluded = self.own_people(&situation.facts).await?;
+        let mut merges: Vec<PullRequestRecord> = followed(self.store).await?.into_iter().map(|(one, _)| one).collect();
+        merges.retain(|one| one.id.repository.is_same(&self.id.repository) && one.id.number != self.id.number);
+        merges.sort_by_key(|one| one.newest.as_ref().map(|newest| newest.since));
         for workspace in ids {
             let mut people = self.candidates(situation, &workspace).await?;
             people.retain(|person| !excluded.contains(&Some(person.clone())));
+            if let Some(number) = self.behind(situation, &workspace, &merges, people.clone()).await? {
+                situation.survey.behind.insert(workspace.clone(), number);
+            }
             situation.survey.approvers.insert(workspace, people);
         }
         Ok(())
+    }
+
+    /// The first merge that has to be applied before this pull request, because until then all `approvers` count as its proposers.
+    async fn behind(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        merges: &[PullRequestRecord],
+        mut approvers: BTreeSet<Person>,
+    ) -> Result<Option<u64>, Interruption> {
+        let mut first = None;
+        for record in merges.iter().filter(|record| record.unapplied.contains_key(workspace)) {
+            let Some(other) = self.other(record.id.number).await? else { continue };
+            // Its record can lag behind the end of its apply.
+            let is_applied =
+                self.run(record.runs.get(workspace)).await?.is_some_and(|run| run.status == Status::Applied);
+            let is_earlier = situation.stage() == Stage::Open && other.target_branch == situation.facts.target_branch
+                || self.contains(situation.commit(), other.newest_commit()).await?;
+            if is_applied || !is_earlier {
+                continue;
+            }
+            let authors = self.authors(&other).await?;
+            for author in self.people(authors).await?.into_iter().flatten() {
+                if approvers.remove(&author) {
+                    first.get_or_insert(other.number);
+                }
+            }
+        }
+        Ok(first.filter(|_| approvers.is_empty()))
     }
 
     async fn candidates(&mut self, situation: &Situation, workspace: &WorkspaceId) -> Result<BTreeSet<Person>, Error> {
@@ -210,6 +253,10 @@ impl<'a> Surveyor<'a> {
         let current = self.run(history.current.as_ref()).await?;
         for (record, _) in followed(self.store).await? {
             if !record.id.repository.is_same(&self.id.repository) || record.id.number == self.id.number {
+                continue;
+            }
+            // Like a merge without changes, it brings nothing.
+            if record.reverted.contains_key(workspace) {
                 continue;
             }
             let Some(other) = self.other(record.id.number).await? else { continue };

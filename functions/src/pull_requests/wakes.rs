@@ -35,6 +35,8 @@ pub(crate) async fn concerned<'a>(
         }
     }
     let runs: Vec<(RunId, usize)> = runs.into_iter().collect();
+    // A later commit of the branch can take a merge back that is not applied.
+    let mut has_branch_plan = !commits.is_empty();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
@@ -45,6 +47,7 @@ pub(crate) async fn concerned<'a>(
                         applied.entry(run.workspace.clone()).or_insert(*position);
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
                         planned.insert(run.id.clone(), *position);
+                        has_branch_plan |= run.pull_request_id().is_none();
                     }
                     if let Some(id) = run.pull_request_id().map(in_small_letters) {
                         let first = found.entry(id).or_insert(*position);
@@ -59,6 +62,7 @@ pub(crate) async fn concerned<'a>(
         for (record, is_leased) in followed(store).await? {
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
+                || has_branch_plan && !record.unapplied.is_empty()
                 || record.newest.is_some_and(|newest| commits.contains_key(&newest.commit))
                 || record
                     .runs

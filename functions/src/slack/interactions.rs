@@ -6,7 +6,7 @@ use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_on
 use plangate_control::configuration::held_changes;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
-use plangate_control::{Error, StepContext};
+use plangate_control::{Error, StepContext, renewals};
 use plangate_records::audit::measure::{Doubt, Measurement};
 use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
@@ -64,6 +64,7 @@ impl Interactions<'_> {
             (Some(caller), Button::Approve) if !pressed.others.is_empty() => self.approve_all(&caller, pressed).await?,
             (Some(caller), Button::Approve) => self.decide(&caller, &pressed.action, about, None).await?,
             (Some(caller), Button::Reject) => self.ask_for_reason(&caller, pressed).await?,
+            (Some(caller), Button::Renew) => self.renew(&caller, &about.target).await?,
         };
         if let Some(text) = reply {
             let run = match &about.target {
@@ -75,6 +76,19 @@ impl Interactions<'_> {
             store_reply(self.context.store, &pressed.action, &reply, self.context.now).await?;
         }
         Ok(HttpAnswer::status(200))
+    }
+
+    /// Renews a run. Returns the reply to the person if that was refused.
+    async fn renew(&self, caller: &Caller, target: &Target) -> Result<Option<String>, Error> {
+        let Target::Run(run) = target else { return Ok(Some(replies::not_renewed(&not_permitted()))) };
+        match Box::pin(renewals::renew(&self.context, caller, run)).await {
+            Ok(_) => Ok(None),
+            Err(Error::Refused(refusal)) => {
+                emit(&Measurement::refusal(refusal.reason.code()));
+                Ok(Some(replies::not_renewed(&refusal)))
+            }
+            Err(error) => Err(error),
+        }
     }
 
     /// Approves each run of a press by itself. Returns the reply about those that were refused.

@@ -34,6 +34,11 @@ pub(crate) fn no_modal(target: &Target) -> String {
     format!("Slack did not open the form. Try again, or reject it with `{command} --reason TEXT`.")
 }
 
+/// The reply to a refused renewal.
+pub(crate) fn not_renewed(refusal: &Refusal) -> String {
+    format!("It is not planned again: {}. {}.", refusal.message, capital(refusal.reason.next_step()))
+}
+
 /// The reply to a refused decision, with a next step. It names other approvers only if the caller may read the workspace.
 pub(crate) async fn refused(
     store: &dyn Store,

@@ -116,6 +116,7 @@ impl<S: Store> Fixture<S> {
             rollback: false,
             undo_drift: false,
             urgent: None,
+            cancel_waiting: false,
             workspace,
             kind: Kind::Applicable,
             bundle,

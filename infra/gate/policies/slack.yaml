@@ -45,6 +45,10 @@
   - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant", "DOCS#principal"]}
     "Null": {dynamodb:LeadingKeys: "false"}
   - !Ref AWS::NoValue
+- Sid: StartRenewals
+  Effect: Allow
+  Action: states:StartExecution
+  Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
 - Sid: AnyTaskToken
   Effect: Allow
   Action: states:SendTaskSuccess

@@ -47,3 +47,16 @@ pub fn capital(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }
+
+/// A text as one word of a POSIX shell.
+#[must_use]
+pub fn quoted_for_shell(text: &str) -> String {
+    format!("'{}'", text.replace('\'', r"'\''"))
+}
+
+/// A text as one word of a POSIX shell, with quotes only if it needs some.
+#[must_use]
+pub fn shell_word(text: &str) -> String {
+    let is_plain = text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c));
+    if is_plain && !text.is_empty() && !text.starts_with('-') { text.to_owned() } else { quoted_for_shell(text) }
+}

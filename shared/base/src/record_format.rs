@@ -46,6 +46,7 @@ pub enum Feature {
     Layers,
     MaskingFindings,
     Stops,
+    WaysOut,
 }
 
 impl Feature {
@@ -68,6 +69,7 @@ impl Feature {
             Self::HarmFindings => (RecordFormat::V3, "a finding about harm or the plan role"),
             Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
             Self::Stops => (RecordFormat::V4, "a stop"),
+            Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),

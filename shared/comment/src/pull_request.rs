@@ -6,6 +6,7 @@ mod summary;
 use plangate_base::display::{inert, moment_utc};
 use plangate_base::purpose::CommitId;
 use plangate_plan::projection::ProjectionView;
+use plangate_records::advice::NextStep;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::Run;
 use plangate_wire::RunView;
@@ -49,8 +50,8 @@ pub struct Section<'a> {
     pub folder: &'a str,
     /// The result.
     pub content: SectionContent<'a>,
-    /// Whether `/plangate apply` can propose the change now.
-    pub can_apply: bool,
+    /// The command that proposes the change, if that is possible now.
+    pub next: Option<&'a NextStep>,
     /// Whether people can approve and reject the run in a comment.
     pub can_decide: bool,
     /// What has to happen before the change can be applied, in sentences. Names in them stand in backticks.
@@ -70,6 +71,8 @@ pub enum SectionContent<'a> {
     AppliedWith(&'a Run),
     /// It was applied, and this run has applied a configuration without it since.
     Undone(&'a Run),
+    /// This later merge or commit has taken the change back before it was applied.
+    Reverted(&'a str),
     /// A run, plan-only or applicable. Its failure names the file, the line and the resource, and nothing of the engine's text (`R54`).
     Run {
         /// The run.
@@ -134,7 +137,7 @@ fn commands(comment: &PullRequestComment<'_>) -> String {
     let any = |is_possible: fn(&Section<'_>) -> bool| comment.workspaces.iter().any(is_possible);
     let commands = [
         (true, "`/plangate plan` makes new plans"),
-        (any(|section| section.can_apply), "`/plangate apply` applies the changes"),
+        (any(|section| section.next.is_some()), "`/plangate apply` applies the changes"),
         (any(summary::can_cancel), "`/plangate cancel` ends runs that are not being applied yet"),
         (true, "`/plangate help` explains the commands"),
     ];

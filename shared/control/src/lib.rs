@@ -5,7 +5,9 @@
 
 // What a run passes through.
 pub mod actions;
+pub mod advice;
 pub mod background;
+pub mod renewals;
 pub mod steps;
 
 // The parts that these share.

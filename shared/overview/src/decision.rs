@@ -8,11 +8,12 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::apply_hours::HoursStatus;
 use plangate_guardrails::{Reason, providers};
+use plangate_plan::projection::PlanDifference;
 use plangate_plan::provider_target::Setting;
 use plangate_records::protocol::approvers::ApproversSummary;
-use plangate_records::run::Run;
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{CancelRecord, Run};
 
 use crate::findings::Explained;
 use crate::group::split;
@@ -75,6 +76,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
     let hidden = overview.and_then(Overview::unreadable_access);
     facts.extend(hidden.map(|text| Fact::new("hidden", text, Weight::Danger)));
     facts.extend(dangers(run, overview, findings));
+    facts.extend(run.cancel.as_ref().map(canceled));
     facts.extend(provenance(run));
     if let Some(overview) = overview {
         facts.extend(overview.common_updates().into_iter().map(|text| Fact::new("changes", text, Weight::Plain)));
@@ -139,6 +141,16 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     facts
 }
 
+/// Who has canceled a run. As with a rejection, only those who may read the run get the words of a person.
+fn canceled(cancel: &CancelRecord) -> Fact {
+    let text = match (cancel.by.person(), &cancel.reason) {
+        (None, Some(reason)) => format!("by plangate: {}", inert(reason)),
+        (None, None) => "by plangate".to_owned(),
+        (Some(person), _) => format!("by {person}"),
+    };
+    Fact::new("canceled", text, Weight::Notice)
+}
+
 /// What the run repeats, and whether it is what people have reviewed.
 fn provenance(run: &Run) -> Vec<Fact> {
     let mut facts = Vec::new();
@@ -151,20 +163,25 @@ fn provenance(run: &Run) -> Vec<Fact> {
         let aim = if run.undoes_drift() { "; this run undoes drift" } else { "" };
         facts.push(Fact::new("repeats", format!("{}: {end}{aim}", first.run), weight));
     }
+    if let Some(renewal) = run.renewal() {
+        let (comparison, weight) = match &renewal.difference {
+            None if run.projection.is_none() => (String::new(), Weight::Plain),
+            None => (", without a plan to compare this one with".to_owned(), Weight::Notice),
+            Some(difference) if difference.total == 0 => (", with the same plan as before".to_owned(), Weight::Plain),
+            Some(difference) => (format!(", with another plan than before: it {}", named(difference)), Weight::Danger),
+        };
+        facts.push(Fact::new("renewed", format!("by {}{comparison}", renewal.by), weight));
+    }
+    if let Some(by) = run.pull_request().and_then(|source| source.partly_reverted_by.as_ref()) {
+        facts.push(Fact::new("reverted", format!("{} takes a part of this change back", inert(by)), Weight::Danger));
+    }
     let has_pull_requests = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.pull_requests.is_some());
     if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {
             None => (format!("{place} has no plan to compare this one with"), Weight::Notice),
             Some(difference) if difference.total == 0 => (format!("the same plan as in {place}"), Weight::Plain),
-            Some(difference) => {
-                let more = difference.total.saturating_sub(difference.named.len() as u64);
-                let more = if more > 0 { format!(", and {more} more") } else { String::new() };
-                (
-                    format!("another plan than in {place}: it {}{more}", inert(&difference.named.join(", "))),
-                    Weight::Danger,
-                )
-            }
+            Some(difference) => (format!("another plan than in {place}: it {}", named(difference)), Weight::Danger),
         };
         facts.push(Fact::new("reviewed", text, weight));
     } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() {
@@ -175,6 +192,12 @@ fn provenance(run: &Run) -> Vec<Fact> {
         ));
     }
     facts
+}
+
+fn named(difference: &PlanDifference) -> String {
+    let more = difference.total.saturating_sub(difference.named.len() as u64);
+    let more = if more > 0 { format!(", and {more} more") } else { String::new() };
+    format!("{}{more}", inert(&difference.named.join(", ")))
 }
 
 /// Who wants the change and why, and who approves it.

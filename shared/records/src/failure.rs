@@ -48,7 +48,7 @@ coded_enum! {
         /// The outputs of another workspace differ from those that the plan got, or an apply is changing them.
         OutputsChanged = "outputs-changed" => "propose again when the apply of the other workspace has ended",
         /// A run that had to be applied before this one has ended otherwise.
-        EarlierRunFailed = "earlier-run-failed" => "correct the earlier workspace, and propose both again",
+        EarlierRunFailed = "earlier-run-failed" => "let the change succeed in the earlier workspace first",
         /// The plan task ended without a receipt.
         PlanTaskFailed = "plan-task-failed" => "read the plan log; propose again",
         /// The receipt is invalid.
@@ -87,7 +87,7 @@ coded_enum! {
         /// Another process holds the claim, so it has applied this plan or will apply it, or has excluded an apply.
         ClaimTaken = "claim-taken" => "check the other task of this run",
         /// The engine started to apply the plan and failed.
-        ApplyErrored = "apply-errored" => "read the apply log, and propose again for the remaining changes, or go back with `plangate rollback WORKSPACE`; a part of the change may have been made",
+        ApplyErrored = "apply-errored" => "read the apply log, and propose the remaining changes or the former configuration; a part of the change may have been made",
         /// The apply task ended before it took the claim, so nothing was applied.
         ApplyNotStarted = "apply-not-started" => "read the apply log, and propose again; nothing was changed",
         /// The apply task took the claim and left no result, so it is unknown what was applied.

@@ -50,3 +50,24 @@ mod tests {
         assert_eq!(id("https://github.com/acme/shop/issues/42"), None);
     }
 }
+
+/// Why a merge is not applied in a workspace.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(tag = "state", rename_all = "kebab-case", deny_unknown_fields)]
+pub enum Unapplied {
+    /// Its run has not ended.
+    InProgress {},
+    /// `/plangate apply` proposes it.
+    Ready {
+        /// The only person who could approve it, if there is just one.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        last_approver: Option<plangate_base::ids::Person>,
+    },
+    /// An earlier merge has to be applied first, because its authors are the only approvers of this one.
+    Behind {
+        /// The number of that pull request.
+        number: u64,
+    },
+    /// It misses a requirement, or nobody could approve it. Its comment has the reason.
+    HeldBack {},
+}

@@ -107,6 +107,12 @@ impl Actor {
         Self::Gate { function: function.to_owned() }
     }
 
+    /// The queue, which cancels a waiting run for an urgent one.
+    #[must_use]
+    pub fn queue() -> Self {
+        Self::gate("queue")
+    }
+
     /// The name for display: the person, the function, or `automatic`.
     #[must_use]
     pub fn name(&self) -> &str {
@@ -184,6 +190,11 @@ impl Proposer {
         self.person == *person || self.on_behalf_of.as_ref() == Some(person) || self.changed_by.contains(person)
     }
 
+    /// All for whom [`Self::includes`] is true.
+    pub fn people(&self) -> impl Iterator<Item = &Person> {
+        [&self.person].into_iter().chain(&self.on_behalf_of).chain(&self.changed_by)
+    }
+
     /// The part of `person` in the proposal, for messages. [`Self::includes`] must be true.
     fn part_of(&self, person: &Person) -> &'static str {
         if self.person == *person || self.on_behalf_of.as_ref() == Some(person) {
@@ -195,8 +206,7 @@ impl Proposer {
 
     /// Adds the people behind a run that this one repeats.
     pub fn inherit(&mut self, first: &Self) {
-        let people = [&first.person].into_iter().chain(&first.on_behalf_of).chain(&first.changed_by);
-        let new: Vec<Person> = people.filter(|person| !self.includes(person)).cloned().collect();
+        let new: Vec<Person> = first.people().filter(|person| !self.includes(person)).cloned().collect();
         self.changed_by.extend(new);
         if first.has_unknown_author() {
             // Beside `on_behalf_of`, the mark would not ask for two people.
@@ -519,9 +529,12 @@ pub struct Run {
     /// The plan phase, if it failed and has a valid receipt.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_plan: Option<Box<FailedPlan>>,
-    /// A request to cancel the run while its plan was being made.
+    /// Who has canceled the run, and why. A run whose plan is being made has this before its end.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub cancel: Option<CancelRecord>,
+    /// The run that has renewed this one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub renewed_as: Option<RunId>,
     /// The time at which the run ended.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub ended_at: Option<Timestamp>,

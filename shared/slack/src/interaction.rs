@@ -14,6 +14,8 @@ use crate::signature::Verified;
 pub const APPROVE: &str = "plangate.approve";
 /// The action of the button that asks for a reason, to reject.
 pub const REJECT: &str = "plangate.reject";
+/// The action of the button that renews an expired run.
+pub const RENEW: &str = "plangate.renew";
 /// The modal that asks for the reason.
 pub const REASON_MODAL: &str = "plangate.reason";
 /// The block, and the action in it, in which the reason stands.
@@ -84,6 +86,8 @@ pub enum Button {
     Approve,
     /// Ask for a reason, to reject.
     Reject,
+    /// Plan an expired run again.
+    Renew,
 }
 
 /// Somebody pressed a button of a message of ours.
@@ -259,6 +263,7 @@ fn pressed(payload: BlockActions) -> Result<Pressed, InteractionError> {
     let button = match action.action_id.as_str() {
         APPROVE => Button::Approve,
         REJECT => Button::Reject,
+        RENEW => Button::Renew,
         _ => return Err(InteractionError::NotOurs("action")),
     };
     let all: Vec<About> = action.value.split(',').map(About::parse).collect::<Option<_>>().unwrap_or_default();

@@ -6,13 +6,14 @@ use plangate_base::display::inert;
 use plangate_guardrails::policy::Limits;
 use plangate_overview::{Fact, Judged, Overview, TextStyle, Waiting, Weight, explain, facts, summary};
 use plangate_plan::projection::ProjectionView;
+use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::interaction::{APPROVE, About, REJECT, Target};
+use crate::interaction::{APPROVE, About, REJECT, RENEW, Target};
 use crate::text::{cut, header, length, pieces, plain, preformatted, section, timed};
 
 /// The most bytes of a projection that a message is made from. A larger one is never shown.
@@ -38,6 +39,8 @@ pub struct Subject<'a> {
     pub projection: Option<&'a [u8]>,
     /// The limits of the run's policy, if it could be read.
     pub limits: Option<Limits>,
+    /// What people can do next.
+    pub next: &'a [NextStep],
 }
 
 impl Subject<'_> {
@@ -78,7 +81,7 @@ impl Message {
             let mut blocks = head(overview.shown(&format!("below ({tally})")));
             blocks.extend(change);
             blocks.push(footer(run));
-            blocks.extend(if waits { decision(subject, &tally, waiting) } else { Vec::new() });
+            blocks.extend(if waits { decision(subject, &tally, waiting) } else { next_steps(subject) });
             fits(&blocks).then_some(blocks)
         });
         let blocks = whole.unwrap_or_else(|| {
@@ -88,6 +91,7 @@ impl Message {
             blocks.extend(summary.unwrap_or_default());
             blocks.push(section(&elsewhere(run, waits)));
             blocks.push(footer(run));
+            blocks.extend(next_steps(subject));
             blocks
         });
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
@@ -216,7 +220,7 @@ fn outline(overview: &Overview, blocks: &[Value]) -> Option<Vec<Value>> {
     let mut summary = vec![section(&format!("Summary:\n{}", overview.summary))];
     summary.extend(pieces(&lines.join("\n"))?.iter().map(|piece| preformatted(piece)));
     // The text and the footer that follow need some room.
-    fits_with(600, &[blocks, &summary].concat()).then_some(summary)
+    fits_with(1_200, &[blocks, &summary].concat()).then_some(summary)
 }
 
 fn elsewhere(run: &Run, waits: bool) -> String {
@@ -235,6 +239,20 @@ pub(crate) fn footer(run: &Run) -> Value {
     let digest = run.projection.as_ref().map(|projection| projection.object.digest.to_string());
     let text = format!("{}, {}, projection {}", run.id, run.kind, digest.unwrap_or_else(|| "none".to_owned()));
     json!({ "type": "context", "elements": [plain(&text)] })
+}
+
+/// What people can do next. A renewal decides nothing, so it has a button also without the change.
+pub(crate) fn next_steps(subject: &Subject<'_>) -> Vec<Value> {
+    let run = subject.run;
+    let Some(text) = either(subject.next) else { return Vec::new() };
+    let mut blocks = vec![section(&format!("Next: {}.", cut(&text, 600)))];
+    if subject.next.iter().any(|step| step.action == StepKind::Renew) {
+        let about = About { target: Target::Run(run.id.clone()), shown: run.bundle.digest }.to_string();
+        blocks.push(actions(&[
+            json!({ "type": "button", "action_id": RENEW, "value": about, "text": plain("Plan again") }),
+        ]));
+    }
+    blocks
 }
 
 /// What people need to decide: two buttons. If approvals are signed, only the command line can approve, and one of them is a command.

@@ -64,7 +64,7 @@ fn run(status: Status, projection: &[u8]) -> Run {
 
 fn message(run: &Run, projection: &[u8]) -> Message {
     Message::of(
-        &Subject { run, workspace: "payments", projection: Some(projection), limits: None },
+        &Subject { run, workspace: "payments", projection: Some(projection), limits: None, next: &[] },
         Waiting::default(),
         None,
     )
@@ -273,7 +273,7 @@ fn it_is_whole_up_to_the_last_character_that_fits_and_counts_alone_beyond() {
 fn without_the_change_a_message_is_short_and_has_no_button() {
     let projection = projection(&[("terraform_data.x", "one")]);
     let run = run(Status::AwaitingApproval, &projection);
-    let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None };
+    let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None, next: &[] };
     let message = Message::of(&subject.without_change(), Waiting::default(), None);
     within_limits(&message);
     let text = all(&message);
@@ -328,7 +328,7 @@ fn another_projection_than_the_records_is_not_shown() {
     let run = run(Status::AwaitingApproval, &one);
     for bytes in [Some(other.as_slice()), Some(b"{}".as_slice()), None] {
         let message = Message::of(
-            &Subject { run: &run, workspace: "payments", projection: bytes, limits: None },
+            &Subject { run: &run, workspace: "payments", projection: bytes, limits: None, next: &[] },
             Waiting::default(),
             None,
         );
@@ -344,7 +344,13 @@ fn what_a_plan_says_stays_text() {
     let projection = projection(&[(address, hostile)]);
     let run = run(Status::AwaitingApproval, &projection);
     let message = Message::of(
-        &Subject { run: &run, workspace: "<!here> *pay*\u{202e}ments", projection: Some(&projection), limits: None },
+        &Subject {
+            run: &run,
+            workspace: "<!here> *pay*\u{202e}ments",
+            projection: Some(&projection),
+            limits: None,
+            next: &[],
+        },
         Waiting::default(),
         None,
     );
@@ -385,7 +391,13 @@ fn a_change_outside_of_the_gate_is_told_with_both_identities_and_nothing_of_a_pl
     let projection = projection(&[("terraform_data.x", "one")]);
     let mut run = run(Status::Planned, &projection);
     let outside = |run: &Run| {
-        Message::outside(&Subject { run, workspace: "payments", projection: Some(&projection), limits: None })
+        Message::outside(&Subject {
+            run,
+            workspace: "payments",
+            projection: Some(&projection),
+            limits: None,
+            next: &[],
+        })
     };
     assert_eq!(outside(&run), None);
     notices(&mut run, "evil\u{202e}*bold*");
@@ -404,8 +416,9 @@ fn a_change_outside_of_the_gate_is_told_with_both_identities_and_nothing_of_a_pl
 fn a_lock_that_an_apply_left_is_reported_with_its_owner_and_the_command_that_removes_it() {
     let projection = projection(&[("terraform_data.x", "one")]);
     let mut run = run(Status::Applied, &projection);
-    let message =
-        |run: &Run| Message::state_lock(&Subject { run, workspace: "payments", projection: None, limits: None });
+    let message = |run: &Run| {
+        Message::state_lock(&Subject { run, workspace: "payments", projection: None, limits: None, next: &[] })
+    };
     assert_eq!(message(&run), None);
     let lock =
         json!({"id": "4f0c", "operation": "OperationTypeApply by root@ip-10-0-0-1", "created": "2026-11-30T05:20:00Z"});
@@ -441,7 +454,13 @@ fn drift_is_told_with_what_would_be_changed_or_where_that_is_to_be_seen() {
     let told = |projection: &[u8], word: DriftStatus| {
         let mut run = run(Status::Planned, projection);
         run.drift = Some(word);
-        Message::drift(&Subject { run: &run, workspace: "payments", projection: Some(projection), limits: None })
+        Message::drift(&Subject {
+            run: &run,
+            workspace: "payments",
+            projection: Some(projection),
+            limits: None,
+            next: &[],
+        })
     };
     let message = told(&small, DriftStatus::Found { previous: None }).unwrap();
     within_limits(&message);
@@ -456,7 +475,7 @@ fn drift_is_told_with_what_would_be_changed_or_where_that_is_to_be_seen() {
     assert!(!all(&message).contains("terraform_data.x") && all(&message).contains("Drift resolved"));
     let mut failed = run(Status::Failed, &small);
     failed.drift = Some(DriftStatus::Failing);
-    let subject = Subject { run: &failed, workspace: "payments", projection: None, limits: None };
+    let subject = Subject { run: &failed, workspace: "payments", projection: None, limits: None, next: &[] };
     let message = Message::drift(&subject).unwrap();
     within_limits(&message);
     let text = all(&message);
@@ -519,7 +538,8 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
         (Status::Approved, Closed { until: soon }, Some("is not applied before")),
     ] {
         let run = run(status, &projection);
-        let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None };
+        let subject =
+            Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None, next: &[] };
         let waiting = Waiting { hours: Some(hours), ..Waiting::default() };
         let text = all(&Message::of(&subject, waiting, Some("https://gate.example/page")));
         assert_eq!(text.contains(&format!("Apply hours: {}", told.unwrap_or_default())), told.is_some(), "{text}");
@@ -535,7 +555,8 @@ fn every_finding_at_once_and_a_long_name_keep_the_limits() {
     let reasons = plangate_guardrails::Reason::ALL.iter();
     let findings = reasons.map(|reason| json!({"reason": reason.code(), "address": "\"".repeat(512)})).collect();
     run.guardrails.as_mut().unwrap().findings = serde_json::from_value(findings).unwrap();
-    let subject = Subject { run: &run, workspace: &"n".repeat(300), projection: Some(&projection), limits: None };
+    let subject =
+        Subject { run: &run, workspace: &"n".repeat(300), projection: Some(&projection), limits: None, next: &[] };
     let message = Message::of(&subject, Waiting::default(), None);
     within_limits(&message);
     assert!(kinds(&message).contains(&"actions"));
@@ -553,7 +574,7 @@ fn one_button_approves_several_runs_only_if_all_are_shown_whole_and_need_no_sign
         [(&first, &small, true), (&long, &large, false), (&long, &small, false), (&signed, &small, false)]
     {
         let runs = [(&first, &small), (second, bytes)].map(|(run, bytes)| {
-            (Subject { run, workspace: "shop", projection: Some(bytes), limits: None }, Waiting::default())
+            (Subject { run, workspace: "shop", projection: Some(bytes), limits: None, next: &[] }, Waiting::default())
         });
         let message = Message::together(42, &runs);
         within_limits(&message);

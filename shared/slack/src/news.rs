@@ -1,5 +1,5 @@
 //! What a run has noticed, as messages of their own (`R54`): that the state was changed outside of the gate, drift, a lock that
-//! remained on the state, and a plan that expires soon. They are made of identifiers, counts and the projection.
+//! remained on the state, an urgent run, and a plan that expires soon. They are made of identifiers, counts and the projection.
 
 use plangate_base::display::moment_utc;
 use plangate_overview::Overview;
@@ -9,8 +9,8 @@ use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
 use serde_json::{Value, json};
 
-use crate::message::{Message, Subject, change, counts, fits_with, footer, view};
-use crate::text::{field, header, preformatted, section};
+use crate::message::{Message, Subject, change, counts, fits_with, footer, next_steps, view};
+use crate::text::{cut, field, header, preformatted, section};
 
 impl Message {
     /// Tells that the state was changed outside of the gate, if the run has noticed that.
@@ -59,6 +59,25 @@ impl Message {
         let headline = "State still locked after an apply";
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields }), section(text)];
         blocks.extend(run.remove_lock_command().map(|command| preformatted(&command)));
+        Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
+    }
+
+    /// Announces an urgent run before its plan, because it may have to wait for the lock.
+    #[must_use]
+    pub fn urgent(subject: &Subject<'_>) -> Option<Self> {
+        let run = subject.run;
+        let fields = [
+            workspace(subject),
+            field("Proposed by", &run.proposer.to_string()),
+            field("Reason", &cut(run.urgent()?.subject(), 600)),
+            field("Run", &format!("{}, {}", run.id, run.status_in_words())),
+        ];
+        let headline = "An urgent change needs an approver soon";
+        let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
+        if !subject.next.is_empty() {
+            blocks.push(section("Another run holds the lock, and keeps it until its end."));
+        }
+        blocks.extend(next_steps(subject));
         Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
     }
 
@@ -113,22 +132,14 @@ impl Message {
             let listed = view.as_ref().and_then(|view| change(&Overview::of(view))).and_then(|shown| {
                 let blocks = [blocks.clone(), shown, vec![footer(run)]].concat();
                 // The text that follows needs some room.
-                fits_with(500, &blocks).then_some(blocks)
+                fits_with(900, &blocks).then_some(blocks)
             });
             let whole = listed.is_some();
             blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run)]].concat());
             let see = if whole { "" } else { "It is too large for a message. " };
-            let next = match run.derived_from.as_ref().filter(|_| !changed.is_empty()) {
-                Some(applied) => format!(
-                    "plan. To use the new outputs, propose the configuration again: `plangate propose --again {applied}`."
-                ),
-                None => format!(
-                    "drift. Undo it with `plangate drift undo {0}`. To keep it, change the configuration, and run \
-                     `plangate drift accept {0}` in its folder. The next message follows when the drift changes.",
-                    run.workspace
-                ),
-            };
-            blocks.push(section(&format!("{see}`plangate show {}` shows the whole {next}", run.id)));
+            let what = if changed.is_empty() { "drift. The next message follows when it changes." } else { "plan." };
+            blocks.push(section(&format!("{see}`plangate show {}` shows the whole {what}", run.id)));
+            blocks.extend(next_steps(subject));
         }
         Some(Self { text: format!("{headline}: {}, {}. {counts}", run.workspace, run.id), blocks })
     }

@@ -1,17 +1,17 @@
-//! The private message to the proposer of a run that was rejected, or that failed before a decision. It has nothing of the plan.
+//! The private message to the proposer of a run that was rejected or canceled, or that failed before a decision. It has nothing of the plan.
 
 use plangate_base::display::inert;
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
-use crate::message::{Message, Subject, footer, is_harmless};
+use crate::message::{Message, Subject, footer, is_harmless, next_steps};
 use crate::text::{field, header, section};
 
 /// The most characters of a reason. Slack may count each of them twice.
 const REASON: usize = 1400;
 
 impl Message {
-    /// Informs the proposer that the run was rejected and why, or that it failed before a decision. `None` after another end.
+    /// Informs the proposer that the run was rejected or canceled and why, or that it failed before a decision. `None` after another end.
     #[must_use]
     pub fn for_proposer(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
@@ -25,6 +25,13 @@ impl Message {
                 let (code, next) = (failure.reason.code(), failure.reason.next_step());
                 ("your change failed before a decision", format!("Reason: {code}. Next: {next}"))
             }
+            (Status::Canceled, ..) => {
+                let cancel = run.cancel.as_ref()?;
+                let reason: String =
+                    inert(cancel.reason.as_deref().unwrap_or("without a reason")).chars().take(REASON).collect();
+                let by = cancel.by.person().map_or("plangate", |person| person.as_str());
+                ("your change was canceled", format!("{by} canceled it: {reason}"))
+            }
             _ => return None,
         };
         let mut fields = vec![field("Workspace", subject.workspace)];
@@ -32,14 +39,11 @@ impl Message {
         fields.extend(purpose.map(|message| field("Why", message.subject())));
         fields.push(field("Details", &format!("plangate show {}", run.id)));
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
+        let title = header(&format!("{}: {headline}", subject.workspace));
+        let blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];
         Some(Self {
             text: format!("{place}: {headline}"),
-            blocks: vec![
-                header(&format!("{}: {headline}", subject.workspace)),
-                json!({ "type": "section", "fields": fields }),
-                section(&text),
-                footer(run),
-            ],
+            blocks: [blocks, next_steps(subject), vec![footer(run)]].concat(),
         })
     }
 }

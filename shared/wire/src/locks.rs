@@ -28,6 +28,9 @@ pub struct LockView {
     /// The hours in which the workspace allows applies, if its policy limits them.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub apply_hours: Option<ApplyHoursView>,
+    /// The pull request that was applied, and is neither merged nor unlocked.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub reserved_for: Option<plangate_base::purpose::PullRequestId>,
     /// Since when it is closed, or held by a run that has ended.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub since: Option<Timestamp>,

@@ -74,6 +74,8 @@ plangate_base::coded_enum! {
         NothingToAcknowledge = "nothing-to-acknowledge" => (409, "see the lock with `plangate workspace get`, and name a plan-only run made since the quarantine"),
         /// The workspace has a state, or a run is in progress.
         NotAdoptable = "not-adoptable" => (409, "bring a state only into a workspace without a state and without runs in progress; see `plangate workspace get`"),
+        /// The run has not expired, or something has changed since.
+        NotRenewable = "not-renewable" => (409, "see the run and its next step with `plangate show`"),
         /// The run has the maximum number of annotations.
         TooManyAnnotations = "too-many-annotations" => (409, "keep further notes elsewhere, together with the run's id"),
         /// The projection, the log or the outputs do not exist yet.

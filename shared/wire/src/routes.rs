@@ -77,6 +77,11 @@ plangate_base::coded_enum! {
             .takes(of::<runs::CancelRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, AlreadyApplying]),
+        /// Plans an expired run again, with its first proposers. The same request again returns the same run. See
+        /// docs/guides/approving.md#renew-an-expired-plan.
+        RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "propose or approve")
+            .answers(201, of::<runs::RenewAnswer>)
+            .refuses(&[NoSuchRoute, NotRenewable, BundleMissing, LimitReached]),
         /// Ends the stop that a run names, so that later runs no longer show it. See docs/guides/stops.md.
         DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "approve")
             .takes(of::<stops::DismissRequest>)

@@ -9,6 +9,7 @@ use plangate_base::types::{Kind, PlanOptions};
 use plangate_guardrails::policy::Limits;
 use plangate_overview::Waiting;
 use plangate_plan::projection::FORMAT;
+use plangate_records::advice::NextStep;
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::{Origin, PurgeRecord, Run};
 use schemars::{JsonSchema, json_schema};
@@ -58,6 +59,9 @@ pub struct ProposeRequest {
     /// The reason for an urgent run. It needs the action `urgent` and another approver, comes first in the queue, and ignores the hours of applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub urgent: Option<Message>,
+    /// Whether the urgent run cancels a holder of the lock that only waits for a decision or for the hours, and is not urgent itself.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub cancel_waiting: bool,
     /// Applicable runs of other workspaces that have to succeed before this one is planned. It holds no lock until then.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_WORKSPACES))]
@@ -75,6 +79,12 @@ pub struct RunView {
     /// What to do next, where the run ended badly.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub next_step: Option<String>,
+    /// What the caller can do next, if the run has ended badly or is urgent and waits. Lists do not have it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub next_steps: Vec<NextStep>,
+    /// The name of the workspace, until the record has it in `pinned`. Lists do not have it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub workspace_name: Option<String>,
     /// The freezes that the run waits behind; told of one run that is asked for, and not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeView>,
@@ -121,6 +131,8 @@ impl From<Run> for RunView {
         Self {
             run,
             next_step,
+            next_steps: Vec::new(),
+            workspace_name: None,
             missing_approvals,
             frozen: Vec::new(),
             apply_hours: None,
@@ -178,6 +190,17 @@ pub struct WholeProjection {
 pub struct RunAnswer {
     /// The run.
     pub run: RunView,
+}
+
+/// The answer to a renewal.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.RenewAnswer")]
+pub struct RenewAnswer {
+    /// The new run.
+    pub run: RunView,
+    /// The renewals of the runs that came after the expired one.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub later: Vec<RunId>,
 }
 
 /// A page of runs, newest first.

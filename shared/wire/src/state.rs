@@ -41,6 +41,9 @@ pub struct CurrentView {
     /// The commit, if the run names one.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub commit: Option<CommitId>,
+    /// The pull request that has proposed the run.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub pull_request: Option<plangate_base::purpose::PullRequestId>,
 }
 
 /// A change that was none of the gate's, and how to find who made it.

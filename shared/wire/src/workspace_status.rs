@@ -1,7 +1,9 @@
 //! What a list of workspaces shows besides their documents.
 
 use plangate_base::ids::RunId;
+use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
+use plangate_records::pull_request::Unapplied;
 use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -36,6 +38,35 @@ pub struct WorkspaceStatus {
     /// What people have stopped, the oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub stops: Vec<OpenStop>,
+    /// The last run, if it has expired and can be renewed.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub renewable: Option<RunId>,
+    /// The pull request that was applied, and is neither merged nor unlocked.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub reserved_for: Option<PullRequestId>,
+    /// The merges that are not applied and have no run in progress, the oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub unapplied: Vec<UnappliedMerge>,
+    /// With `drift`: the pull request that has applied the current configuration.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub current_pull_request: Option<PullRequestId>,
+    /// With `failed_apply`: whether `plangate rollback` has nothing to go back to.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub cannot_roll_back: bool,
+    /// Whether the last apply has destroyed everything.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub destroyed: bool,
+}
+
+/// A merged pull request whose change a workspace lacks.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct UnappliedMerge {
+    /// The pull request.
+    pub pull_request: PullRequestId,
+    /// Its newest run in the workspace.
+    pub run: RunId,
+    /// Why it is not applied.
+    pub why: Unapplied,
 }
 
 /// The last run of a workspace.

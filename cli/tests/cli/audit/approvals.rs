@@ -196,6 +196,7 @@ fn story(run: &Run) -> [EventKind; 6] {
     let (plan, apply) = (run.plan.clone().unwrap(), run.apply.clone().unwrap());
     [
         EventKind::RunProposed {
+            renews: None,
             urgent: None,
             kind: Kind::Applicable,
             bundle: run.bundle.digest,

@@ -67,7 +67,8 @@ impl Waiting {
 
     fn slack(&self) -> String {
         let (run, limits) = (&self.view.run, self.view.limits);
-        let subject = Subject { run, workspace: "payments", projection: Some(self.projection.bytes()), limits };
+        let subject =
+            Subject { run, workspace: "payments", projection: Some(self.projection.bytes()), limits, next: &[] };
         json!(Message::of(&subject, self.view.waiting(), None).blocks).to_string()
     }
 
@@ -75,7 +76,7 @@ impl Waiting {
         let change = ProjectionView::parse(self.projection.bytes()).unwrap();
         let content = SectionContent::Run { view: &self.view, change: Some(&change) };
         let workspaces =
-            &[Section { name: "payments", folder: "", content, can_apply: false, can_decide: true, missing: &[] }];
+            &[Section { name: "payments", folder: "", content, next: None, can_decide: true, missing: &[] }];
         let commit = &"a".repeat(40).parse().unwrap();
         of_pull_request(&PullRequestComment {
             commit,

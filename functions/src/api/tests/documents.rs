@@ -45,6 +45,12 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         page.documents.remove(0).status.unwrap()
     };
     let quiet = WorkspaceStatus {
+        renewable: None,
+        reserved_for: None,
+        unapplied: Vec::new(),
+        current_pull_request: None,
+        cannot_roll_back: false,
+        destroyed: false,
         failed_apply: None,
         drift: None,
         failed_check: None,

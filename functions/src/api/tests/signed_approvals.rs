@@ -66,7 +66,7 @@ async fn nothing_that_anybody_reads_has_a_signature() {
     let stored = world.store.get(&run_key(&run.id)).await.unwrap().unwrap();
     let run: Run = serde_json::from_str(&stored.body).unwrap();
     let message = Message::of(
-        &Subject { run: &run, workspace: "payments", projection: Some(b"{}"), limits: None },
+        &Subject { run: &run, workspace: "payments", projection: Some(b"{}"), limits: None, next: &[] },
         plangate_overview::Waiting::default(),
         None,
     );

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::{inert, moment_utc};
 use plangate_base::types::{Counts, Kind};
+use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::lifecycle::Status;
@@ -93,14 +94,15 @@ fn state(section: &Section<'_>) -> (State, String) {
             (State::Failed, format!("not planned: {}", sentences(&shortened(first, 200))))
         }
         SectionContent::Deferred(sources) => {
-            let urgency = if section.can_apply { State::Waiting } else { State::Passed };
+            let urgency = if section.next.is_some() { State::Waiting } else { State::Passed };
             (urgency, format!("planned after the apply of {}, for its outputs", sentences(&shortened(sources, 200))))
         }
         SectionContent::AppliedWith(run) => (State::Passed, format!("applied with {}", run.short_name())),
+        SectionContent::Reverted(by) => (State::Passed, format!("reverted by {}, and not applied", inert(by))),
         SectionContent::Undone(run) => {
             (State::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
         }
-        SectionContent::Run { view, .. } => state_of_run(&view.run, section.folder, section.can_apply),
+        SectionContent::Run { view, .. } => state_of_run(&view.run, section.folder, section.next.is_some()),
     }
 }
 
@@ -166,17 +168,9 @@ fn next(section: &Section<'_>) -> Vec<String> {
         next.extend(next_of_run(view));
     }
     next.extend(section.missing.iter().map(|text| sentences(&shortened(text, TEXT))));
-    if section.can_apply {
-        // A workspace that comes after others cannot be applied alone.
-        let is_later = match section.content {
-            SectionContent::Run { view, .. } => view.run.pinned.is_none() && !view.run.after.is_empty(),
-            _ => matches!(section.content, SectionContent::Deferred(_)),
-        };
-        let name = if is_later { "" } else { section.name };
-        let command = code(&inert(format!("/plangate apply {name}").trim_end()));
-        let is_repeated =
-            matches!(section.content, SectionContent::Run { view, .. } if view.run.kind == Kind::Applicable);
-        next.push(if is_repeated { format!("{command} repeats it.") } else { format!("Next: {command}.") });
+    if let Some(NextStep { command: Some(command), by, .. }) = section.next {
+        let by = by.as_ref().map(|by| format!(", by {}", sentences(by))).unwrap_or_default();
+        next.push(format!("Next: {}{by}.", code(&inert(command))));
     }
     next
 }

@@ -93,8 +93,17 @@ fn change(count: usize, text: &str) -> Projection {
     Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing())
 }
 
+fn apply_in(name: &str) -> NextStep {
+    let id = plangate_records::pull_request::PullRequestId {
+        repository: "github.com/acme/shop".parse().unwrap(),
+        number: 1,
+    };
+    let workspace = plangate_base::ids::WorkspaceId::new([1; 10]);
+    plangate_records::advice::Adviser::new(&workspace, name, None).unapplied(&id, true, None).remove(0)
+}
+
 fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
-    Section { name, folder: "", content, can_apply: false, can_decide: false, missing: &[] }
+    Section { name, folder: "", content, next: None, can_decide: false, missing: &[] }
 }
 
 fn comment(workspaces: &[Section<'_>]) -> String {
@@ -171,7 +180,7 @@ proptest! {
     ) {
         let (view, change) = (run(kind, status, &name), change(count, &change_text));
         let change = ProjectionView::parse(change.bytes()).unwrap();
-        let missing = [missing];
+        let (missing, step) = ([missing], apply_in(&name));
         let contents = [
             SectionContent::Run { view: &view, change: Some(&change) },
             SectionContent::Run { view: &view, change: None },
@@ -179,7 +188,7 @@ proptest! {
             SectionContent::Waiting,
         ];
         let workspaces = contents.map(|content| Section {
-            name: &name, folder: &folder, content, can_apply, can_decide, missing: &missing
+            name: &name, folder: &folder, content, next: can_apply.then_some(&step), can_decide, missing: &missing
         });
         let at = "2026-11-30T05:00:00Z".parse().unwrap();
         let answer = CommandAnswer { by: answer.clone(), command: answer.clone(), at, done: can_apply, text: answer.clone() };
@@ -229,12 +238,15 @@ fn each_workspace_has_its_state_and_the_next_step() {
     let missing = ["An apply needs an approving review.".to_owned()];
     let text = comment(&[
         Section {
-            can_apply: true,
+            next: Some(&apply_in("production")),
             missing: &missing,
             folder: "envs/live",
             ..section("production", SectionContent::Run { view: &planned, change: None })
         },
-        Section { can_apply: true, ..section("staging", SectionContent::Run { view: &failed, change: None }) },
+        Section {
+            next: Some(&apply_in("staging")),
+            ..section("staging", SectionContent::Run { view: &failed, change: None })
+        },
         section("test", SectionContent::Failed("no lock file\nrun `tofu init`")),
         section("tools", SectionContent::Waiting),
     ]);

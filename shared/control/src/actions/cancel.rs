@@ -5,15 +5,20 @@ use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::{WORDS_LIMIT, plain};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, CancelRecord, Run};
 use plangate_wire::{CancelRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
+use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
+use crate::table::keys::lock_key;
+use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
-use crate::table::rows::RunRow;
+use crate::table::rows::{LockRow, RunRow};
+use crate::waiting::apply_hours::{Admits, queue_admits};
 use crate::waiting::earlier_runs::wake_later;
 use crate::waiting::queue::{wake, wake_holder};
 
@@ -30,7 +35,8 @@ pub async fn cancel(
 ) -> Result<Run, Error> {
     let permit = |run: &Run| {
         let workspace = Some(&run.workspace);
-        let own = run.proposer.person == *caller.person() && caller.may(Action::Propose, workspace);
+        let has_renewed = run.renewal().is_some_and(|renewal| renewal.by == *caller.person());
+        let own = (run.proposer.person == *caller.person() || has_renewed) && caller.may(Action::Propose, workspace);
         let may = own || caller.may(Action::Approve, workspace) || caller.may(Action::Administer, workspace);
         if may { Ok(()) } else { Err(not_permitted()) }
     };
@@ -89,11 +95,7 @@ pub(crate) async fn cancel_as(
                 let writes = row.put_with_event(store, now, actor, event).await?;
                 Ok(Attempt::Write(writes, execution))
             }
-            _ => {
-                let mut termination = Termination::new(Status::Canceled, actor.clone());
-                termination.note.clone_from(&request.reason);
-                Ok(terminate(store, row, termination, context).await?.map(|_| execution))
-            }
+            _ => Ok(end_now(context, row, actor, request.reason.clone()).await?.map(|()| execution)),
         }
     })
     .await?;
@@ -108,4 +110,54 @@ pub(crate) async fn cancel_as(
     wake_holder(store, workflow, &row.run.workspace).await?;
     wake_later(store, workflow, &row.run).await?;
     Ok(row.run)
+}
+
+/// The transaction that cancels a run of which no task is running.
+async fn end_now(
+    context: &StepContext<'_>,
+    mut row: RunRow,
+    by: &Actor,
+    reason: Option<String>,
+) -> Result<Attempt<()>, Error> {
+    row.run.cancel = Some(CancelRecord { by: by.clone(), reason: reason.clone(), at: context.now });
+    let termination = Termination { note: reason, ..Termination::new(Status::Canceled, by.clone()) };
+    Ok(terminate(context.store, row, termination, context).await?.map(drop))
+}
+
+/// Cancels the holder of the lock for the queued run `urgent`, if that asks for it. The holder must only wait for a decision or for its
+/// turn to apply, and not be urgent itself. The lock goes to the first urgent run, so this comes after `urgent` has joined the queue.
+///
+/// # Errors
+/// AWS does not answer.
+pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<bool, Error> {
+    let StepContext { store, workflow, now, .. } = *context;
+    if !urgent.cancels_waiting() {
+        return Ok(false);
+    }
+    let canceled = commit(store, urgent.id.as_str(), async || {
+        // The end of the holder is on condition of the same version of the lock, so no freeze begins in between.
+        let store: &dyn Store = &PrefetchedStore::of(store, &[lock_key(&urgent.workspace)]).await?;
+        let lock = LockRow::load(store, &urgent.workspace).await?;
+        let LockState::Held { run: holder } = lock.lock.lock.clone() else { return Ok(Attempt::Done(None)) };
+        let row = RunRow::load(store, &holder).await?;
+        let is_queued = RunRow::load(store, &urgent.id).await?.run.status == Status::Queued;
+        let would_begin = is_queued && queue_admits(store, &lock, now).await? != Admits::Nothing;
+        let only_waits = matches!(row.run.status, Status::AwaitingApproval | Status::Approved);
+        if !only_waits || row.run.urgent().is_some() || !would_begin {
+            return Ok(Attempt::Done(None));
+        }
+        let token = row.token.clone();
+        let reason = format!("the urgent run {} by {} has taken its place", urgent.id, urgent.proposer.person);
+        let ended = end_now(&StepContext { store, ..*context }, row, &Actor::queue(), Some(reason)).await?;
+        Ok(ended.map(|()| Some((holder, token))))
+    })
+    .await?;
+    let Some((holder, token)) = canceled else { return Ok(false) };
+    // Its execution reads the status and ends, as after a rejection.
+    if let Some(token) = token {
+        wake(workflow, &holder, &token).await;
+    }
+    wake_holder(store, workflow, &urgent.workspace).await?;
+    wake_later(store, workflow, &RunRow::load(store, &holder).await?.run).await?;
+    Ok(true)
 }

@@ -6,9 +6,11 @@ use plangate_base::purpose::Purpose;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, PlanOptions, StoredObject};
+use plangate_records::advice::Adviser;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
@@ -50,7 +52,8 @@ pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -
 /// The caller may not, or the run cannot be urgent.
 pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Proposer) -> Result<(), Refusal> {
     if request.urgent.is_none() {
-        return Ok(());
+        let alone = Refusal::new(Reason::InvalidRequest, "only an urgent run can cancel the holder of the lock");
+        return if request.cancel_waiting { Err(alone) } else { Ok(()) };
     }
     let (reason, message) = if !caller.may(Action::Urgent, Some(&request.workspace)) {
         (Reason::NotPermitted, "an urgent run needs the action `urgent` in a grant, besides `propose`")
@@ -62,6 +65,32 @@ pub fn permit_urgent(caller: &Caller, request: &ProposeRequest, proposer: &Propo
         return Ok(());
     };
     Err(Refusal::new(reason, message))
+}
+
+/// Requires that the settings of a workspace allow an applicable run by `proposer` that no pull request has proposed.
+///
+/// # Errors
+/// They do not.
+pub fn require_allowed(
+    workspace: &WorkspaceId,
+    spec: &WorkspaceSpec,
+    proposer: &Proposer,
+    is_bot: bool,
+) -> Result<(), Refusal> {
+    if let Some(rules) = spec.pull_requests.as_ref().filter(|rules| rules.only) {
+        let message = format!(
+            "this workspace accepts applies only from pull requests of `{}`: open one, or only plan. \
+             In a pull request, `/plangate apply --urgent REASON` is urgent",
+            rules.repository
+        );
+        let steps = [Adviser::of(workspace, spec).open_pull_request()];
+        return Err(Refusal::new(Reason::InvalidRequest, message).with(serde_json::json!({ "next_steps": steps })));
+    }
+    if is_bot && proposer.on_behalf_of.is_none() && spec.distinct_approver {
+        let message = "this workspace requires another approver, so a bot must name the person in `on_behalf_of`";
+        return Err(Refusal::new(Reason::InvalidRequest, message));
+    }
+    Ok(())
 }
 
 /// The runs in `after` of a request, if `caller` may name them.
@@ -157,6 +186,10 @@ pub(crate) async fn propose_as(
             context.format.require(Feature::Operations)?;
             (provenance.urgent, provenance.undoes_drift) = (request.urgent.clone(), undoes_drift);
         }
+        if request.cancel_waiting {
+            context.format.require(Feature::WaysOut)?;
+            provenance.cancels_waiting = true;
+        }
         if request.make_current {
             context.format.require(Feature::Provenance)?;
             require_no_changes(request, first.as_ref())?;
@@ -164,7 +197,9 @@ pub(crate) async fn propose_as(
         }
         // In a pull request, the forge names the people behind a plan.
         if let Some(first) = first.filter(|_| !matches!(actor, Actor::Forge { .. })) {
-            if context.format.allows(Feature::PullRequestCommands) {
+            // What a second person has approved before is no longer only the word of its proposers.
+            let returns_to_approved = request.rollback && first.was_applied_with_second_person();
+            if context.format.allows(Feature::PullRequestCommands) && !returns_to_approved {
                 // The plans of a pipeline need not name the author.
                 let is_anonymous = (first.kind, first.origin) == (Kind::PlanOnly, Origin::Ci)
                     && first.proposer.on_behalf_of.is_none()
@@ -257,7 +292,19 @@ pub(crate) async fn record(
     run: &RunId,
     with: Vec<Write>,
 ) -> Result<Attempt<Run>, Error> {
-    let StepContext { store, objects, now, .. } = *context;
+    let bundle = uploaded_bundle(context.store, context.objects, bucket, proposal.workspace, proposal.bundle).await?;
+    record_with(context, proposal, bundle, run, with).await
+}
+
+/// As [`record`], for a bundle that an earlier run names. `admit` checks that it is still there.
+pub(crate) async fn record_with(
+    context: &StepContext<'_>,
+    proposal: &Proposal<'_>,
+    bundle: StoredObject,
+    run: &RunId,
+    with: Vec<Write>,
+) -> Result<Attempt<Run>, Error> {
+    let StepContext { store, now, .. } = *context;
     let Proposal {
         workspace,
         kind,
@@ -286,7 +333,7 @@ pub(crate) async fn record(
         after: after.to_vec(),
         proposed_at: now,
         updated_at: now,
-        bundle: uploaded_bundle(store, objects, bucket, workspace, digest).await?,
+        bundle,
         fence: 0,
         queued_as: None,
         pinned: None,
@@ -312,6 +359,7 @@ pub(crate) async fn record(
         failure: None,
         failed_plan: None,
         cancel: None,
+        renewed_as: None,
         ended_at: None,
     };
     let mut chain = ChainRow::fresh(Chain::Run(run.clone()));
@@ -319,13 +367,23 @@ pub(crate) async fn record(
     let urgent = new.urgent().cloned();
     let derived_from = derived_from.filter(|_| context.format.allows(Feature::AuditDetails)).cloned();
     let pull_request = new.pull_request().cloned().map(Box::new);
-    let proposed =
-        EventKind::RunProposed { kind, bundle: digest, proposer, origin, purpose, derived_from, pull_request, urgent };
+    let renews = new.renewal().map(|renewal| renewal.of.clone());
+    let proposed = EventKind::RunProposed {
+        kind,
+        bundle: digest,
+        proposer,
+        origin,
+        purpose,
+        derived_from,
+        pull_request,
+        urgent,
+        renews,
+    };
     chain.append(now, actor, proposed)?;
     let mut ledger = ChainRow::of_workspace(store, workspace).await?;
     ledger.append(now, actor, EventKind::RunOpened { run: run.clone() })?;
     limits::count_proposal(&mut ledger, &new.proposer, actor)?;
-    workspace_overview::note_run(&mut ledger, &new);
+    workspace_overview::note_run(&mut ledger, &new, context.format);
     let row = RunRow { run: new, version: 0, token: None, token_at: None };
     chain.list(&row.run);
     let mut writes = vec![row.put()?];

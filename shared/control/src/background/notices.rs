@@ -2,7 +2,7 @@
 //! status never replaces a newer one.
 
 use plangate_base::digest::Digest;
-use plangate_base::ids::{ChangeId, RunId};
+use plangate_base::ids::{ChangeId, Person, RunId};
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::audit::measure::{Measurement, Metric};
@@ -63,8 +63,12 @@ pub enum Topic<'a> {
     StateLock(&'a RunId),
     /// The reminder that the run's plan expires soon.
     Reminder(&'a RunId),
+    /// That an urgent run was proposed.
+    Urgent(&'a RunId),
     /// The end of the run, as a private message to its proposer.
     Proposer(&'a RunId),
+    /// The same to a further person behind the run.
+    Author(&'a RunId, &'a Person),
     /// A change of the configuration with this digest, from its request for a second person to its end. The same change again has the same
     /// id and another digest.
     Change(&'a ChangeId, &'a Digest),
@@ -81,6 +85,8 @@ impl<'a> Topic<'a> {
             | Self::Drift(run)
             | Self::StateLock(run)
             | Self::Reminder(run)
+            | Self::Urgent(run)
+            | Self::Author(run, _)
             | Self::Proposer(run) => Some(run),
             Self::Change(..) => None,
         }
@@ -94,6 +100,8 @@ impl<'a> Topic<'a> {
             Self::Drift(run) => notice_key(run.as_str(), "DRIFT"),
             Self::StateLock(run) => notice_key(run.as_str(), "LOCK"),
             Self::Reminder(run) => notice_key(run.as_str(), "REMINDER"),
+            Self::Urgent(run) => notice_key(run.as_str(), "URGENT"),
+            Self::Author(run, person) => notice_key(run.as_str(), &format!("AUTHOR#{person}")),
             Self::Proposer(run) => notice_key(run.as_str(), "PROPOSER"),
             Self::Change(change, digest) => notice_key(change.as_str(), &digest.hex()),
         }

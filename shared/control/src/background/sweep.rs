@@ -13,7 +13,7 @@ use serde::Serialize;
 use tracing::Instrument as _;
 use tracing::field::Empty;
 
-use crate::actions::cancel::cancel_if_open;
+use crate::actions::cancel::{cancel_if_open, make_way};
 use crate::actions::freeze::resume;
 use crate::background::notices::needs_reminder;
 use crate::background::open_run_stats::OpenRunStats;
@@ -224,6 +224,8 @@ async fn sweep_run(
             workflow.stop(run.kind, &run.id).await?;
             Ok(SweptRun::Stopped)
         }
+        // The holder was still being planned when this run joined the queue.
+        (Execution::Running, Status::Queued) if make_way(context, run).await? => Ok(SweptRun::Granted),
         (Execution::Running, Status::Queued) if !sweeper.queues.insert(run.workspace.clone()) => {
             Ok(SweptRun::Unchanged)
         }

@@ -1,12 +1,14 @@
 //! Finding the person whom another system knows under some name, and the Slack users of a person.
 
+use std::collections::BTreeMap;
+
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::principal::{PrincipalSpec, SlackMatch};
 
-use crate::access::person_may;
+use crate::access::{first_administrator, person_may};
 use crate::documents::{Pages, parse_spec};
 use crate::error::Error;
 use crate::ports::store::Store;
@@ -36,6 +38,19 @@ pub async fn person_named(store: &dyn Store, name: &Person) -> Result<Option<Per
         }
     }
     Ok(others.pop().filter(|_| others.is_empty()))
+}
+
+/// The people and bots with a principal, each with whether it is a bot.
+pub(crate) async fn all(store: &dyn Store) -> Result<BTreeMap<Person, bool>, Error> {
+    let mut found = BTreeMap::from([(first_administrator()?, false)]);
+    let mut principals = Pages::of(DocumentKind::Principal);
+    for _ in 0..PAGES {
+        for document in principals.next(store).await? {
+            let principal: PrincipalSpec = parse_spec("a principal", document.spec)?;
+            found.insert(principal.person, principal.bot);
+        }
+    }
+    Ok(found)
 }
 
 /// The Slack users of a person, if the person may read this workspace at `now`.

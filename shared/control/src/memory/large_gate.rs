@@ -107,7 +107,7 @@ pub async fn fill(
         let at = run.proposed_at;
         let mut ledger = ChainRow::fresh(Chain::Workspace(workspace.clone()));
         ledger.append(at, &Actor::gate("api"), EventKind::RunOpened { run: run.id.clone() })?;
-        note_run(&mut ledger, &run);
+        note_run(&mut ledger, &run, plangate_base::record_format::RecordFormat::NEWEST);
         writes.extend(ledger.writes()?);
         objects.replace(&run.bundle.key, b"bundle");
 
@@ -187,6 +187,7 @@ fn run_writes(run: &Run, changed_at: Timestamp) -> Result<Vec<Write>, Error> {
     let mut chain = ChainRow::fresh(Chain::Run(run.id.clone()));
     let (kind, bundle, proposer, origin) = (run.kind, run.bundle.digest, run.proposer.clone(), run.origin);
     let proposed = EventKind::RunProposed {
+        renews: None,
         kind,
         bundle,
         proposer,

@@ -14,7 +14,7 @@ use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
-use crate::actions::propose::{earlier, permit, propose_as};
+use crate::actions::propose::{earlier, permit, permit_urgent, propose_as};
 use crate::approvals::candidates::Candidates;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
@@ -130,13 +130,16 @@ async fn propose_bundle_of(
         let message = format!("the workspace `{}` has no `pull_requests` in its document any more", workspace.name);
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
-    if kind == Kind::Applicable && workspace.distinct_approver && !workspace.approves_automatically() {
+    let needs_second_person = workspace.distinct_approver && !workspace.approves_automatically();
+    if kind == Kind::Applicable && (needs_second_person || provenance.urgent.is_some()) {
         let people = Candidates::load(context.store, context.now).await?.of(context.store, &plan.workspace).await?;
         if people.iter().all(|person| proposer.includes(person)) {
-            let message = format!(
-                "nobody could approve an apply by {proposer}. If an approver has only given this command, an author can give it instead. \
-                 Otherwise it takes a further approver, or `plangate propose` from the target branch"
-            );
+            let commands_only = people.contains(caller.person()) && !proposer.changed_by.contains(caller.person());
+            let way_out = match commands_only {
+                true => "Somebody else has to give the command, such as an author",
+                false => "It takes a further approver, unless an earlier merge can be applied first",
+            };
+            let message = format!("nobody could approve an apply by {proposer}. {way_out}");
             return Err(Refusal::new(Reason::DistinctApproverRequired, message).into());
         }
     }
@@ -153,9 +156,11 @@ async fn propose_bundle_of(
         make_current: provenance.makes_current,
         rollback: false,
         undo_drift: false,
-        urgent: None,
+        urgent: provenance.urgent.clone(),
+        cancel_waiting: provenance.cancels_waiting,
         after: after.to_vec(),
     };
+    permit_urgent(caller, &proposal, &proposer)?;
     let after = earlier(context, caller, &proposal).await?;
     // A request has one id for each person, so the run's id is as unique.
     let name = format!("{}/{}", caller.person(), request.as_str());
@@ -194,6 +199,24 @@ pub async fn verify(context: &StepContext<'_>, run: &RunId, is_merged: bool) -> 
         wake(workflow, run, &token).await;
     }
     Ok(())
+}
+
+/// Records in a run that has not been decided yet that `by` takes a part of its change back.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn note_partial_revert(context: &StepContext<'_>, run: &RunId, by: &str) -> Result<Run, Error> {
+    commit(context.store, run.as_str(), async || {
+        let mut row = RunRow::load(context.store, run).await?;
+        let is_undecided = row.run.status <= Status::AwaitingApproval;
+        match row.run.pull_request_mut().filter(|source| is_undecided && source.partly_reverted_by.is_none()) {
+            Some(source) => source.partly_reverted_by = Some(by.to_owned()),
+            None => return Ok(Attempt::Done(row.run)),
+        }
+        row.run.updated_at = context.now;
+        Ok(Attempt::Write(vec![row.put()?], row.run))
+    })
+    .await
 }
 
 /// Ends the reservation of a workspace for a pull request, if it has it: because `by` unlocks it, or else because of the merge.

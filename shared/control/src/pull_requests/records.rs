@@ -6,7 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::pull_request::accepted::AcceptedCommand;
-use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit};
+use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit, Unapplied};
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
@@ -37,6 +37,12 @@ pub struct PullRequestRecord {
     /// The workspaces in which the merge has asked for an apply. Only record format 3 has the setting for that.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub proposed: BTreeSet<WorkspaceId>,
+    /// After the merge: the workspaces that lack its change. This needs record format 4.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub unapplied: BTreeMap<WorkspaceId, Unapplied>,
+    /// The workspaces in which a later merge or commit, such as `#43`, has taken the change back. This needs record format 4.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub reverted: BTreeMap<WorkspaceId, String>,
     /// The number of the last comment that was read for commands.
     #[serde(default)]
     pub seen_comment: u64,
@@ -91,6 +97,8 @@ impl StoredPullRequest {
             newest: None,
             runs: BTreeMap::new(),
             proposed: BTreeSet::new(),
+            unapplied: BTreeMap::new(),
+            reverted: BTreeMap::new(),
             seen_comment: 0,
             seen_presses: Vec::new(),
             accepted: None,

@@ -12,6 +12,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run, failure};
 
+use crate::actions::cancel::make_way;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::objects::Objects;
@@ -42,8 +43,10 @@ pub enum Admission {
 /// AWS does not answer, or other processes changed the same items too often.
 pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Result<Admission, Error> {
     let StepContext { store, objects, workflow, now, .. } = *context;
+    let mut urgent = None;
     let admission = commit(store, run.as_str(), async || {
         let (store, row) = PrefetchedStore::load_run(store, run).await?;
+        urgent = row.run.cancels_waiting().then(|| row.run.clone());
         match row.run.status {
             Status::Proposed if !bundle_is_intact(objects, &row.run).await? => {
                 let detail = format!("the bundle `{}` is missing or incomplete", row.run.bundle.digest);
@@ -76,6 +79,8 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
     .await?;
     if admission == Admission::Admitted {
         workflow.wake(token).await?;
+    } else if let Some(urgent) = urgent {
+        make_way(context, &urgent).await?;
     }
     Ok(admission)
 }

@@ -21,6 +21,7 @@ use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
 use crate::ports::objects::{ObjectError, Objects, former_projection_key, projection_key, put_same, read_to_compare};
+use crate::ports::store::Store;
 use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -74,12 +75,9 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
         Some(first) if state(&first) != state(&row.run) => moved("the state has changed"),
         _ => render(objects, context.format, &row.run, pinned, &policy).await?,
     };
-    let difference = match (&rendered, row.run.pull_request().and_then(|source| source.reviewed.as_ref())) {
-        (Rendered::Projection(record), Some(reviewed)) => {
-            difference(objects, &RunRow::load(&store, reviewed).await?.run, record).await
-        }
-        _ => None,
-    };
+    let reviewed = row.run.pull_request().and_then(|source| source.reviewed.as_ref());
+    let from_reviewed = compare(&store, objects, reviewed, &rendered).await?;
+    let from_expired = compare(&store, objects, row.run.renewal().map(|renewal| &renewal.of), &rendered).await?;
     let mut first = Some(row);
     let projected = commit(&store, run.as_str(), async || {
         let mut row = match first.take() {
@@ -100,7 +98,10 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 let StoredObject { digest, bytes, .. } = record.object;
                 row.run.projection = Some(ProjectionRecord::clone(record));
                 if let Some(source) = row.run.pull_request_mut() {
-                    source.difference.clone_from(&difference);
+                    source.difference.clone_from(&from_reviewed);
+                }
+                if let Some(renewal) = row.run.renewal_mut() {
+                    renewal.difference.clone_from(&from_expired);
                 }
                 row.run.updated_at = now;
                 let format_1 = record.format_1.as_ref().map(|former| former.object.digest);
@@ -133,6 +134,16 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
 fn moved(what: &str) -> Rendered {
     let detail = format!("{what} since the run without changes, so its configuration does not become current");
     Rendered::Failed(failure(FailureReason::StateIdentityMismatch, detail), None)
+}
+
+async fn compare(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    earlier: Option<&RunId>,
+    rendered: &Rendered,
+) -> Result<Option<PlanDifference>, Error> {
+    let (Some(earlier), Rendered::Projection(record)) = (earlier, rendered) else { return Ok(None) };
+    Ok(difference(objects, &RunRow::load(store, earlier).await?.run, record).await)
 }
 
 /// How a projection differs from that of the run `reviewed`. If that cannot be read, approvers are told so.

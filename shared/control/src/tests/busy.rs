@@ -176,6 +176,7 @@ impl Busy {
             rollback: false,
             undo_drift: false,
             urgent: None,
+            cancel_waiting: false,
             workspace: workspace.clone(),
             kind,
             bundle,

@@ -289,6 +289,7 @@ impl World {
             rollback: false,
             undo_drift: false,
             urgent: None,
+            cancel_waiting: false,
             workspace: self.workspace.clone(),
             kind,
             bundle,

@@ -90,7 +90,8 @@ pub(crate) async fn of(store: &dyn Store, run: &Run) -> Result<Earlier, Error> {
     Ok(if open.is_empty() { Earlier::Succeeded } else { Earlier::Open(open) })
 }
 
-async fn later_runs(store: &dyn Store, earlier: &RunId) -> Result<(BTreeSet<RunId>, u64), Error> {
+/// The runs that are noted beside `earlier`, and the version of the note.
+pub(crate) async fn later_runs(store: &dyn Store, earlier: &RunId) -> Result<(BTreeSet<RunId>, u64), Error> {
     match store.get(&later_runs_key(earlier)).await? {
         Some(item) => Ok((read(&item)?, item.version)),
         None => Ok((BTreeSet::new(), 0)),

@@ -3,6 +3,7 @@
 
 mod changes;
 mod findings;
+mod reverts;
 mod stop;
 mod touched;
 
@@ -13,6 +14,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::changes::record_end;
 pub use self::changes::{dismiss, end_absent, note_merge};
 pub(crate) use self::findings::findings;
+pub use self::reverts::{Revert, revert};
 pub use self::stop::{Cause, Stop, StoppedMerge};
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};

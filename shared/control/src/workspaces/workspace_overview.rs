@@ -1,9 +1,12 @@
 //! What a list of workspaces shows besides their documents: lock, freezes, last run, failed apply, drift and stops. The number of reads grows with the workspaces, a
 //! hundred at a time, and not with their runs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::PullRequestId;
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::types::Kind;
 use plangate_records::audit::Chain;
 use plangate_records::run::Run;
 use plangate_records::run::drift::Drift;
@@ -26,9 +29,19 @@ use crate::workspaces::stops::{Stop, Stops};
 
 /// The attribute of a ledger's head that has the last run. The transaction of a proposal writes the head anyway.
 const LAST_RUN: &str = "last_run";
+/// The attribute that has the last applicable run. Older releases would leave it outdated, so it begins with their end.
+const LAST_APPLICABLE: &str = "last_applicable";
+
+/// The last applicable run that was proposed in the workspace of a ledger, if it is known.
+pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
+    ledger.attributes().get(LAST_APPLICABLE)?.parse().ok()
+}
 
 /// Notes a new run in the ledger of its workspace. Drift checks do not count.
-pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run) {
+pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run, format: RecordFormat) {
+    if run.kind == Kind::Applicable && format.allows(Feature::WaysOut) {
+        ledger.attributes().insert(LAST_APPLICABLE.to_owned(), run.id.to_string());
+    }
     if !run.looks_for_drift() {
         ledger.attributes().insert(LAST_RUN.to_owned(), run.id.to_string());
     }
@@ -38,7 +51,7 @@ pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run) {
 ///
 /// # Errors
 /// The table does not answer.
-pub async fn statuses(
+pub(crate) async fn statuses(
     store: &dyn Store,
     caller: &Caller,
     workspaces: &[WorkspaceId],
@@ -49,7 +62,16 @@ pub async fn statuses(
     let mut problems = problems(store, workspaces).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
-        let Problems { failed_apply, drift, failed_check, stops } = problems.remove(workspace).unwrap_or_default();
+        let Problems {
+            failed_apply,
+            drift,
+            failed_check,
+            stops,
+            reserved_for,
+            current_pull_request,
+            cannot_roll_back,
+            destroyed,
+        } = problems.remove(workspace).unwrap_or_default();
         let lock = match locks.get(workspace).map(rows::read::<Lock>) {
             Some(Ok(lock)) => lock,
             None => Lock::fresh(workspace.clone()),
@@ -73,6 +95,12 @@ pub async fn statuses(
             drift,
             failed_check,
             stops: stops.open().iter().map(|stop| view(stop, workspace, caller)).collect(),
+            renewable: None,
+            reserved_for,
+            unapplied: Vec::new(),
+            current_pull_request,
+            cannot_roll_back,
+            destroyed,
         };
         found.insert(workspace.clone(), status);
     }
@@ -91,6 +119,10 @@ struct Problems {
     drift: Option<RunId>,
     failed_check: Option<RunId>,
     stops: Stops,
+    reserved_for: Option<PullRequestId>,
+    current_pull_request: Option<PullRequestId>,
+    cannot_roll_back: bool,
+    destroyed: bool,
 }
 
 /// The problems of workspaces. Records of runs are read only where there may be one.
@@ -109,24 +141,37 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
         let drift = drifts.get(workspace).and_then(parsed::<Drift>);
         let has_finding = drift.as_ref().is_some_and(|drift| drift.finding.is_some());
         let latest = history.latest().filter(|latest| has_finding || history.current.as_ref() != Some(*latest));
-        suspects.push((workspace, latest.cloned(), drift));
+        let current = latest.and(history.current.clone());
+        suspects.push((workspace, [latest.cloned(), current], drift, history.holder().cloned()));
     }
-    let applies: Vec<RunId> = suspects.iter().filter_map(|(_, latest, _)| latest.clone()).collect();
-    let applies = read(store, &applies, run_key).await?;
-    let problems = suspects.into_iter().map(|(workspace, latest, drift)| {
-        let latest = latest.and_then(|run| RunRow::from_item(applies.get(&run)?).ok()).map(|row| row.run);
+    let applies: BTreeSet<RunId> = suspects.iter().flat_map(|(_, runs, ..)| runs.clone()).flatten().collect();
+    let applies = read(store, &Vec::from_iter(applies), run_key).await?;
+    let problems = suspects.into_iter().map(|(workspace, runs, drift, reserved_for)| {
+        let [latest, current] = runs.map(|run| Some(RunRow::from_item(applies.get(&run?)?).ok()?.run));
         let applied_at = latest.as_ref().filter(|run| run.status == Status::Applied).and_then(|run| run.ended_at);
         let (looked_at, finding, failing) =
             drift.map_or((None, None, None), |one| (one.looked_at, one.finding, one.failing));
+        let failed = latest.as_ref().filter(|run| run.status == Status::Failed);
+        let drift = finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run);
         let problems = Problems {
-            failed_apply: latest.filter(|run| run.status == Status::Failed).map(|run| run.id),
-            drift: finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run),
+            failed_apply: failed.map(|run| run.id.clone()),
+            cannot_roll_back: failed.is_some_and(|failed| !can_roll_back(failed, current.as_ref())),
+            destroyed: current.is_none() && latest.as_ref().is_some_and(|run| run.status == Status::Applied),
+            current_pull_request: drift.as_ref().and(current).and_then(|run| Some(run.pull_request()?.id.clone())),
+            reserved_for,
+            drift,
             failed_check: failing.map(|failing| failing.run),
             stops: Stops::of(stops.get(workspace)).unwrap_or_default(),
         };
         (workspace.clone(), problems)
     });
     Ok(problems.collect())
+}
+
+/// Whether `plangate rollback` goes back to the `current` configuration after the apply of `failed`.
+pub(crate) fn can_roll_back(failed: &Run, current: Option<&Run>) -> bool {
+    let is_other = |current: &Run| failed.options.destroy || current.bundle.digest != failed.bundle.digest;
+    current.is_some_and(is_other) && !failed.is_proposed_as_rollback()
 }
 
 /// The last run of each workspace that has one.

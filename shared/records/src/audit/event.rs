@@ -83,6 +83,9 @@ pub enum EventKind {
         /// The reason, if the run is urgent.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         urgent: Option<plangate_base::purpose::Message>,
+        /// The run that this one renews. The actor has renewed it, and `proposer` is that of the first run.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        renews: Option<RunId>,
     },
     /// The run waits, because another run holds the workspace's lock or because of a freeze.
     RunQueued {

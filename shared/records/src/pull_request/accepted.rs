@@ -72,6 +72,11 @@ pub enum Action {
         /// The run whose bundle is applied.
         bundle_of: RunId,
     },
+    /// Renews an expired run. Renewals need record format 4.
+    Renew {
+        /// The run.
+        run: RunId,
+    },
     /// Ends the reservation for this pull request. Reservations need record format 3.
     Unlock {},
     /// Cancels a run.

@@ -6,6 +6,7 @@ use plangate_base::coded_enum;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::Message;
 use plangate_base::suggestion::nearest;
 
 /// What each command begins with.
@@ -28,6 +29,8 @@ coded_enum! {
         Plan = "plan",
         /// Proposes an applicable run.
         Apply = "apply",
+        /// Renews expired runs.
+        Renew = "renew",
         /// Cancels open applicable runs.
         Cancel = "cancel",
         /// Proposes to make a commit without changes the current configuration.
@@ -61,8 +64,36 @@ pub struct Named<'a> {
 pub struct Command {
     /// What it does.
     pub verb: Verb,
-    /// Everything after the verb.
+    /// What `--urgent` asks for.
+    pub urgency: Option<Urgency>,
+    /// Everything after the verb, up to the options.
     rest: String,
+}
+
+/// The options of `/plangate apply production --urgent the shop is down --cancel-waiting`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Urgency {
+    /// Why the apply is urgent.
+    pub reason: Message,
+    /// Whether it cancels a holder of the lock that only waits.
+    pub cancels_waiting: bool,
+}
+
+/// Splits what follows `apply` into the names and the options. Phones turn two hyphens into a dash.
+fn urgency(rest: &str) -> Result<(String, Option<Urgency>), String> {
+    let is_option = |word: &str, name: &str| {
+        let plain = word.trim_start_matches(['-', '–', '—']);
+        plain.len() < word.len() && plain.eq_ignore_ascii_case(name)
+    };
+    let rest = rest.replacen("urgent=", "urgent ", 1);
+    let (cancels, words): (Vec<&str>, Vec<&str>) = rest.split(' ').partition(|word| is_option(word, "cancel-waiting"));
+    let usage = || format!("An urgent apply needs a reason: `{PREFIX} apply WORKSPACE --urgent REASON`.");
+    let mut parts = words.splitn(2, |word| is_option(word, "urgent")).map(|words| words.join(" "));
+    let (names, reason) = (parts.next().unwrap_or_default(), parts.next());
+    let Some(reason) = reason else { return if cancels.is_empty() { Ok((names, None)) } else { Err(usage()) } };
+    let unquoted = quoted(&reason).filter(|(_, after)| after.is_empty()).map_or(reason.as_str(), |(inside, _)| inside);
+    let reason = unquoted.parse().map_err(|_| usage())?;
+    Ok((names, Some(Urgency { reason, cancels_waiting: !cancels.is_empty() })))
 }
 
 /// The line of a comment that is a command, if its first line is one. It is safe to display.
@@ -85,11 +116,12 @@ impl Command {
     /// The text for its author, if there is no such command.
     pub fn parse(line: &str) -> Result<Self, String> {
         let mut words = line.splitn(3, ' ').skip(1);
-        let Some(word) = words.next() else { return Ok(Self { verb: Verb::Help, rest: String::new() }) };
+        let word = words.next().unwrap_or(Verb::Help.code());
         let rest = words.next().unwrap_or_default().to_owned();
         let plain = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
         if let Some(verb) = Verb::of_code(&plain) {
-            return Ok(Self { verb, rest });
+            let (rest, urgency) = if verb == Verb::Apply { urgency(&rest)? } else { (rest, None) };
+            return Ok(Self { verb, urgency, rest });
         }
         let other = OTHER_WORDS.iter().find(|(other, _)| *other == plain).map(|(_, verb)| verb.code());
         let hint = match other.or_else(|| nearest(&plain, Verb::ALL.iter().map(|verb| verb.code()))) {

@@ -32,6 +32,8 @@ pub enum Outcome<'a> {
     AppliedWith(&'a Run),
     /// It was applied, and this run has applied a configuration without it since.
     Undone(&'a Run),
+    /// This later merge or commit has taken the change back before it was applied.
+    Reverted(&'a str),
 }
 
 /// A state with a line for people.
@@ -51,10 +53,10 @@ impl Summary {
     }
 }
 
-/// Whether a summary is that of a run in the queue.
+/// Whether a summary is that of a run in the queue, or of one that waits for other workspaces.
 #[must_use]
-pub fn says_queued(summary: &str) -> bool {
-    summary.eq_ignore_ascii_case(Status::Queued.in_words())
+pub fn is_long_wait(summary: &str) -> bool {
+    summary.eq_ignore_ascii_case(Status::Queued.in_words()) || summary.starts_with("Waits for `")
 }
 
 /// The state of a workspace. `apply` and `stage` tell whether an apply has to come before the merge.
@@ -74,15 +76,12 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
         Outcome::Undone(run) => {
             Summary::new(State::Waiting, format!("Replaced by {}, which lacks this commit", run.short_name()))
         }
+        Outcome::Reverted(by) => Summary::new(State::Passed, format!("Reverted by {by}, and not applied")),
         Outcome::Run(run) => of_run(run, apply, stage),
     }
 }
 
 fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
-    let again = match run.kind {
-        Kind::PlanOnly => "`/plangate plan` repeats it",
-        Kind::Applicable => "`/plangate apply` proposes it again",
-    };
     let words = capital(&run.status_in_words());
     let text = match run.status {
         Status::Planned => return of_plan(run, apply, stage),
@@ -93,7 +92,7 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
             let by = run.decision.as_ref().map_or("somebody", |decision| decision.by.name());
             format!("{words} by {by}")
         }
-        Status::Expired | Status::Canceled => format!("{words}. {again}"),
+        Status::Expired | Status::Canceled => format!("{words}. The comment has the next step"),
         Status::Failed => {
             let what = if run.kind == Kind::PlanOnly { "plan" } else { "apply" };
             let detail = run.failure.as_ref().map_or("no reason recorded", |failure| failure.detail.as_str());

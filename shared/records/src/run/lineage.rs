@@ -5,9 +5,9 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::Reason;
 
-use crate::run::Run;
 use crate::run::lifecycle::Status;
-use crate::run::provenance::{PullRequestSource, RepeatedRun};
+use crate::run::provenance::{PullRequestSource, Renewal, RepeatedRun};
+use crate::run::{Actor, Run};
 
 /// How long the forge's answer about an approved run counts, in seconds.
 const VERIFIED_SECONDS: u32 = 120;
@@ -60,6 +60,17 @@ impl Run {
         self.provenance.as_ref()?.repeats.as_ref()
     }
 
+    /// How the run renews an expired one.
+    #[must_use]
+    pub fn renewal(&self) -> Option<&Renewal> {
+        self.provenance.as_ref()?.renewal.as_ref()
+    }
+
+    /// The same, to change it.
+    pub fn renewal_mut(&mut self) -> Option<&mut Renewal> {
+        self.provenance.as_mut()?.renewal.as_mut()
+    }
+
     /// When the run, or the first one that it repeats, was proposed.
     #[must_use]
     pub fn first_proposed_at(&self) -> Timestamp {
@@ -72,10 +83,16 @@ impl Run {
         self.provenance.as_ref().is_some_and(|provenance| provenance.makes_current)
     }
 
+    /// Whether the run was proposed as a rollback.
+    #[must_use]
+    pub fn is_proposed_as_rollback(&self) -> bool {
+        self.provenance.as_ref().is_some_and(|provenance| provenance.rollback)
+    }
+
     /// Whether the run was proposed or judged as a rollback.
     #[must_use]
     pub fn is_rollback(&self) -> bool {
-        self.provenance.as_ref().is_some_and(|provenance| provenance.rollback)
+        self.is_proposed_as_rollback()
             || self.findings().iter().any(|finding| finding.reason == Reason::Rollback.code())
     }
 
@@ -83,6 +100,18 @@ impl Run {
     #[must_use]
     pub fn urgent(&self) -> Option<&Message> {
         self.provenance.as_ref()?.urgent.as_ref()
+    }
+
+    /// Whether the run cancels a holder of the lock that only waits.
+    #[must_use]
+    pub fn cancels_waiting(&self) -> bool {
+        self.provenance.as_ref().is_some_and(|provenance| provenance.cancels_waiting)
+    }
+
+    /// Whether the run was canceled for an urgent one.
+    #[must_use]
+    pub fn has_made_way(&self) -> bool {
+        self.cancel.as_ref().is_some_and(|cancel| cancel.by == Actor::queue())
     }
 
     /// Whether the hours of applies hold for the run.
@@ -100,7 +129,17 @@ impl Run {
     /// Whether the run was proposed as an exception from routine work, which is never approved automatically.
     #[must_use]
     pub fn is_exception(&self) -> bool {
-        self.provenance.as_ref().is_some_and(|one| one.urgent.is_some() || one.rollback || one.undoes_drift)
+        self.urgent().is_some() || self.is_proposed_as_rollback() || self.undoes_drift() || self.renewal().is_some()
+    }
+
+    /// Whether the whole configuration of the run was applied, and a person who is not behind it has approved that.
+    #[must_use]
+    pub fn was_applied_with_second_person(&self) -> bool {
+        let decisions = self.decision.iter().chain(self.agreements.iter().map(|one| &one.decision));
+        let mut approvers = decisions.filter_map(|decision| decision.by.person());
+        // Somebody without a principal could be any approver.
+        let has_second_person = !self.proposer.unknown_person && approvers.any(|one| !self.proposer.includes(one));
+        self.status == Status::Applied && !self.options.destroy && !self.options.refresh_only && has_second_person
     }
 
     /// Whether the run is approved, and its forge has to be asked again before the apply.

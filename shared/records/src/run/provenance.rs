@@ -31,6 +31,27 @@ pub struct Provenance {
     /// The reason, if the run was proposed as urgent. It then comes first in the queue, and ignores the hours of applies.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub urgent: Option<Message>,
+    /// Whether the urgent run cancels a holder of the lock that only waits.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub cancels_waiting: bool,
+    /// The expired run that this one plans again.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub renewal: Option<Renewal>,
+}
+
+/// How a run renews an expired one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Renewal {
+    /// The run that has expired, or that came after an expired one.
+    pub of: RunId,
+    /// Who has renewed it. That person is no proposer because of this.
+    pub by: Person,
+    /// The end of the time in which the run can be renewed again.
+    pub until: Timestamp,
+    /// How the plan of this run differs from the expired one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub difference: Option<PlanDifference>,
 }
 
 /// The pull request of a run, as its forge describes it.
@@ -56,6 +77,9 @@ pub struct PullRequestSource {
     /// When the forge last confirmed, after the approval, that the pull request may be applied.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub verified_at: Option<Timestamp>,
+    /// The later merge or commit that takes a part of the change back, such as `#43`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub partly_reverted_by: Option<String>,
 }
 
 /// A run that another one repeats.

@@ -199,9 +199,8 @@ fn rolls_back(run: &Run) -> bool {
     if run.undoes_drift() {
         return false;
     }
-    let is_proposed_so = run.provenance.as_ref().is_some_and(|provenance| provenance.rollback);
     let overrules = run.findings().iter().any(|one| one.reason == plangate_guardrails::Reason::StoppedChange.code());
-    is_proposed_so || run.is_rollback() && !overrules
+    run.is_proposed_as_rollback() || run.is_rollback() && !overrules
 }
 
 fn proposer_of(run: &Run) -> &Person {
@@ -209,7 +208,5 @@ fn proposer_of(run: &Run) -> &Person {
 }
 
 fn people_behind(run: &Run) -> impl Iterator<Item = Option<Person>> {
-    let proposer = &run.proposer;
-    let known = [&proposer.person].into_iter().chain(&proposer.on_behalf_of).chain(&proposer.changed_by);
-    known.cloned().map(Some).chain(proposer.unknown_person.then_some(None))
+    run.proposer.people().cloned().map(Some).chain(run.proposer.unknown_person.then_some(None))
 }

@@ -1,0 +1,83 @@
+//! What is left to do for a pull request in each workspace: the step that its comment offers, and what `plangate status` lists.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::{Person, WorkspaceId};
+use plangate_control::Error;
+use plangate_control::ports::store::Store;
+use plangate_control::pull_requests::records::PullRequestRecord;
+use plangate_control::table::rows::RunRow;
+use plangate_records::advice::{Adviser, NextStep};
+use plangate_records::pull_request::requirements::{Stage, wrong_time};
+use plangate_records::pull_request::{PullRequestId, Unapplied};
+
+use crate::pull_requests::situation::Situation;
+
+/// Replaces each run of a record by its renewal, which can come from Slack or the command line. The forge has to verify that one, too.
+pub(crate) async fn follow_renewals(
+    store: &dyn Store,
+    record: &mut PullRequestRecord,
+    situation: &mut Situation,
+) -> Result<(), Error> {
+    for id in record.runs.values_mut() {
+        while let Some(renewal) = situation.runs.get(id).and_then(|run| run.renewed_as.clone()) {
+            situation.runs.insert(renewal.clone(), RunRow::load(store, &renewal).await?.run);
+            *id = renewal;
+        }
+    }
+    Ok(())
+}
+
+impl Situation {
+    /// The step that the comment offers in each workspace that can be applied now.
+    pub(crate) fn next_steps(&self, id: &PullRequestId) -> BTreeMap<&WorkspaceId, NextStep> {
+        let order = self.order(std::iter::empty()).unwrap_or_default();
+        let later: BTreeSet<&WorkspaceId> =
+            order.iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect();
+        let mut steps = BTreeMap::new();
+        for (workspace, spec) in &self.workspaces {
+            let is_time = self.rules(workspace).is_some_and(|rules| wrong_time(rules.apply, self.stage()).is_none());
+            if !is_time || !self.is_unapplied(workspace) {
+                continue;
+            }
+            let adviser = Adviser::of(workspace, spec);
+            // A workspace that comes after others cannot be applied alone.
+            let is_alone = !later.contains(workspace);
+            let can_renew =
+                self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
+            let step = match can_renew {
+                true => Some(adviser.renewable_in(id)),
+                false => adviser.unapplied(id, is_alone, self.last_approver(workspace)).pop(),
+            };
+            steps.extend(step.map(|step| (workspace, step)));
+        }
+        steps
+    }
+
+    /// The workspaces that lack the change of the merge.
+    pub(crate) fn unapplied(&self) -> BTreeMap<WorkspaceId, Unapplied> {
+        let mut found = BTreeMap::new();
+        for workspace in self.newest.keys().filter(|_| self.stage() == Stage::Merged) {
+            let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
+            let why = match self.survey.behind.get(workspace) {
+                _ if self.pending_apply(workspace).is_some() => Unapplied::InProgress {},
+                // A merge into another branch is not meant for the workspace.
+                _ if !self.is_unapplied(workspace) || self.other_target(workspace).is_some() => continue,
+                Some(number) => Unapplied::Behind { number: *number },
+                None if has_no_approver || !self.obstacles(workspace).is_empty() => Unapplied::HeldBack {},
+                None => Unapplied::Ready { last_approver: self.last_approver(workspace).cloned() },
+            };
+            found.insert(workspace.clone(), why);
+        }
+        found
+    }
+
+    pub(crate) fn is_renewable(&self, workspace: &WorkspaceId) -> bool {
+        self.newest.get(workspace).is_some_and(|run| self.survey.renewable.contains(run))
+    }
+
+    /// The only person who could approve an apply.
+    fn last_approver(&self, workspace: &WorkspaceId) -> Option<&Person> {
+        self.survey.approvers.get(workspace).filter(|people| people.len() == 1)?.first()
+    }
+}

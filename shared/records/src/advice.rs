@@ -1,0 +1,385 @@
+//! The next steps that plangate offers. Statuses, refusals, comments and messages in Slack all take them from [`Adviser`], which knows
+//! the settings of the workspace and the rights of the reader. So nobody is offered a command that the workspace refuses.
+
+use std::fmt;
+
+use plangate_base::display::{inert, shell_word};
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::PullRequestId;
+use plangate_base::types::Kind;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::config::grant::Action;
+use crate::config::pull_requests::PullRequestRules;
+use crate::config::workspace::WorkspaceSpec;
+use crate::failure::FailureReason;
+use crate::pull_request::command::{Verb, listed};
+use crate::run::Run;
+use crate::run::lifecycle::Status;
+
+/// What a next step does.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum StepKind {
+    /// Read the run.
+    Show,
+    /// Follow the run.
+    Watch,
+    /// Decide on the run.
+    Approve,
+    /// Renew the run.
+    Renew,
+    /// Propose the configuration of the run again.
+    Repeat,
+    /// Cancel the run.
+    Cancel,
+    /// Dismiss the stop that the run names.
+    Dismiss,
+    /// Go back to the configuration of the run, or without one to that before the last apply.
+    RollBack,
+    /// Propose the current configuration again.
+    UndoDrift,
+    /// Make a folder that matches the infrastructure the current configuration.
+    AcceptDrift,
+    /// Read the lock and the state of the workspace.
+    Inspect,
+    /// Lift the freeze of the workspace.
+    Unfreeze,
+    /// Write the command as a comment in the pull request.
+    Comment,
+    /// Open and merge a new pull request.
+    OpenPullRequest,
+}
+
+/// Something that a person can do next.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.NextStep")]
+pub struct NextStep {
+    /// What it does.
+    pub action: StepKind,
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The run, if the step is about one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub run: Option<RunId>,
+    /// The pull request that gets the comment.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub pull_request: Option<PullRequestId>,
+    /// The command for a shell or for the comment. A person replaces `TEXT` and `FOLDER` in it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub command: Option<String>,
+    /// Who has to take the step, in words, if the reader may be unable to.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub by: Option<String>,
+    /// Whether it continues the step before it. Otherwise it is an alternative.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub follows: bool,
+}
+
+impl NextStep {
+    /// The step as a line of a list. A command for a shell has no quotes, so the line can be pasted.
+    #[must_use]
+    pub fn line(&self) -> String {
+        match (&self.command, &self.pull_request, &self.by) {
+            (Some(command), None, None) => command.clone(),
+            _ => self.to_string(),
+        }
+    }
+
+    fn by(self, who: impl Into<String>) -> Self {
+        Self { by: Some(who.into()), ..self }
+    }
+}
+
+/// For example "`/plangate apply` in #42, by somebody other than `ben`".
+impl fmt::Display for NextStep {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.follows {
+            f.write_str("then ")?;
+        }
+        match &self.command {
+            Some(command) => write!(f, "`{}`", inert(command))?,
+            None => f.write_str("merge a new pull request")?,
+        }
+        if let Some(id) = &self.pull_request {
+            write!(f, " in #{}", id.number)?;
+        }
+        self.by.as_ref().map_or(Ok(()), |by| write!(f, ", by {}", inert(by)))
+    }
+}
+
+/// Steps of which a person chooses one, as a part of a sentence. `None` if there are none.
+#[must_use]
+pub fn either(steps: &[NextStep]) -> Option<String> {
+    let (first, others) = steps.split_first()?;
+    let others = others.iter().map(|step| if step.follows { format!(", {step}") } else { format!(", or {step}") });
+    Some([first.to_string()].into_iter().chain(others).collect())
+}
+
+/// What is possible after the end of a run, as far as its record does not show it.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Possible {
+    /// Whether the run can be renewed.
+    pub renewal: bool,
+    /// Whether `plangate rollback` finds a configuration to go back to.
+    pub rollback: bool,
+}
+
+/// The actions that steps need.
+const NEEDED: [Action; 3] = [Action::Propose, Action::Approve, Action::Administer];
+
+/// Chooses the next steps in one workspace.
+#[derive(Debug, Clone)]
+pub struct Adviser<'a> {
+    workspace: &'a WorkspaceId,
+    name: &'a str,
+    rules: Option<&'a PullRequestRules>,
+    reader: Option<&'a Person>,
+    rights: Vec<Action>,
+}
+
+impl<'a> Adviser<'a> {
+    /// An adviser for a channel or a pull request, where people with all rights can be among the readers.
+    #[must_use]
+    pub fn new(workspace: &'a WorkspaceId, name: &'a str, rules: Option<&'a PullRequestRules>) -> Self {
+        Self { workspace, name, rules, reader: None, rights: NEEDED.to_vec() }
+    }
+
+    /// The same from the document of the workspace.
+    #[must_use]
+    pub fn of(workspace: &'a WorkspaceId, spec: &'a WorkspaceSpec) -> Self {
+        Self::new(workspace, &spec.name, spec.pull_requests.as_ref())
+    }
+
+    /// An adviser for one person. It leaves out what that person may not do, unless another person has to do it.
+    #[must_use]
+    pub fn for_reader(self, reader: Option<&'a Person>, may: impl Fn(Action) -> bool) -> Self {
+        Self { reader, rights: NEEDED.into_iter().filter(|action| may(*action)).collect(), ..self }
+    }
+
+    /// Reads a run.
+    #[must_use]
+    pub fn show(&self, run: &RunId) -> NextStep {
+        self.on_run(StepKind::Show, "show", run)
+    }
+
+    /// Follows a run.
+    #[must_use]
+    pub fn watch(&self, run: &RunId) -> NextStep {
+        self.on_run(StepKind::Watch, "watch", run)
+    }
+
+    /// Decides on a run. The caller has asked [`ApprovalRights`](crate::run::approval_rights::ApprovalRights).
+    #[must_use]
+    pub fn approve(&self, run: &RunId) -> NextStep {
+        self.on_run(StepKind::Approve, "approve", run)
+    }
+
+    /// Ends a stop. The caller knows that the reader may.
+    #[must_use]
+    pub fn dismiss(&self, run: &RunId) -> NextStep {
+        self.step(StepKind::Dismiss, Some(run), format!("plangate dismiss {run} --reason TEXT"))
+    }
+
+    /// Reads the lock and the state.
+    #[must_use]
+    pub fn inspect(&self) -> NextStep {
+        self.on_workspace(StepKind::Inspect, "workspace get", "")
+    }
+
+    /// After a freeze of the workspace.
+    #[must_use]
+    pub fn frozen(&self) -> Vec<NextStep> {
+        let lift = self.on_workspace(StepKind::Unfreeze, "unfreeze", " --reason TEXT");
+        [self.inspect()].into_iter().chain(self.may(Action::Administer).then_some(lift)).collect()
+    }
+
+    /// For a run that can be renewed.
+    #[must_use]
+    pub fn renewable(&self, run: &RunId) -> Vec<NextStep> {
+        let may = self.may(Action::Propose) || self.may(Action::Approve);
+        Vec::from_iter(may.then(|| self.on_run(StepKind::Renew, "renew", run)))
+    }
+
+    /// For an urgent run behind the holder of the lock. An apply in progress cannot be canceled.
+    #[must_use]
+    pub fn urgent_behind(&self, holder: &RunId, status: Status, proposer: &Person) -> Vec<NextStep> {
+        if status == Status::Applying {
+            return Vec::new();
+        }
+        let cancel = self.on_run(StepKind::Cancel, "cancel", holder);
+        let is_own = self.reader == Some(proposer) && self.may(Action::Propose);
+        let may = is_own || self.reader.is_some() && (self.may(Action::Approve) || self.may(Action::Administer));
+        vec![if may { cancel } else { cancel.by(format!("an approver or `{proposer}`")) }]
+    }
+
+    /// After an apply that has failed: the way back.
+    #[must_use]
+    pub fn failed_apply(&self, can_roll_back: bool) -> Vec<NextStep> {
+        if self.takes_only_pull_requests() {
+            return vec![self.open_pull_request()];
+        }
+        self.proposing(can_roll_back.then(|| self.on_workspace(StepKind::RollBack, "rollback", "")))
+    }
+
+    /// To undo drift. `current` is the pull request that has applied the current configuration.
+    #[must_use]
+    pub fn undo_drift(&self, current: Option<&PullRequestId>) -> Vec<NextStep> {
+        match current {
+            _ if !self.takes_only_pull_requests() => {
+                self.proposing([self.on_workspace(StepKind::UndoDrift, "drift undo", "")])
+            }
+            Some(id) => {
+                let apply = NextStep { follows: true, ..self.comment(id, Verb::Apply, true) };
+                self.proposing([self.comment(id, Verb::Plan, true), apply])
+            }
+            None => vec![self.open_pull_request()],
+        }
+    }
+
+    /// To keep drift, after a change of the configuration.
+    #[must_use]
+    pub fn accept_drift(&self) -> Vec<NextStep> {
+        if self.takes_only_pull_requests() {
+            return vec![self.open_pull_request()];
+        }
+        self.proposing([self.on_workspace(StepKind::AcceptDrift, "drift accept", " FOLDER")])
+    }
+
+    /// After a drift check that has found differences from the apply of `current`. They can come from new outputs of other workspaces.
+    #[must_use]
+    pub fn drift_found(&self, check: &Run, current: &Run) -> Vec<NextStep> {
+        let undo = self.undo_drift(current.pull_request().map(|source| &source.id));
+        let has_new_outputs = check.reads().iter().any(|read| read.changed);
+        let mut steps = match has_new_outputs {
+            true if self.takes_only_pull_requests() => undo,
+            true => self.proposing([self.repeat(&current.id)]),
+            false => [undo, self.accept_drift()].concat(),
+        };
+        steps.dedup();
+        steps
+    }
+
+    /// To free a workspace that is reserved for a pull request, without its merge.
+    #[must_use]
+    pub fn reserved(&self, holder: &PullRequestId) -> Vec<NextStep> {
+        self.proposing([self.comment(holder, Verb::Unlock, true)])
+    }
+
+    /// To apply a pull request in this workspace alone, or in all that it affects. `last_approver` is the only person who could
+    /// approve that, and would become a proposer by the command.
+    #[must_use]
+    pub fn unapplied(&self, id: &PullRequestId, is_alone: bool, last_approver: Option<&Person>) -> Vec<NextStep> {
+        let apply = self.comment(id, Verb::Apply, is_alone);
+        match last_approver.filter(|person| self.reader.is_none_or(|reader| reader == *person)) {
+            Some(person) => vec![apply.by(format!("somebody other than `{person}`"))],
+            None => self.proposing([apply]),
+        }
+    }
+
+    /// To renew the expired runs of a pull request, from its comment.
+    #[must_use]
+    pub fn renewable_in(&self, id: &PullRequestId) -> NextStep {
+        self.comment(id, Verb::Renew, false)
+    }
+
+    /// A new pull request, whose apply brings all that the target branch has.
+    #[must_use]
+    pub fn open_pull_request(&self) -> NextStep {
+        NextStep { command: None, ..self.step(StepKind::OpenPullRequest, None, String::new()) }
+    }
+
+    /// After the end of a run. The reader chooses one step.
+    #[must_use]
+    pub fn after(&self, run: &Run, possible: Possible) -> Vec<NextStep> {
+        use FailureReason as Reason;
+        if let Some(renewal) = &run.renewed_as {
+            return vec![self.show(renewal)];
+        }
+        if possible.renewal {
+            return self.renewable(&run.id);
+        }
+        match run.failure.as_ref().map(|failure| failure.reason) {
+            _ if run.looks_for_drift() => Vec::new(),
+            None if run.status == Status::Expired || run.has_made_way() => self.again(run),
+            // The same bundle or the same proposer would fail again.
+            None
+            | Some(
+                Reason::BundleInvalid
+                | Reason::BundleRefused
+                | Reason::LockFileInvalid
+                | Reason::ModuleNotCaptured
+                | Reason::BackendMismatch
+                | Reason::DestroyNotPermitted,
+            ) => Vec::new(),
+            Some(Reason::ApplyOutcomeUnknown | Reason::WorkspaceReserved) => vec![self.inspect()],
+            Some(Reason::NoApprover) => Vec::from_iter(self.rollback_by_first_proposer(run)),
+            Some(Reason::EarlierRunFailed) if run.pull_request().is_none() => {
+                run.after.iter().map(|earlier| self.show(&earlier.run)).collect()
+            }
+            Some(Reason::ApplyErrored) => {
+                let mut steps = [self.again(run), self.failed_apply(possible.rollback)].concat();
+                steps.dedup();
+                steps
+            }
+            Some(_) => self.again(run),
+        }
+    }
+
+    /// Proposes the bundle of a run again, on the way that it came.
+    fn again(&self, run: &Run) -> Vec<NextStep> {
+        match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind) {
+            (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, run.after.is_empty(), None),
+            (Some(id), Kind::PlanOnly) => self.proposing([self.comment(&id, Verb::Plan, true)]),
+            (_, Kind::Applicable) if self.takes_only_pull_requests() => vec![self.open_pull_request()],
+            _ => self.proposing([self.repeat(&run.id)]),
+        }
+    }
+
+    /// If the people behind the former configuration propose the rollback themselves, its present proposer can approve it.
+    fn rollback_by_first_proposer(&self, run: &Run) -> Option<NextStep> {
+        let first = run.repeats().filter(|first| run.is_proposed_as_rollback() && first.status == Status::Applied)?;
+        let names: Vec<&str> = run.proposer.changed_by.iter().map(Person::as_str).collect();
+        let step = self.on_workspace(StepKind::RollBack, "rollback", &format!(" --to {}", first.run));
+        (!names.is_empty()).then(|| NextStep { run: Some(first.run.clone()), ..step }.by(listed(&names)))
+    }
+
+    fn takes_only_pull_requests(&self) -> bool {
+        self.rules.is_some_and(|rules| rules.only)
+    }
+
+    fn may(&self, action: Action) -> bool {
+        self.rights.contains(&action)
+    }
+
+    /// These steps, if the reader may propose.
+    fn proposing(&self, steps: impl IntoIterator<Item = NextStep>) -> Vec<NextStep> {
+        steps.into_iter().filter(|_| self.may(Action::Propose)).collect()
+    }
+
+    fn repeat(&self, run: &RunId) -> NextStep {
+        self.on_run(StepKind::Repeat, "propose --again", run)
+    }
+
+    fn comment(&self, id: &PullRequestId, verb: Verb, is_alone: bool) -> NextStep {
+        let name = if is_alone { format!(" {}", self.name) } else { String::new() };
+        let step = self.step(StepKind::Comment, None, format!("/plangate {}{name}", verb.code()));
+        NextStep { pull_request: Some(id.clone()), ..step }
+    }
+
+    fn on_run(&self, action: StepKind, command: &str, run: &RunId) -> NextStep {
+        self.step(action, Some(run), format!("plangate {command} {run}"))
+    }
+
+    fn on_workspace(&self, action: StepKind, command: &str, rest: &str) -> NextStep {
+        // A command would take a name that begins with a hyphen for an option.
+        let name = if self.name.starts_with('-') { self.workspace.as_str() } else { self.name };
+        self.step(action, None, format!("plangate {command} {}{rest}", shell_word(name)))
+    }
+
+    fn step(&self, action: StepKind, run: Option<&RunId>, command: String) -> NextStep {
+        let (workspace, run) = (self.workspace.clone(), run.cloned());
+        NextStep { action, workspace, run, pull_request: None, command: Some(command), by: None, follows: false }
+    }
+}

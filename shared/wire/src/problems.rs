@@ -1,0 +1,138 @@
+//! What needs attention in a workspace, each with its next steps.
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Kind;
+use plangate_records::advice::{Adviser, NextStep};
+use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::pull_request::Unapplied;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use serde::Deserialize;
+
+use crate::{Document, FreezeScope, UnappliedMerge, WorkspaceStatus};
+
+/// The text of a freeze.
+pub const FROZEN: &str = "frozen until an administrator lifts it";
+
+/// What advice needs of the document of a workspace. A client can read this much also from a newer release.
+#[derive(Debug, Clone)]
+pub struct AdvisedWorkspace {
+    id: WorkspaceId,
+    name: String,
+    rules: Option<PullRequestRules>,
+}
+
+impl AdvisedWorkspace {
+    /// `None` if the document is none of a workspace.
+    #[must_use]
+    pub fn of(document: &Document) -> Option<Self> {
+        let name = document.spec.get("name").and_then(|name| name.as_str()).unwrap_or(&document.id).to_owned();
+        let rules = document.spec.get("pull_requests").and_then(|rules| PullRequestRules::deserialize(rules).ok());
+        Some(Self { id: document.id.parse().ok()?, name, rules })
+    }
+
+    /// Its adviser.
+    #[must_use]
+    pub fn adviser(&self) -> Adviser<'_> {
+        Adviser::new(&self.id, &self.name, self.rules.as_ref())
+    }
+}
+
+/// Something that needs attention.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Problem {
+    /// A stable word for its kind.
+    pub state: &'static str,
+    /// The run that shows it.
+    pub run: Option<RunId>,
+    /// What is wrong. It is not escaped.
+    pub text: String,
+    /// What the reader can do.
+    pub steps: Vec<NextStep>,
+}
+
+impl Problem {
+    fn new(state: &'static str, run: Option<&RunId>, text: impl Into<String>, steps: Vec<NextStep>) -> Self {
+        Self { state, run: run.cloned(), text: text.into(), steps }
+    }
+
+    /// A problem whose first step is to read its run.
+    fn of_run(state: &'static str, run: &RunId, text: &str, adviser: &Adviser<'_>, further: Vec<NextStep>) -> Self {
+        Self::new(state, Some(run), text, [vec![adviser.show(run)], further].concat())
+    }
+}
+
+impl WorkspaceStatus {
+    /// The problems of the workspace. `open` are its runs in progress.
+    #[must_use]
+    pub fn problems(&self, adviser: &Adviser<'_>, open: &[&Run]) -> Vec<Problem> {
+        // A second proposal would only queue behind the first.
+        let unless_proposed = |is_it: fn(&Run) -> bool, steps: Vec<NextStep>| {
+            let proposed = open.iter().find(|run| run.kind == Kind::Applicable && is_it(run));
+            proposed.map_or(steps, |run| vec![adviser.show(&run.id)])
+        };
+        let mut found = Vec::new();
+        let is_quarantined = self.lock == "quarantined";
+        if is_quarantined {
+            let text = "locked, because the result of an apply is unknown";
+            found.push(Problem::new("quarantined", self.run.as_ref(), text, vec![adviser.inspect()]));
+        }
+        // A freeze keeps an emptied workspace, such as that of `make try-out`, from being used.
+        let is_retired = self.destroyed && open.is_empty();
+        if self.frozen.contains(&FreezeScope::Workspace) && !is_retired {
+            found.push(Problem::new("frozen", None, FROZEN, adviser.frozen()));
+        }
+        if let Some(run) = self.failed_apply.as_ref().filter(|_| !is_quarantined) {
+            let back = if self.cannot_roll_back { "" } else { ", or go back" };
+            let text = format!("the last apply has failed; propose a correction{back}");
+            let steps = unless_proposed(Run::is_rollback, adviser.failed_apply(!self.cannot_roll_back));
+            found.push(Problem::of_run("apply-failed", run, &text, adviser, steps));
+        }
+        let is_merge = |run: &RunId| self.unapplied.iter().any(|merge| merge.run == *run);
+        let failed = self.last_run.as_ref().filter(|last| last.status == Status::Failed).map(|last| &last.id);
+        if let Some(run) = failed.filter(|run| self.failed_apply.as_ref() != Some(*run) && !is_merge(run)) {
+            found.push(Problem::of_run("failed", run, "the last run has failed", adviser, Vec::new()));
+        }
+        if let Some(run) = self.renewable.as_ref().filter(|run| !is_merge(run) && failed != Some(*run)) {
+            let text = "the last plan has expired without a decision";
+            found.push(Problem::of_run("expired", run, text, adviser, adviser.renewable(run)));
+        }
+        if let Some(holder) = &self.reserved_for {
+            let text = format!("reserved for #{}, which was applied; merge it, or unlock", holder.number);
+            found.push(Problem::new("reserved", None, text, adviser.reserved(holder)));
+        }
+        found.extend(self.unapplied.iter().map(|merge| self.unapplied(merge, adviser)));
+        if let Some(run) = &self.drift {
+            let mut steps = unless_proposed(Run::undoes_drift, adviser.undo_drift(self.current_pull_request.as_ref()));
+            steps.extend(adviser.accept_drift());
+            steps.dedup();
+            found.push(Problem::of_run("drifted", run, "has drifted; undo that, or accept it", adviser, steps));
+        }
+        for stop in &self.stops {
+            let text = format!("a person decides on each run that may bring back {}", stop.text);
+            let dismiss = Vec::from_iter(stop.can_dismiss.then(|| adviser.dismiss(&stop.run)));
+            found.push(Problem::of_run("stop", &stop.run, &text, adviser, dismiss));
+        }
+        if let Some(run) = &self.failed_check {
+            found.push(Problem::of_run("drift-check-failed", run, "drift checks fail", adviser, Vec::new()));
+        }
+        found
+    }
+
+    fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
+        let UnappliedMerge { pull_request, run, why } = merge;
+        let (remark, steps) = match why {
+            Unapplied::HeldBack {} => ("; its comment has the reason".to_owned(), vec![adviser.open_pull_request()]),
+            _ if self.renewable.as_ref() == Some(run) => {
+                (", because a plan has expired".to_owned(), adviser.renewable(run))
+            }
+            Unapplied::Ready { last_approver } => {
+                (String::new(), adviser.unapplied(pull_request, false, last_approver.as_ref()))
+            }
+            Unapplied::Behind { number } => (format!("; #{number} has to be applied first"), Vec::new()),
+            Unapplied::InProgress {} => (String::new(), Vec::new()),
+        };
+        let text = format!("#{} is merged, and not applied{remark}", pull_request.number);
+        Problem::of_run("unapplied", run, &text, adviser, steps)
+    }
+}
