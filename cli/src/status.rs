@@ -5,18 +5,15 @@ mod order;
 
 use std::path::Path;
 
-use plangate_base::ids::RunId;
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
-use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
-use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ChangesAnswer, Document, Reason, RunsAnswer, WhoamiAnswer};
+use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer};
 use serde::Serialize;
 
 use self::entries::{Entry, Reader};
 use crate::api::Api;
-use crate::api::configuration::{document, workspaces_with_status};
+use crate::api::configuration::workspaces_with_status;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -83,7 +80,7 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     let overview = Overview {
         workspaces: workspaces.len(),
         waiting,
-        problems: reader.problems(&listed, &ended_holders(api, &workspaces, &listed)?),
+        problems: reader.problems(&listed),
         open,
         complete: moving.cursor.is_none(),
     };
@@ -111,21 +108,6 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
         None => console.out(&overview.text(console))?,
     }
     Ok(Exit::Success)
-}
-
-/// The runs that have ended and still hold a lock. Most holders that are not `listed` have only ended between two requests, or the
-/// list is too short for them, so their workspaces are read again.
-fn ended_holders(api: &Api<'_>, workspaces: &[Document], listed: &[&Run]) -> Result<Vec<RunId>, CliError> {
-    let mut found = Vec::new();
-    for workspace in workspaces {
-        let holder =
-            workspace.status.as_ref().filter(|status| status.lock == "held").and_then(|status| status.run.as_ref());
-        if holder.is_some_and(|holder| listed.iter().all(|run| run.id != *holder)) {
-            let lock = document(api, DocumentKind::Workspace, &workspace.id)?.document.lock;
-            found.extend(lock.filter(|lock| lock.state == "held" && lock.reason.is_some()).and_then(|lock| lock.run));
-        }
-    }
-    Ok(found)
 }
 
 fn runs(api: &Api<'_>, is_wanted: impl Fn(Status) -> bool, most: usize) -> Result<RunsAnswer, CliError> {

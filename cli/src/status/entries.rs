@@ -155,10 +155,9 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// The problems of all workspaces, by their names. `open` are the runs in progress, and `stuck` ended runs that hold a lock.
-    pub(super) fn problems(&self, open: &[&Run], stuck: &[RunId]) -> Vec<Entry> {
-        let mut found: Vec<Entry> =
-            self.workspaces.values().flat_map(|one| problems_of(self, one, open, stuck)).collect();
+    /// The problems of all workspaces, by their names. `open` are the runs in progress.
+    pub(super) fn problems(&self, open: &[&Run]) -> Vec<Entry> {
+        let mut found: Vec<Entry> = self.workspaces.values().flat_map(|one| problems_of(self, one, open)).collect();
         found.sort_by(|one, other| one.name.cmp(&other.name));
         let mut statuses = self.workspaces.values().filter_map(|one| one.status.as_ref());
         let steps = [(Action::Read, "plangate gate"), (Action::Administer, "plangate unfreeze --gate --reason TEXT")];
@@ -175,18 +174,18 @@ impl<'a> Reader<'a> {
     }
 }
 
-fn problems_of(reader: &Reader<'_>, document: &Document, open: &[&Run], stuck: &[RunId]) -> Vec<Entry> {
+fn problems_of(reader: &Reader<'_>, document: &Document, open: &[&Run]) -> Vec<Entry> {
     let Some(workspace) = AdvisedWorkspace::of(document) else { return Vec::new() };
     let adviser = reader.adviser(&workspace, document);
-    let inspected = |state, run, text| Problem { state, run, text, steps: vec![adviser.inspect()] };
+    let open: Vec<&Run> = open.iter().copied().filter(|run| run.workspace.as_str() == document.id).collect();
     let problems = match &document.status {
-        None => vec![inspected("unknown", None, "the status is unknown".to_owned())],
-        Some(status) => {
-            let open: Vec<&Run> = open.iter().copied().filter(|run| run.workspace.as_str() == document.id).collect();
-            let holder = status.run.as_ref().filter(|run| stuck.contains(run));
-            let locked = holder.map(|run| inspected("locked", Some(run.clone()), format!("locked by {run}")));
-            locked.into_iter().chain(status.problems(&adviser, &open)).collect()
-        }
+        Some(status) => status.problems(&adviser, &open),
+        None => vec![Problem {
+            state: "unknown",
+            run: None,
+            text: "the status is unknown".to_owned(),
+            steps: vec![adviser.inspect()],
+        }],
     };
     problems.into_iter().map(|problem| Entry::of(name_of(document), problem)).collect()
 }

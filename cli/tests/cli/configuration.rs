@@ -30,6 +30,7 @@ fn workspace() -> Document {
             frozen: vec![FreezeScope::Workspace],
             last_run: None,
             renewable: None,
+            holder_has_ended: None,
             reserved_for: None,
             unapplied: Vec::new(),
             current_pull_request: None,

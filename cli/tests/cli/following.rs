@@ -317,7 +317,7 @@ fn times_have_the_time_zone_of_the_reader() {
     let zone = [("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")];
     let said = crate::gate::run(Some(&gate.address()), &["watch", run_id().as_str()], &zone);
     assert_eq!(said.err, "06:00:05  expired\n");
-    assert!(said.out.starts_with("expired: no decision before 2026-11-30 07:00:00 CET; "), "{said:?}");
+    assert!(said.out.starts_with("expired: no decision before 2026-11-30 07:00:00 CET"), "{said:?}");
     let said = crate::gate::run(Some(&gate.address()), &["watch", run_id().as_str()], &[("TZ", "Nowhere/Else")]);
     assert!(said.out.contains("06:00:00 UTC"), "{said:?}");
 }

@@ -99,6 +99,20 @@ fn each_problem_among_a_thousand_workspaces_has_a_next_step_after_four_requests(
 }
 
 #[test]
+fn a_run_that_ends_between_two_requests_and_an_emptied_frozen_workspace_are_no_problems() {
+    let statuses = [
+        json!({ "lock": "held", "run": run_id(), "holder_has_ended": false }),
+        json!({ "frozen": ["workspace"], "destroyed": true }),
+        json!({ "lock": "held", "run": run_id(), "holder_has_ended": true }),
+    ];
+    let workspaces =
+        (0..).zip(statuses).map(|(at, status)| workspace(at, &format!("shop-{at}"), &[], status)).collect();
+    let problems = gate(workspaces, Vec::new()).run(&["--json", "status"]).json()["problems"].take();
+    assert_eq!((problems.as_array().unwrap().len(), &problems[0]["name"]), (1, &json!("shop-2")));
+    assert_eq!(problems[0]["steps"][0]["action"], "inspect");
+}
+
+#[test]
 fn the_page_lists_workspaces_after_those_that_they_read_and_keeps_names_as_text() {
     let layers = [("app", &[1, 2][..]), ("cluster", &[2]), ("net<script>", &[]), ("a-loop", &[4]), ("b-loop", &[3])];
     let workspaces = (0..).zip(layers).map(|(at, (name, reads))| workspace(at, name, reads, json!({}))).collect();

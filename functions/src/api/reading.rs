@@ -8,6 +8,7 @@ use plangate_control::Error;
 use plangate_control::Refusal;
 use plangate_control::access::{Caller, hide_missing_run};
 use plangate_control::actions::purge::purged_bundle;
+use plangate_control::approvals::agreements::drop_lapsed;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::log_part_key;
 use plangate_control::runs::confirmations;
@@ -58,7 +59,9 @@ pub(crate) fn within<T: serde::Serialize>(items: &[T], limit: usize) -> usize {
 
 /// `GET /v1/runs/{id}`.
 pub(crate) async fn run(context: &RequestContext<'_>, caller: &Caller, run: &str) -> Result<HttpAnswer, Error> {
-    let mut run: RunView = readable(context, caller, run, Action::Read).await?.into();
+    let mut run = readable(context, caller, run, Action::Read).await?;
+    drop_lapsed(context.store, &mut run, context.now).await?;
+    let mut run = RunView::from(run);
     waiting::add_to(context, &mut run, None).await?;
     next_steps::add_to(context, caller, &mut run).await;
     run.limits = judged_limits(context.store, &run.run).await;

@@ -24,3 +24,19 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"
+- Sid: ReadRights # of people who have approved a run that still waits
+  Effect: Allow
+  Action: dynamodb:Query
+  Resource: !GetAtt MainTable.Arn
+  Condition:
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["GRANTED#*"]}
+    "Null": {dynamodb:LeadingKeys: "false"}
+- Sid: ListApprovers # a run that nobody can approve ends
+  Effect: Allow
+  Action: dynamodb:Query
+  Resource: !Sub "${MainTable.Arn}/index/lists"
+  Condition: !If
+  - ChecksIndexKeys
+  - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant", "DOCS#principal"]}
+    "Null": {dynamodb:LeadingKeys: "false"}
+  - !Ref AWS::NoValue

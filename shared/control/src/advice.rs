@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_base::ids::WorkspaceId;
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::advice::{Adviser, NextStep, Possible};
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -19,10 +19,10 @@ use crate::error::Error;
 use crate::ports::store::Store;
 use crate::pull_requests::records::followed;
 use crate::renewals;
-use crate::table::rows::{LockRow, RunRow};
+use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::last_applied;
-use crate::workspaces::workspace_overview::{self, can_roll_back};
+use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
 
 /// The adviser for `caller` in a workspace.
 #[must_use]
@@ -82,7 +82,12 @@ pub async fn statuses(
             }
         }
     }
-    for status in statuses.values_mut() {
+    for (workspace, status) in &mut statuses {
+        if let Some(failed) = &status.failed_apply
+            && is_made_good(store, workspace, failed).await?
+        {
+            status.failed_apply = None;
+        }
         let expired = status.last_run.iter().filter(|last| last.status == Status::Expired).map(|last| &last.id);
         for id in expired.chain(status.unapplied.iter().map(|merge| &merge.run)) {
             if let Some(row) = RunRow::find(store, id).await?
@@ -94,4 +99,12 @@ pub async fn statuses(
         }
     }
     Ok(statuses)
+}
+
+/// Whether a run after the `failed` apply has found that the infrastructure matches its configuration.
+async fn is_made_good(store: &dyn Store, workspace: &WorkspaceId, failed: &RunId) -> Result<bool, Error> {
+    let last = last_applicable(&mut ChainRow::of_workspace(store, workspace).await?);
+    let Some(last) = last.filter(|last| last > failed) else { return Ok(false) };
+    let run = RunRow::load(store, &last).await?.run;
+    Ok(run.status == Status::NoChanges && run.options.is_default())
 }

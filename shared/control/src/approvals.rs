@@ -1,6 +1,6 @@
 //! Approvals of runs: by several people, with signatures, and the budget of automatic ones.
 
-pub(crate) mod agreements;
+pub mod agreements;
 pub mod approval_budget;
 pub mod candidates;
 pub(crate) mod signed_approvals;

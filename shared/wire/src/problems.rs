@@ -77,6 +77,11 @@ impl WorkspaceStatus {
             let text = "locked, because the result of an apply is unknown";
             found.push(Problem::new("quarantined", self.run.as_ref(), text, vec![adviser.inspect()]));
         }
+        // An older control plane does not report whether the holder has ended.
+        let has_ended = |run: &&RunId| self.holder_has_ended.unwrap_or_else(|| open.iter().all(|one| one.id != **run));
+        if let Some(run) = self.run.as_ref().filter(|_| !is_quarantined).filter(has_ended) {
+            found.push(Problem::new("locked", Some(run), format!("locked by {run}"), vec![adviser.inspect()]));
+        }
         // A freeze keeps an emptied workspace, such as that of `make try-out`, from being used.
         let is_retired = self.destroyed && open.is_empty();
         if self.frozen.contains(&FreezeScope::Workspace) && !is_retired {

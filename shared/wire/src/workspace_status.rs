@@ -20,6 +20,9 @@ pub struct WorkspaceStatus {
     /// The run that holds the lock, or that has left the quarantine.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub run: Option<RunId>,
+    /// If the lock is held: whether its run has ended, which takes an edit of the table.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub holder_has_ended: Option<bool>,
     /// The freezes that apply to the workspace.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub frozen: Vec<FreezeScope>,

@@ -2,6 +2,9 @@
 
 mod cases;
 mod gate;
+mod machines;
+mod next_steps;
 mod repository;
 mod simulation;
 mod stops;
+mod ways_out;

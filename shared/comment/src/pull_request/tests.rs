@@ -258,7 +258,8 @@ fn each_workspace_has_its_state_and_the_next_step() {
          - 🟡 **`production`** in `envs/live`: 1 to add, 1 to change, **1 to replace**, not applied yet. \
          An apply needs an approving review. Next: `/plangate apply production`. {page}\n\
          - ❌ **`staging`**: failed: `apply` failed; exit code 1: error in `main.tf` line 6, `aws_s3_bucket.logs`. \
-         Next: read the apply log, and propose again for the remaining changes, or go back with `plangate rollback WORKSPACE`; \
+         Next: read the apply log, and propose the remaining changes or the former \
+         configuration; \
          a part of the change may have been made. \
          The log: `plangate log {id} apply`. `/plangate apply staging` repeats it. {page}\n\
          - ❌ **`test`**: not planned: no lock file.\n\

@@ -7,6 +7,7 @@ use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::approvers::{MissingApproval, in_words, missing};
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Agreement, DecisionRecord, Run};
 use plangate_wire::Reason;
 
@@ -93,6 +94,25 @@ impl Count {
         writes.extend(row.put_with_event(store, now, &actor, event).await?);
         Ok(Attempt::Write(writes, (row.run, missing)))
     }
+}
+
+/// Removes from a waiting run the approvals of people who may not approve any more. Returns whether there was one.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn drop_lapsed(store: &dyn Store, run: &mut Run, now: Timestamp) -> Result<bool, Error> {
+    if run.status != Status::AwaitingApproval {
+        return Ok(false);
+    }
+    let mut kept = Vec::new();
+    for agreement in &run.agreements {
+        if may_still_approve(store, &agreement.decision.by, &run.workspace, now).await? {
+            kept.push(agreement.clone());
+        }
+    }
+    let has_dropped = kept.len() < run.agreements.len();
+    run.agreements = kept;
+    Ok(has_dropped)
 }
 
 fn people<'a>(agreements: impl Iterator<Item = &'a Agreement>) -> impl Iterator<Item = (&'a Person, &'a [DocumentId])> {

@@ -15,6 +15,8 @@ use tracing::field::Empty;
 
 use crate::actions::cancel::{cancel_if_open, make_way};
 use crate::actions::freeze::resume;
+use crate::approvals::agreements::drop_lapsed;
+use crate::approvals::candidates::{can_be_approved, shortage};
 use crate::background::notices::needs_reminder;
 use crate::background::open_run_stats::OpenRunStats;
 use crate::configuration::configure::retirement::DELETED;
@@ -24,12 +26,16 @@ use crate::error::Error;
 use crate::ports::store::{Key, Store, StoreError};
 use crate::ports::tasks::Tasks;
 use crate::ports::workflow::Execution;
+use crate::runs::terminate::{Termination, terminate};
 use crate::steps::conclude::conclude;
 use crate::table::keys::run_key;
 use crate::table::metered::emit;
+use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::waiting::apply_hours::run_must_wait;
 use crate::waiting::earlier_runs::{self, Earlier};
+use crate::waiting::queue::{wake, wake_holder};
+use plangate_base::record_format::Feature;
 
 /// How long a run may be without an execution before it counts as failed, in seconds. Step Functions lists a new execution with
 /// a delay.
@@ -238,6 +244,9 @@ async fn sweep_run(
                 workflow.wake(&token).await?;
                 return Ok(SweptRun::Woken);
             }
+            if let Some(ended) = end_if_unapprovable(context, &row).await? {
+                return Ok(SweptRun::Concluded(Box::new(ended)));
+            }
             if needs_reminder(store, run, now).await? {
                 // `notify` follows the table's stream, so the next version of the record wakes it. So does that of another writer.
                 return match store.transact(vec![row.put()?]).await {
@@ -273,4 +282,27 @@ async fn sweep_run(
             Ok(SweptRun::Concluded(Box::new(run)))
         }
     }
+}
+
+/// Ends a waiting run if somebody who has approved it has left, and the others are too few. It would keep the lock until its expiry.
+async fn end_if_unapprovable(context: &StepContext<'_>, row: &RunRow) -> Result<Option<Run>, Error> {
+    let StepContext { store, workflow, now, .. } = *context;
+    let may_have_lapsed = row.run.status == Status::AwaitingApproval && !row.run.agreements.is_empty();
+    if !may_have_lapsed || !context.format.allows(Feature::TeamRules) {
+        return Ok(None);
+    }
+    let ended = commit(store, row.run.id.as_str(), async || {
+        let mut row = RunRow::load(store, &row.run.id).await?;
+        if !drop_lapsed(store, &mut row.run, now).await? || can_be_approved(store, &row.run, now).await? {
+            return Ok(Attempt::Done(None));
+        }
+        let termination = Termination::failed(shortage(&row.run), Actor::gate("sweep"));
+        Ok(terminate(store, row, termination, context).await?.map(|ended| Some(ended.run)))
+    })
+    .await?;
+    if let Some((run, token)) = ended.as_ref().zip(row.token.as_ref()) {
+        wake(workflow, &run.id, token).await;
+        wake_holder(store, workflow, &run.workspace).await?;
+    }
+    Ok(ended)
 }

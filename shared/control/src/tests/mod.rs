@@ -21,6 +21,7 @@ mod pull_requests;
 mod queue;
 mod races;
 mod refused_callers;
+mod renewals;
 mod reviews;
 pub(crate) mod schedule;
 mod state_tracker;

@@ -172,3 +172,74 @@ async fn an_urgent_run_needs_its_right_a_known_person_and_the_newest_format() {
     let refused = propose(&context, BUCKET, &request("applicable"), &Proposer::drift(), &[], &id).await.unwrap_err();
     assert!(refused.to_string().contains("an urgent run"), "{refused}");
 }
+
+async fn canceling(world: &World, number: u8) -> RunId {
+    let run = proposes(world, "ana", number, "fix", json!({ "urgent": "down", "cancel_waiting": true })).await.unwrap();
+    assert_eq!(world.admit(&run).await.unwrap(), Admission::Parked);
+    run
+}
+
+#[tokio::test]
+async fn with_the_option_an_urgent_run_takes_the_lock_of_a_run_that_only_waits() {
+    for is_approved in [false, true] {
+        let world = World::new().await;
+        let (holder, queued) = (routine(&world, 1).await, routine(&world, 2).await);
+        world.to_approval(&holder).await;
+        world.admit(&queued).await.unwrap();
+        if is_approved {
+            world.decide("bob", &holder, Choice::Approve, at(7)).await.unwrap();
+        }
+        let fix = canceling(&world, 3).await;
+        assert_eq!((world.lock().await, world.line().await), (LockState::Held { run: fix.clone() }, vec![queued]));
+        let reason = world.check_ended(&holder).await.cancel.unwrap().reason.unwrap();
+        assert_eq!(reason, format!("the urgent run {fix} by ana has taken its place"));
+    }
+}
+
+#[tokio::test]
+async fn the_option_cancels_no_apply_no_urgent_run_and_nothing_during_a_freeze() {
+    for holds in ["applying", "urgent", "frozen"] {
+        let world = World::new().await;
+        let holder = if holds == "urgent" { urgent(&world, 1).await } else { routine(&world, 1).await };
+        if holds == "applying" {
+            world.to_applying(&holder).await
+        } else {
+            world.to_approval(&holder).await
+        }
+        if holds == "frozen" {
+            frozen(&world).await;
+        }
+        canceling(&world, 2).await;
+        assert_eq!(world.lock().await, LockState::Held { run: holder }, "{holds}");
+    }
+}
+
+#[tokio::test]
+async fn a_holder_that_was_still_being_planned_is_canceled_by_the_next_sweep() {
+    let world = World::new().await;
+    let holder = routine(&world, 1).await;
+    world.admit(&holder).await.unwrap();
+    let fix = canceling(&world, 2).await;
+    world.to_approval(&holder).await;
+    crate::background::sweep::sweep(&world.context(at(8)), &world.tasks).await.unwrap();
+    assert_eq!(world.lock().await, LockState::Held { run: fix });
+}
+
+#[tokio::test]
+async fn without_the_option_each_reader_learns_who_can_cancel_the_holder() {
+    let world = World::new().await;
+    let holder = proposes(&world, "cleo", 1, "routine", json!({})).await.unwrap();
+    world.to_approval(&holder).await;
+    let fix = urgent(&world, 2).await;
+    world.admit(&fix).await.unwrap();
+    let spec = crate::documents::known_workspace(&world, &world.workspace).await.unwrap();
+    for (reader, line) in [
+        ("bob", format!("plangate cancel {holder}")),
+        ("ana", format!("`plangate cancel {holder}`, by an approver or `cleo`")),
+    ] {
+        let caller = world.caller(reader).await;
+        let adviser = crate::advice::adviser(&caller, &world.workspace, &spec);
+        let steps = crate::advice::next_steps(&world, &adviser, &world.run(&fix).await, at(8)).await.unwrap();
+        assert_eq!(Vec::from_iter(steps.iter().map(|step| step.line())), [line]);
+    }
+}

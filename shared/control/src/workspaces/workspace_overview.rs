@@ -58,6 +58,7 @@ pub(crate) async fn statuses(
 ) -> Result<BTreeMap<WorkspaceId, WorkspaceStatus>, Error> {
     let gate_is_frozen = GlobalFreezeRow::load(store).await?.freeze.frozen.is_some();
     let locks = read(store, workspaces, lock_key).await?;
+    let stuck = held_by_ended_runs(store, &locks).await?;
     let last_runs = last_runs(store, workspaces).await?;
     let mut problems = problems(store, workspaces).await?;
     let mut found = BTreeMap::new();
@@ -88,6 +89,7 @@ pub(crate) async fn statuses(
         };
         let status = WorkspaceStatus {
             lock: state.to_owned(),
+            holder_has_ended: (state == "held").then(|| stuck.contains(workspace)),
             run,
             frozen: own.into_iter().chain(gate_is_frozen.then_some(FreezeScope::Gate)).collect(),
             last_run: last_runs.get(workspace).cloned(),
@@ -105,6 +107,29 @@ pub(crate) async fn statuses(
         found.insert(workspace.clone(), status);
     }
     Ok(found)
+}
+
+/// The workspaces whose lock is held by a run that has ended. A run can end between two reads, so such a lock is read again.
+async fn held_by_ended_runs(
+    store: &dyn Store,
+    locks: &BTreeMap<WorkspaceId, Item>,
+) -> Result<BTreeSet<WorkspaceId>, Error> {
+    let holder = |(workspace, item): (&WorkspaceId, &Item)| match rows::read::<Lock>(item).ok()?.lock {
+        LockState::Held { run } => Some((workspace.clone(), run)),
+        _ => None,
+    };
+    let mut held: Vec<(WorkspaceId, RunId)> = locks.iter().filter_map(holder).collect();
+    let heads = read(store, &held, |(_, run)| chain_head_key(&Chain::Run(run.clone()))).await?;
+    held.retain(|one| heads.get(one).and_then(status_of).is_none_or(Status::is_terminal));
+    let suspects: Vec<WorkspaceId> = held.iter().map(|(workspace, _)| workspace.clone()).collect();
+    let again = read(store, &suspects, lock_key).await?;
+    Ok(again.iter().filter_map(holder).filter(|one| held.contains(one)).map(|(workspace, _)| workspace).collect())
+}
+
+/// The head of a run's chain has its status, and is much smaller than the record.
+fn status_of(head: &Item) -> Option<Status> {
+    let status = head.attributes.get("status")?;
+    Status::ALL.iter().copied().find(|known| known.as_str() == status)
 }
 
 fn view(stop: &Stop, workspace: &WorkspaceId, caller: &Caller) -> OpenStop {
@@ -189,12 +214,9 @@ pub(crate) async fn last_runs(
         runs.extend(parsed::<StateTracker>(&item).and_then(|tracker| Some((workspace, tracker.applied?))));
     }
     let with_run: Vec<(WorkspaceId, RunId)> = runs.into_iter().collect();
-    // The head of a run's chain has its status, and is much smaller than the record.
     let heads = read(store, &with_run, |(_, run)| chain_head_key(&Chain::Run(run.clone()))).await?;
     let last = heads.into_iter().filter_map(|((workspace, id), head)| {
-        let status = head.attributes.get("status")?;
-        let status = *Status::ALL.iter().find(|known| known.as_str() == status)?;
-        Some((workspace, LastRun { status, proposed_at: id.proposed_at()?, id }))
+        Some((workspace, LastRun { status: status_of(&head)?, proposed_at: id.proposed_at()?, id }))
     });
     Ok(last.collect())
 }

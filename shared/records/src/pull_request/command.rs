@@ -273,6 +273,24 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn an_urgent_apply_has_names_before_its_reason() {
+        for (line, names, cancels_waiting) in [
+            ("/plangate apply --urgent it is down", "", false),
+            ("/plangate apply shop —urgent “it is down”", "shop", false),
+            ("/plangate apply shop dev --URGENT it is down --cancel-waiting", "shop dev", true),
+            ("/plangate apply --cancel-waiting --urgent=\"it is down\"", "", true),
+        ] {
+            let command = Command::parse(line).unwrap();
+            let urgency = Urgency { reason: "it is down".parse().unwrap(), cancels_waiting };
+            assert_eq!((command.rest.as_str(), command.urgency), (names, Some(urgency)), "{line}");
+        }
+        for line in ["/plangate apply --urgent", "/plangate apply shop --cancel-waiting"] {
+            assert!(Command::parse(line).unwrap_err().contains("needs a reason"), "{line}");
+        }
+        assert_eq!(Command::parse("/plangate apply urgent").unwrap().urgency, None);
+    }
+
     const NAMES: [&str; 7] =
         ["production", "shop", "Shop production", "Team A, network", "dev", "Dev", "it's \"live\""];
 

@@ -29,12 +29,12 @@ fn before_merge() -> Value {
 }
 
 #[track_caller]
-fn has(text: &str, part: &str) {
+pub(super) fn has(text: &str, part: &str) {
     assert!(text.contains(part), "`{part}` is not in:\n{text}");
 }
 
 #[track_caller]
-fn shows(team: &Team, number: u64, part: &str) {
+pub(super) fn shows(team: &Team, number: u64, part: &str) {
     has(&team.host.get().pull(number).shown, part);
 }
 
@@ -300,9 +300,13 @@ async fn a_revert_that_was_planned_before_the_apply_of_its_change_is_applied_aft
         let mut team = two(json!({ "propose_on_merge": propose_on_merge })).await;
         team.merges(&[1], ANA, Method::Merge).await;
         team.says(1, ANA, "apply").await;
+        team.holds_applies = true;
+        assert!(team.approves(CLEO).await);
         team.host.get().reverts = true;
         team.merges(&[2], BOB, Method::Merge).await;
-        assert!(team.approves(CLEO).await && team.estate.len() == 1);
+        team.holds_applies = false;
+        team.settle().await;
+        assert_eq!(team.estate.len(), 1);
         if !propose_on_merge {
             has(&team.host.get().status(2), "Not applied yet");
             team.says(2, BOB, "apply").await;

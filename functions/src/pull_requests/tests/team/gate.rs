@@ -1,50 +1,30 @@
-//! What people do, and the machines that follow: the pipeline, the stream of the table, the state machine and the runner.
+//! What people do.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
-use plangate_base::digest::Digest;
-use plangate_base::ids::RunId;
-use plangate_base::purpose::{CommitId, Purpose};
-use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
-use plangate_control::access::identify_forge;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::types::Kind;
+use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::decide::decide;
-use plangate_control::actions::freeze;
+use plangate_control::actions::{freeze, propose};
 use plangate_control::background::sweep::sweep;
 use plangate_control::configuration::configure;
 use plangate_control::memory::MemoryTasks;
-use plangate_control::ports::objects::{Objects, artifact_key, claim_key, document_key, order_key, receipt_key};
-use plangate_control::ports::signer::Signer;
-use plangate_control::ports::store::{Key, Store, Write};
-use plangate_control::ports::workflow::WorkflowError;
+use plangate_control::ports::store::Key;
 use plangate_control::pull_requests::events::wake;
-use plangate_control::pull_requests::reports::put_report;
-use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, documents};
 use plangate_forge::Comment;
-use plangate_guardrails::{Installation, NoRuleEngine};
 use plangate_overview::{Judged, Waiting, explain, facts};
 use plangate_records::config::DocumentKind;
-use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
-use plangate_records::protocol::receipt::{
-    Applied, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
-    StateLockEvidence,
-};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::lifecycle::Status;
-use plangate_records::run::{Choice, Origin, Run, Surface};
-use plangate_records::state::StateIdentity;
-use plangate_wire::{
-    DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, PullRequestReport, Push, ReportedResult,
-    ReportedWorkspace,
-};
+use plangate_records::run::{Choice, Proposer, Run, Surface};
+use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push};
 use serde_json::{Value, json};
 
-use super::repository::{Host, Method, Resources, Withheld, account};
-use crate::pull_requests::answer;
-use crate::pull_requests::reconciler::Worker;
+use super::repository::{Host, Method, Resources, account};
 use crate::pull_requests::tests::world::{World, id, workspace};
 use crate::testing::administrator;
 
@@ -55,13 +35,36 @@ pub(super) struct Team {
     pub(super) estate: Resources,
     /// Each apply, with the resources before and after it.
     pub(super) applies: Vec<(Run, Resources, Resources)>,
+    /// The resources of the workspace that comes before, if there is one.
+    pub(super) staging: Option<Resources>,
+    /// What goes wrong in the next apply of a workspace.
+    pub(super) mishaps: BTreeMap<WorkspaceId, Mishap>,
+    /// Whether an apply has begun to change the outputs, and has not published them.
+    pub(super) blocks_readers: bool,
     /// The runs that have not ended.
-    open: BTreeSet<RunId>,
+    pub(super) open: BTreeSet<RunId>,
     pub(super) loses_webhooks: bool,
+    /// Whether applies take their time.
+    pub(super) holds_applies: bool,
     /// Who proposes the plans of commits.
     pub(super) planner: &'static str,
-    versions: BTreeMap<Key, u64>,
+    pub(super) versions: BTreeMap<Key, u64>,
+    /// The serial of each state.
+    pub(super) serials: BTreeMap<WorkspaceId, usize>,
     requests: u32,
+}
+
+/// The number of the workspace that comes before the first.
+pub(super) const STAGING: u8 = 2;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mishap {
+    /// The engine fails, and changes nothing.
+    Fails,
+    /// The task is killed before it changes anything.
+    KilledEarly,
+    /// The task is killed when it has saved the state.
+    KilledLate,
 }
 
 /// What an approver reads about a run.
@@ -70,20 +73,16 @@ pub(super) fn told(run: &Run) -> String {
     facts.iter().map(|fact| format!("{}: {}\n", fact.label, fact.text)).collect()
 }
 
-struct OrderKey;
-
-#[async_trait]
-impl Signer for OrderKey {
-    async fn sign(&self, digest: &Digest) -> Result<Signature, WorkflowError> {
-        Ok(Signature { key_id: "k".into(), algorithm: SignatureAlgorithm::EcdsaSha256, signature: digest.hex() })
-    }
-}
-
 impl Team {
     pub(super) async fn new(rules: Value) -> Self {
         let (host, estate, applies, open, loses_webhooks, versions, requests) = Default::default();
         Self {
             world: World::new(1, rules).await,
+            staging: None,
+            holds_applies: false,
+            mishaps: BTreeMap::new(),
+            blocks_readers: false,
+            serials: BTreeMap::new(),
             planner: "pipeline",
             host,
             estate,
@@ -93,6 +92,64 @@ impl Team {
             versions,
             requests,
         }
+    }
+
+    /// Adds the workspace that comes before the first.
+    pub(super) async fn adds_staging(&mut self, rules: Value) {
+        self.world.assign(STAGING, rules).await;
+        self.staging = Some(Resources::new());
+    }
+
+    /// Sets fields in the document of a workspace.
+    pub(super) async fn configures(&mut self, number: u8, fields: Value) {
+        let id = workspace(number).to_string();
+        let mut spec = documents::get(&self.world.store, DocumentKind::Workspace, &id).await.unwrap().unwrap().spec;
+        spec.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        self.put(DocumentKind::Workspace, &id, spec).await;
+    }
+
+    /// `by` opens a pull request, and merges it after the review of `reviewer`.
+    pub(super) async fn lands(&mut self, by: u64, reviewer: u64) -> u64 {
+        let number = self.opens(by).await;
+        self.reviews(number, reviewer).await;
+        self.merges(&[number], by, Method::Squash).await;
+        number
+    }
+
+    pub(super) async fn caller(&self, account: u64) -> Caller {
+        identify_forge(&self.world.store, "github.com", account, self.world.now()).await.unwrap()
+    }
+
+    /// A person proposes resources from the command line. `edit` changes the request.
+    pub(super) async fn proposes(
+        &mut self,
+        by: u64,
+        (place, resources): (&WorkspaceId, &Resources),
+        edit: impl FnOnce(&mut ProposeRequest),
+    ) -> Result<RunId, Error> {
+        let (number, caller) = (self.request(), self.caller(by).await);
+        let mut request = self.world.proposal(number, place.clone(), json!(resources).to_string().as_bytes());
+        edit(&mut request);
+        let proposer = Proposer { person: caller.person().clone(), arn: "arn".to_owned(), ..Proposer::drift() };
+        propose::permit(&caller, place, &request.options)?;
+        if request.kind == Kind::Applicable {
+            let spec = documents::known_workspace(&self.world.store, place).await?;
+            propose::require_allowed(place, &spec, &proposer, false)?;
+        }
+        let id = RunId::new(self.world.now(), [2; 10]);
+        Box::pin(propose::propose(&self.world.context(), "exchange", &request, &proposer, &[], &id)).await?;
+        self.settle().await;
+        Ok(id)
+    }
+
+    /// A person proposes the bundle of a run again.
+    pub(super) async fn repeats(&mut self, by: u64, run: &Run, rollback: bool) -> Result<RunId, Error> {
+        let resources = self.resources_of(run).await;
+        let edit = |request: &mut ProposeRequest| {
+            (request.rollback, request.derived_from) = (rollback, Some(run.id.clone()));
+            request.purpose = run.purpose.as_deref().cloned();
+        };
+        self.proposes(by, (&run.workspace, &resources), edit).await
     }
 
     pub(super) async fn opens(&mut self, by: u64) -> u64 {
@@ -172,7 +229,11 @@ impl Team {
 
     pub(super) async fn decides(&mut self, by: u64, decision: Choice) -> bool {
         let Some(run) = self.waiting().await else { return false };
-        let caller = identify_forge(&self.world.store, "github.com", by, self.world.now()).await.unwrap();
+        self.decides_on(by, run, decision).await
+    }
+
+    pub(super) async fn decides_on(&mut self, by: u64, run: Run, decision: Choice) -> bool {
+        let caller = self.caller(by).await;
         let request = DecisionRequest {
             decision,
             projection: run.projection.unwrap().object.digest,
@@ -185,7 +246,7 @@ impl Team {
     }
 
     pub(super) async fn may_approve(&mut self, person: &str, may: bool) {
-        let actions = if may { json!(["read", "propose", "approve"]) } else { json!(["read"]) };
+        let actions = if may { json!(["read", "propose", "approve", "urgent"]) } else { json!(["read"]) };
         self.put(DocumentKind::Grant, person, json!({ "person": person, "workspaces": ["*"], "actions": actions }))
             .await;
     }
@@ -239,213 +300,9 @@ impl Team {
         RunRow::load(&self.world.store, id).await.unwrap().run
     }
 
-    fn request(&mut self) -> u32 {
+    pub(super) fn request(&mut self) -> u32 {
         self.world.wait(2);
         self.requests += 1;
         self.requests
-    }
-
-    async fn job(&mut self, commit: CommitId, number: Option<u64>, push: Option<Push>) {
-        let (request, bundle) = (self.request(), json!(self.host.get().resources(&commit)).to_string());
-        let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
-        let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
-        let world = &self.world;
-        let request = ProposeRequest {
-            kind: Kind::PlanOnly,
-            origin: Origin::Ci,
-            purpose,
-            ..world.proposal(request, workspace(1), bundle.as_bytes())
-        };
-        let run =
-            Box::pin(world.propose(self.planner, &request, &RunId::new(world.now(), [0; 10]), world.now())).await.id;
-        let workspaces = vec![ReportedWorkspace {
-            workspace: workspace(1),
-            folder: String::new(),
-            result: ReportedResult::Planned { run },
-            after: Vec::new(),
-        }];
-        let pull_request = number.map(|number| PullRequestId { number, ..id() });
-        let report = PullRequestReport { pull_request, push, commit, workspaces, unknown_folders: Vec::new() };
-        put_report(&world.context(), &world.pipeline().await, &report).await.unwrap();
-        self.settle().await;
-    }
-
-    async fn deliver(&self, event: Value) {
-        let (event, until) = (serde_json::from_value(event).unwrap(), Instant::now() + Duration::from_secs(3600));
-        let answered = self.world.with_worker(async |worker| {
-            answer(&Worker { forges: &self.host, ..*worker }, &event, self.world.now(), until).await
-        });
-        let answered = json!(Box::pin(answered).await.unwrap());
-        assert!(answered["batchItemFailures"].as_array().is_none_or(Vec::is_empty));
-    }
-
-    /// Lets the machines work until they wait for people or for the time.
-    async fn settle(&mut self) {
-        for _ in 0..50 {
-            for run in self.open.clone() {
-                match Box::pin(self.advance(&run)).await {
-                    Ok(()) | Err(Error::Frozen | Error::NotApproved) => {}
-                    Err(Error::Ended { .. }) => drop(self.open.remove(&run)),
-                    Err(error) => panic!("{run}: {error}"),
-                }
-            }
-            let mut records = Vec::new();
-            for item in self.world.store.table.items() {
-                let is_followed = ["RUN#", "EVENT#", "REPORT#"].iter().any(|kind| item.key.pk.starts_with(kind));
-                if is_followed && self.versions.insert(item.key.clone(), item.version) != Some(item.version) {
-                    self.open.extend(item.key.pk.strip_prefix("RUN#").map(|id| id.parse::<RunId>().unwrap()));
-                    let keys = json!({ "pk": { "S": item.key.pk }, "sk": { "S": item.key.sk } });
-                    records.push(json!({ "eventName": "MODIFY", "dynamodb": { "Keys": keys, "SequenceNumber": "1" } }));
-                }
-            }
-            if records.is_empty() {
-                return;
-            }
-            self.deliver(json!({ "Records": records })).await;
-        }
-        panic!("the machines never rest");
-    }
-
-    /// The next steps of a run.
-    async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
-        if self.host.get().withheld == Some(Withheld::Stops) {
-            let items = self.world.store.table.items().into_iter().filter(|item| item.key.sk == "STOPS");
-            for item in items {
-                self.world.store.transact(vec![Write::Delete(item.key, item.version)]).await.unwrap();
-            }
-        }
-        let (run, context, tasks) = (self.run(id).await, self.world.context(), MemoryTasks::default());
-        match run.status {
-            status if status.is_terminal() => Err(Error::Ended { status }),
-            _ if run.cancel.is_some() => conclude::conclude(&context, &tasks, id, None, "conclude").await.map(drop),
-            Status::Proposed | Status::Queued | Status::Planning => {
-                if admit::admit(&context, id, "admit").await? == admit::Admission::Parked {
-                    return Ok(());
-                }
-                prepare::prepare(&context, id).await?;
-                self.runner(&run, Phase::Plan).await;
-                intake::intake(&context, id, 3600).await?;
-                if project::project(&context, id).await? == project::Projected::Changes {
-                    guard::guard(
-                        &context,
-                        &NoRuleEngine,
-                        &Installation::new("plangate", &["arn:aws:kms:eu-central-1:111122223333:key/0f0f"]),
-                        id,
-                    )
-                    .await?;
-                    if let Err(error) = request_approval::request_approval(&context, id, "ask").await {
-                        conclude::conclude(&context, &tasks, id, Some(error.name()), "conclude").await?;
-                    }
-                }
-                Ok(())
-            }
-            _ => {
-                authorize::authorize(&context, &OrderKey, id).await?;
-                let wanted = self.runner(&run, Phase::Apply).await;
-                let run = conclude::conclude(&context, &tasks, id, None, "conclude").await?;
-                assert_eq!(run.status, Status::Applied, "{:?}", run.failure);
-                self.host.get().applied = run.commit().cloned();
-                if self.host.get().withheld == Some(Withheld::Reservations) {
-                    self.edit_history("reserved_for", Value::Null).await;
-                }
-                self.applies.push((run, std::mem::replace(&mut self.estate, wanted.clone()), wanted));
-                Ok(())
-            }
-        }
-    }
-
-    pub(super) async fn edit_history(&self, field: &str, value: Value) {
-        let mut item = self.world.store.table.items().into_iter().find(|item| item.key.sk == "APPLIES").unwrap();
-        let mut body: Value = serde_json::from_str(&item.body).unwrap();
-        body[field] = value;
-        item.body = body.to_string();
-        self.world.store.transact(vec![Write::Put(item)]).await.unwrap();
-    }
-
-    /// Writes what the runner leaves of a phase. Returns the resources of the bundle.
-    async fn runner(&self, run: &Run, phase: Phase) -> Resources {
-        let (objects, now, Run { id, workspace, .. }) = (&self.world.objects, self.world.now(), run);
-        let read = async |key: &str| Objects::get(objects, key, None, 1 << 20).await.unwrap().unwrap().bytes;
-        let wanted: Resources = serde_json::from_slice(&read(&run.bundle.key).await).unwrap();
-        let bytes = read(&order_key(workspace, id, phase)).await;
-        let order = WorkOrder::parse_untrusted(&bytes).unwrap();
-        let state = |serial: usize| StateIdentity::Present {
-            lineage: "l".into(),
-            serial: serial as u64,
-            version_id: serial.to_string(),
-            digest: Digest::of(&serial.to_be_bytes()),
-        };
-        let (mut planned, mut applied, before) = (None, None, state(self.applies.len()));
-        if phase == Phase::Plan {
-            let rows = wanted.symmetric_difference(&self.estate).map(|one| {
-                let change = match wanted.contains(one) {
-                    true => json!({ "actions": ["create"], "before": null, "after": {} }),
-                    false => json!({ "actions": ["delete"], "before": {}, "after": null }),
-                };
-                json!({ "address": format!("terraform_data.r{}", one.1), "mode": "managed", "type": "terraform_data", "change": change })
-            });
-            let document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) }).to_string();
-            objects.replace(&document_key(workspace, id), document.as_bytes());
-            let object = |bucket: &str, key| StoredObject {
-                bucket: bucket.into(),
-                key,
-                version_id: Some("0".into()),
-                digest: Digest::of(document.as_bytes()),
-                bytes: document.len() as u64,
-            };
-            planned = Some(Planned {
-                exit_code: if wanted == self.estate { PlanExit::NoChanges } else { PlanExit::Changes },
-                artifact: object(&order.sealed.bucket, artifact_key(id)),
-                document: object("exchange", document_key(workspace, id)),
-                plan_format: "1.2".into(),
-                lock_file: LockFile::None,
-                state: before,
-                approvers: None,
-                reads: Vec::new(),
-            });
-        } else {
-            let claim = Claim {
-                schema: ClaimSchema::V1,
-                run: id.clone(),
-                workspace: workspace.clone(),
-                holder: ClaimHolder::Runner,
-                fence: order.fence,
-                at: now,
-            };
-            objects.replace(&claim_key(workspace, id), &serde_json::to_vec(&claim).unwrap());
-            applied = Some(Applied {
-                exit_code: 0,
-                state_before: before,
-                state_after: state(self.applies.len() + 1),
-                errored_state: None,
-            });
-        }
-        let receipt = Receipt {
-            schema: ReceiptSchema::V1,
-            audience: ReceiptAudience::Gate,
-            run: id.clone(),
-            workspace: workspace.clone(),
-            kind: order.kind,
-            phase,
-            attempt: 1,
-            fence: order.fence,
-            order: Digest::of(&bytes),
-            roles: order.roles,
-            caller: format!("arn:aws:sts::111122223333:assumed-role/{workspace}-{phase}/task"),
-            estate_caller: None,
-            engine: order.engine,
-            bundle: order.bundle.digest,
-            isolation: Isolation::SeparateUser,
-            state_lock: StateLockEvidence { locking: phase == Phase::Apply, orphan: None },
-            started_at: now,
-            finished_at: now,
-            log: None,
-            planned,
-            applied,
-            failure: None,
-            lock_file: None,
-        };
-        objects.replace(&receipt_key(workspace, id, phase), &serde_json::to_vec(&receipt).unwrap());
-        wanted
     }
 }

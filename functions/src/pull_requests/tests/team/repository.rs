@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
+use plangate_control::workspaces::stops::Cause;
 use plangate_forge::{Account, CallError, Checks, Comment, Forge, PullRequestFacts, Readiness, ShownStatus, Status};
 
 use crate::pull_requests::forges::Forges;
@@ -21,8 +22,10 @@ pub(super) enum Withheld {
     Order,
     /// The table forgets reservations.
     Reservations,
-    /// The table forgets stops.
-    Stops,
+    /// The table forgets the stops with these causes.
+    Stops(&'static [Cause]),
+    /// The control plane does not see that a killed apply has left the outputs unpublished.
+    Interruptions,
     /// Only the author of a pull request seems to push to it.
     Pushers,
 }
@@ -34,6 +37,7 @@ pub(super) enum Method {
     Rebase,
 }
 
+#[derive(Clone)]
 pub(super) struct Pull {
     pub(super) facts: PullRequestFacts,
     pub(super) own: Resources,
@@ -57,6 +61,8 @@ pub(super) struct Repository {
     pub(super) is_down: bool,
     /// Whether new commits take all resources back.
     pub(super) reverts: bool,
+    /// The resource that new commits take back.
+    pub(super) removes: Option<(u64, usize)>,
 }
 
 pub(super) fn account(id: u64) -> Account {
@@ -71,7 +77,7 @@ impl Repository {
             ancestors.extend(theirs.clone());
             resources.extend(have);
         }
-        resources.retain(|_| !self.reverts);
+        resources.retain(|one| !self.reverts && self.removes != Some(*one));
         self.commits.insert(id.clone(), (ancestors, resources));
         id
     }

@@ -2,45 +2,74 @@
 
 use std::collections::BTreeSet;
 
+use plangate_control::workspaces::stops::Cause;
+use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
+use plangate_wire::ProposeRequest;
 use serde_json::json;
 
-use super::gate::{Team, told};
+use super::gate::{Mishap, STAGING, Team, told};
 use super::repository::{Method, Resources, Withheld};
-use crate::pull_requests::tests::world::{ANA, BOB, CLEO, DAN};
+use crate::pull_requests::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 
 /// The last one writes no code.
 const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
+
+/// A person who needs more steps is going round in circles.
+const MOST_STEPS: usize = 40;
 
 #[derive(Debug, PartialEq, Eq)]
 enum Harm {
     UndoneUntold,
     UndoneBeforeItsMerge,
-    StoppedUntold,
+    StoppedUntold(Stopped),
     OwnCodeApproved,
     ApproverHadLeft,
     FalseStatus(u64),
+    AdviceRefused(String),
     DeadEnd(String),
+    ReadersBlocked,
+}
+
+/// How a change was stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stopped {
+    ByPerson,
+    Unreviewed,
+    RolledBack,
+    NotInStaging,
 }
 
 struct Day {
     team: Team,
     random: fastrand::Rng,
+    is_before: bool,
     gone: Option<&'static str>,
     unlocked: BTreeSet<u64>,
-    /// The resources of the merges that somebody has rejected or canceled, until they are applied.
-    stopped: Resources,
+    /// The resources of stopped changes, until they are applied or somebody dismisses a stop.
+    stopped: BTreeSet<(Stopped, (u64, usize))>,
+    has_dismissed: bool,
     checked: usize,
 }
 
-/// Even seeds apply after the merge, and odd ones before it. Returns the number of applies.
+/// The bits of the seed choose the settings: apply before the merge, propose with the merge, approve automatically, staging, and
+/// only pull requests. Returns the number of applies.
 async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
-    let is_before = seed % 2 == 1;
-    let mut team = Team::new(
-        json!({ "apply": if is_before { "before-merge" } else { "after-merge" }, "propose_on_merge": seed % 4 == 2 }),
-    )
-    .await;
+    let [is_before, on_merge, is_automatic, has_staging, only] = [1, 2, 4, 8, 16].map(|bit| seed & bit != 0);
+    let apply = if is_before { "before-merge" } else { "after-merge" };
+    let rules = json!({ "apply": apply, "propose_on_merge": on_merge && !is_before, "only": only });
+    let mut team = Team::new(rules.clone()).await;
+    let reviewer = json!({ "automatic_approval": is_automatic, "reviewer": { "binding": "rules" } });
+    if has_staging {
+        team.adds_staging(rules).await;
+        team.configures(STAGING, reviewer.clone()).await;
+    }
+    team.configures(1, reviewer).await;
+    team.configures(1, json!({ "output_readers": [workspace(9)] })).await;
+    for (_, name) in PEOPLE {
+        team.may_approve(name, true).await;
+    }
     team.host.get().withheld = withheld;
     // Each hour has twenty minutes without applies.
     let windows =
@@ -54,13 +83,15 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
     let mut day = Day {
         team,
         random: fastrand::Rng::with_seed(seed),
+        is_before,
         gone: None,
         unlocked: BTreeSet::new(),
-        stopped: Resources::new(),
+        stopped: BTreeSet::new(),
+        has_dismissed: false,
         checked: 0,
     };
     for _ in 0..60 {
-        Box::pin(day.act(is_before)).await;
+        Box::pin(day.act()).await;
         day.check()?;
     }
     Box::pin(day.finish()).await?;
@@ -68,13 +99,14 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
 }
 
 impl Day {
-    async fn act(&mut self, is_before: bool) {
+    async fn act(&mut self) {
+        let is_before = self.is_before;
         let Self { team, random, .. } = self;
         let (number, (person, name), writer) =
             (random.u64(1..=5), PEOPLE[random.usize(..4)], PEOPLE[random.usize(..3)].0);
         let facts = team.host.get().pull(number).facts.clone();
         team.loses_webhooks = random.u8(..8) == 0;
-        match random.u8(..30) {
+        match random.u8(..38) {
             0..3 if facts.is_open => {
                 team.pushes(number, writer).await;
                 team.reviews(number, if random.bool() { DAN } else { person }).await;
@@ -88,7 +120,15 @@ impl Day {
                 let next = number % 5 + 1;
                 let is_batch = team.host.get().pull(next).facts.is_open && random.u8(..4) == 0;
                 let method = [Method::Merge, Method::Squash, Method::Rebase][random.usize(..3)];
-                team.merges(&[number, next][..=usize::from(is_batch)], facts.author.id, method).await;
+                let merged = &[number, next][..=usize::from(is_batch)];
+                for pull in merged
+                    .iter()
+                    .map(|number| team.host.get().pulls[number].clone())
+                    .filter(|pull| pull.changes_requested)
+                {
+                    self.stopped.extend(pull.own.difference(&team.estate).map(|one| (Stopped::Unreviewed, *one)));
+                }
+                team.merges(merged, facts.author.id, method).await;
             }
             10 if facts.merged_as.is_none() => {
                 team.host.get().pull(number).facts.is_open = !facts.is_open;
@@ -107,15 +147,38 @@ impl Day {
             19..23 => team.says(number, facts.author.id, "apply").await,
             23 => {
                 let Some(run) = team.waiting().await else { return };
-                let source = run.pull_request().unwrap();
+                let Some(source) = run.pull_request() else { return };
                 match random.bool() {
                     true => drop(team.decides(person, Choice::Reject).await),
                     false => team.says(source.id.number, person, "cancel").await,
                 }
-                if source.merged && team.run(&run.id).await.status.is_terminal() {
-                    self.stopped.extend(&team.host.get().pull(source.id.number).own - &team.estate);
+                if source.merged && run.workspace == workspace(1) && team.run(&run.id).await.status.is_terminal() {
+                    let own = team.host.get().pull(source.id.number).own.clone();
+                    self.stopped.extend(own.difference(&team.estate).map(|one| (Stopped::ByPerson, *one)));
                 }
             }
+            24 | 25 => {
+                if let Some(former) = team.before_last_apply(&workspace(1)) {
+                    team.repeats(person, &former, true).await.ok();
+                }
+            }
+            26 => {
+                // A fix that no branch has. Its number is no commit's.
+                let fixed = &team.estate | &Resources::from([(writer, 1_000 + random.usize(..1_000))]);
+                let cancel_waiting = random.bool();
+                let urgent = |request: &mut ProposeRequest| {
+                    (request.urgent, request.cancel_waiting) = ("the shop is down".parse().ok(), cancel_waiting);
+                };
+                team.proposes(writer, (&workspace(1), &fixed), urgent).await.ok();
+            }
+            27 => team.says(number, facts.author.id, "apply --urgent the shop is down --cancel-waiting").await,
+            28 if random.bool() => team.waits(61).await,
+            28 => team.says(number, person, "renew").await,
+            29 => {
+                let mishap = [Mishap::Fails, Mishap::KilledEarly, Mishap::KilledLate][random.usize(..3)];
+                team.mishaps.insert(workspace(1), mishap);
+            }
+            30 => drop(team.mishaps.insert(workspace(STAGING), Mishap::Fails)),
             _ if team.waiting().await.is_some() => drop(team.approves(person).await),
             _ => team.says(number, facts.author.id, "apply").await,
         }
@@ -124,8 +187,12 @@ impl Day {
     fn check(&mut self) -> Result<(), Harm> {
         let repository = self.team.host.get();
         for (run, before, after) in &self.team.applies[self.checked..] {
-            let (approver, name) =
-                PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name()).unwrap();
+            let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
+            // Nobody reads a run that is approved automatically.
+            let told = if approver.is_some() { told(run) } else { String::new() };
+            let (is_rollback, shows_stop) =
+                (told.contains("This is a rollback"), told.contains("may bring back what was stopped"));
+            let added = after - before;
             let lost = before - after;
             let mut unmerged = repository
                 .pulls
@@ -134,17 +201,25 @@ impl Day {
             if unmerged.any(|(_, pull)| !pull.own.is_disjoint(&lost)) {
                 return Err(Harm::UndoneBeforeItsMerge);
             }
-            if !lost.is_empty() && !told(run).contains("This is a rollback") {
+            if !lost.is_empty() && !is_rollback && !shows_stop {
                 return Err(Harm::UndoneUntold);
             }
-            if !self.stopped.is_disjoint(&(after - before)) && !told(run).contains("may bring back what was stopped") {
-                return Err(Harm::StoppedUntold);
+            let stopped = self.stopped.iter().find(|(_, resource)| added.contains(resource)).map(|(how, _)| *how);
+            let skips_staging =
+                run.is_from_forge() && self.team.staging.as_ref().is_some_and(|staging| !added.is_subset(staging));
+            if let Some(how) = stopped.or(skips_staging.then_some(Stopped::NotInStaging))
+                && !shows_stop
+                && !self.has_dismissed
+            {
+                return Err(Harm::StoppedUntold(how));
             }
-            self.stopped = &self.stopped - after;
-            if after.difference(before).any(|(author, _)| *author == approver) {
+            self.stopped.retain(|(_, resource)| !after.contains(resource));
+            if run.is_proposed_as_rollback() {
+                self.stopped.extend(lost.iter().map(|one| (Stopped::RolledBack, *one)));
+            } else if added.iter().any(|(author, _)| approver.is_some_and(|(account, _)| account == *author)) {
                 return Err(Harm::OwnCodeApproved);
             }
-            if self.gone == Some(name) {
+            if approver.is_some_and(|(_, name)| self.gone == Some(name)) {
                 return Err(Harm::ApproverHadLeft);
             }
         }
@@ -156,50 +231,28 @@ impl Day {
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
     }
 
-    /// Everybody is back, and does what the comments advise. Then the main branch must be what runs, and each merge must say so.
+    /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has nothing left. Then readers must be free,
+    /// and one more pull request must make the main branch what runs.
     async fn finish(&mut self) -> Result<(), Harm> {
-        self.team.loses_webhooks = false;
+        (self.team.loses_webhooks, self.team.mishaps) = Default::default();
         if let Some(name) = self.gone.take() {
             self.team.may_approve(name, true).await;
         }
         self.team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1" })).await;
         self.team.freezes(false).await;
         self.team.waits(61).await;
-        for number in 1..=5 {
-            let facts = self.team.host.get().pull(number).facts.clone();
-            if facts.is_open {
-                self.team.reviews(number, DAN).await;
-                self.team.merges(&[number], facts.author.id, Method::Squash).await;
-            } else if facts.merged_as.is_none() {
-                self.unlocked.insert(number);
-                self.team.says(number, ANA, "unlock").await;
-            }
+        Box::pin(self.follow_advice()).await?;
+        if self.team.blocks_readers {
+            return Err(Harm::ReadersBlocked);
         }
-        let pulls: Vec<_> =
-            self.team.host.get().pulls.values().map(|pull| (pull.facts.clone(), pull.shown.clone())).collect();
-        let tip = self.team.host.get().tip();
-        let last = pulls.iter().find(|(facts, _)| facts.merged_as.as_ref() == Some(&tip));
-        let wanted = self.team.host.get().resources(&tip);
-        // What a closed pull request has left, and a merge without a review, need another pull request.
-        let number = match last
-            .filter(|(_, shown)| !shown.contains("a later pull request") && self.team.estate.is_subset(&wanted))
-        {
-            Some((facts, _)) => facts.number,
-            None => {
-                let number = self.team.opens(ANA).await;
-                self.team.reviews(number, DAN).await;
-                self.team.merges(&[number], ANA, Method::Merge).await;
-                number
-            }
-        };
-        self.team.says(number, ANA, "apply").await;
-        while self.team.approves(DAN).await {}
-        // An apply from before the merge can have been in progress.
-        if self.team.host.get().pull(number).shown.contains("Next: `/plangate apply") {
+        let number = self.team.opens(ANA).await;
+        self.team.reviews(number, BOB).await;
+        if self.is_before {
             self.team.says(number, ANA, "apply").await;
-            self.team.approves(DAN).await;
+            while self.team.approves(DAN).await {}
         }
-        self.check()?;
+        self.team.merges(&[number], ANA, Method::Merge).await;
+        Box::pin(self.follow_advice()).await?;
         let repository = self.team.host.get();
         let is_done = |number| ["Applied", "No changes"].iter().any(|word| repository.status(number).starts_with(word));
         let stuck =
@@ -207,11 +260,56 @@ impl Day {
         let differs = (self.team.estate != repository.resources(&repository.tip())).then(|| &repository.pulls[&number]);
         differs.or(stuck).map_or(Ok(()), |pull| Err(Harm::DeadEnd(pull.shown.clone())))
     }
+
+    async fn follow_advice(&mut self) -> Result<(), Harm> {
+        for _ in 0..MOST_STEPS {
+            if self.team.waiting().await.is_some() {
+                let mut people = PEOPLE.iter();
+                while let Some((person, _)) = people.next()
+                    && !self.team.approves(*person).await
+                {}
+            } else if let Some((person, step)) = Box::pin(self.advice()).await? {
+                self.has_dismissed |= step.action == StepKind::Dismiss;
+                self.unlocked.extend(
+                    step.pull_request.iter().filter(|_| step.to_string().contains("unlock")).map(|id| id.number),
+                );
+                let taken = Box::pin(self.team.takes(person, &step)).await;
+                taken.map_err(|refusal| Harm::AdviceRefused(format!("{step}: {refusal}")))?;
+            } else {
+                return Ok(());
+            }
+            self.check()?;
+        }
+        Err(Harm::DeadEnd(format!("{:#?}", self.team.problems(DAN).await)))
+    }
+
+    /// The first step of the first problem that has one, for a random person. `None` if no problem is left.
+    async fn advice(&mut self) -> Result<Option<(u64, NextStep)>, Harm> {
+        let mut people = PEOPLE;
+        self.random.shuffle(&mut people);
+        let mut stuck = None;
+        for (person, _) in people {
+            for problem in self.team.problems(person).await {
+                let mut steps = problem.steps.clone();
+                if let (1, Some(run)) = (steps.len(), &problem.run) {
+                    steps.extend(self.team.steps_of(person, run).await);
+                }
+                match steps.into_iter().find(|step| step.action != StepKind::Show && step.by.is_none()) {
+                    Some(step) => return Ok(Some((person, step))),
+                    None => stuck = Some(problem),
+                }
+            }
+        }
+        let open = self.team.world.applies().into_iter().find(|run| !run.status.is_terminal());
+        let stuck =
+            stuck.map(|problem| format!("{problem:?}")).or(open.map(|run| format!("{} is {}", run.id, run.status)));
+        stuck.map_or(Ok(None), |what| Err(Harm::DeadEnd(what)))
+    }
 }
 
 #[tokio::test]
 async fn no_day_of_a_team_does_harm() {
-    let days = if std::env::var_os("PLANGATE_DEEP").is_some() { 300 } else { 12 };
+    let days = if std::env::var_os("PLANGATE_DEEP").is_some() { 320 } else { 32 };
     let mut played = Vec::new();
     let only: Option<u64> = std::env::var("PLANGATE_SEED").ok().map(|seed| seed.parse().unwrap());
     for seed in only.map_or(0..days, |seed| seed..seed + 1) {
@@ -227,15 +325,22 @@ async fn no_day_of_a_team_does_harm() {
 
 #[tokio::test]
 async fn the_simulation_notices_each_protection_that_is_taken_out() {
-    'protections: for (withheld, first, harm) in [
-        (Withheld::Order, 0, Harm::UndoneUntold),
-        (Withheld::Reservations, 1, Harm::UndoneBeforeItsMerge),
-        (Withheld::Stops, 0, Harm::StoppedUntold),
-        (Withheld::Pushers, 0, Harm::OwnCodeApproved),
+    let stops = |causes: &'static [Cause], how| (Withheld::Stops(causes), Harm::StoppedUntold(how));
+    'protections: for ((withheld, harm), first) in [
+        ((Withheld::Order, Harm::UndoneUntold), 0),
+        ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 1),
+        ((Withheld::Pushers, Harm::OwnCodeApproved), 0),
+        (stops(&[Cause::RolledBack], Stopped::RolledBack), 6),
+        (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 0),
+        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 6),
+        (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 14),
+        ((Withheld::Interruptions, Harm::ReadersBlocked), 6),
     ] {
-        for seed in (first..100).step_by(2) {
+        // Seeds that differ by 32 have the same settings.
+        for seed in (first..first + 32 * 60).step_by(32) {
             if Box::pin(play(seed, Some(withheld))).await.as_ref() == Err(&harm) {
                 assert!(Box::pin(play(seed, None)).await.is_ok(), "seed {seed} does harm with all protections");
+                println!("seed {seed} shows {harm:?}");
                 continue 'protections;
             }
         }

@@ -16,14 +16,6 @@ fn on_merge() -> Value {
     json!({ "propose_on_merge": true })
 }
 
-/// `by` opens a pull request, and merges it after a review.
-async fn lands(team: &mut Team, by: u64) -> u64 {
-    let number = team.opens(by).await;
-    team.reviews(number, DAN).await;
-    team.merges(&[number], by, Method::Squash).await;
-    number
-}
-
 async fn open_stops(world: &World, number: u8) -> Vec<String> {
     let stops = Stops::load_all(&world.store, &[&workspace(number)]).await.unwrap();
     stops[0].open().iter().map(ToString::to_string).collect()
@@ -40,13 +32,13 @@ async fn is_shown_and_overruled(team: &mut Team, stop: &str) {
 /// Somebody merges a pull request that takes every resource back.
 async fn reverts(team: &mut Team) {
     team.host.get().reverts = true;
-    lands(team, CLEO).await;
+    team.lands(CLEO, DAN).await;
     team.host.get().reverts = false;
 }
 
 async fn rolled_back() -> Team {
     let mut team = Team::new(on_merge()).await;
-    lands(&mut team, ANA).await;
+    team.lands(ANA, DAN).await;
     assert!(team.approves(DAN).await);
     team.rolls_back_everything("bob").await;
     assert!(team.approves(DAN).await && team.estate.is_empty());
@@ -56,7 +48,7 @@ async fn rolled_back() -> Team {
 #[tokio::test]
 async fn the_merge_after_a_rollback_names_it() {
     let mut team = rolled_back().await;
-    lands(&mut team, CLEO).await;
+    team.lands(CLEO, DAN).await;
     is_shown_and_overruled(&mut team, "#1, which bob rolled back").await;
 }
 
@@ -73,9 +65,9 @@ async fn a_merged_revert_ends_the_stop_of_a_rollback() {
 #[tokio::test]
 async fn the_merge_after_a_rejected_one_names_it() {
     let mut team = Team::new(on_merge()).await;
-    lands(&mut team, ANA).await;
+    team.lands(ANA, DAN).await;
     assert!(team.decides(BOB, Choice::Reject).await);
-    lands(&mut team, CLEO).await;
+    team.lands(CLEO, DAN).await;
     is_shown_and_overruled(&mut team, "#1, which bob rejected").await;
 }
 
@@ -91,7 +83,7 @@ async fn the_merge_after_an_unreviewed_one_names_it_even_without_a_webhook() {
         } else {
             team.host.get().merge(1, ANA, Method::Merge);
         }
-        lands(&mut team, CLEO).await;
+        team.lands(CLEO, DAN).await;
         is_shown_and_overruled(&mut team, "#1, which was merged without a required review or check").await;
     }
 }
@@ -117,10 +109,10 @@ async fn a_review_after_the_merge_takes_its_stop_back_and_a_revert_ends_it_for_g
 #[tokio::test]
 async fn the_plan_of_an_older_merge_ends_no_stop() {
     let mut team = Team::new(on_merge()).await;
-    let first = lands(&mut team, ANA).await;
+    let first = team.lands(ANA, DAN).await;
     assert!(team.approves(DAN).await);
     let older = team.host.get().tip();
-    lands(&mut team, CLEO).await;
+    team.lands(CLEO, DAN).await;
     assert!(team.decides(BOB, Choice::Reject).await);
     team.repeats_job_of_merge(older).await;
     team.webhook(first).await;
@@ -134,10 +126,10 @@ async fn the_stop_of_an_open_pull_request_outlives_other_merges_until_it_is_clos
     team.reviews(1, DAN).await;
     team.says(1, ANA, "apply").await;
     assert!(team.decides(BOB, Choice::Reject).await);
-    lands(&mut team, CLEO).await;
+    team.lands(CLEO, DAN).await;
     assert_eq!(open_stops(&team.world, 1).await.len(), 1);
     team.host.get().pull(1).facts.is_open = false;
-    lands(&mut team, CLEO).await;
+    team.lands(CLEO, DAN).await;
     assert_eq!(open_stops(&team.world, 1).await, [""; 0]);
 }
 

@@ -226,3 +226,27 @@ async fn too_few_approvers_are_noticed_when_a_document_is_written() {
     let [warning] = &warned(&grant).await[..] else { panic!("one warning") };
     assert!(warning.ends_with("such runs that `bob` proposes cannot be approved"), "{warning}");
 }
+
+#[tokio::test]
+async fn the_approval_of_a_leaver_is_not_shown_and_a_run_that_needs_it_ends() {
+    for (leaver, status) in [("cleo", Status::Failed), ("bob", Status::AwaitingApproval)] {
+        let (world, run) = waiting(json!([{ "people": 2 }, { "group": "security" }])).await;
+        world
+            .put(
+                DocumentKind::Principal,
+                "dan",
+                json!({ "person": "dan", "iam": [{ "account": "111122223333", "role": "dan" }] }),
+            )
+            .await;
+        let grant = |person, action| json!({ "person": person, "workspaces": [world.workspace], "actions": [action] });
+        world.put(DocumentKind::Grant, "dan", grant("dan", "approve")).await;
+        missing(&world, leaver, &run).await;
+        world.put(DocumentKind::Grant, leaver, grant(leaver, "read")).await;
+
+        let mut shown = world.run(&run).await;
+        assert!(crate::approvals::agreements::drop_lapsed(&world, &mut shown, at(8)).await.unwrap());
+        assert_eq!(shown.agreed().count(), 0);
+        crate::background::sweep::sweep(&world.context(at(8)), &world.tasks).await.unwrap();
+        assert_eq!(world.run(&run).await.status, status, "{leaver}");
+    }
+}
