@@ -2,7 +2,8 @@
 
 use plangate_base::types::Kind;
 
-use crate::state::{Bounds, Left};
+use crate::state::Way::{Routine, Urgent};
+use crate::state::{Bounds, Left, RUNS};
 
 const NOTHING: Left = Left {
     crashes: 0,
@@ -20,9 +21,11 @@ const NOTHING: Left = Left {
 /// One applicable run that is decided once, with nothing but lost messages and dying tasks.
 pub const ONE: Bounds = Bounds {
     kinds: &[Kind::Applicable],
+    ways: [Routine; RUNS],
     left: Left { decisions: 1, ..NOTHING },
     surfaces: 1,
-    line_only: false,
+    with_tasks: RUNS,
+    night: false,
     automatic: false,
     any_decision: false,
     people: 1,
@@ -46,16 +49,16 @@ pub const FROZEN: Bounds =
 /// Two applicable runs that end while planning, one of which may be withdrawn and one of whose executions dies, and a freeze
 /// that comes and is lifted.
 pub const FROZEN_LINE: Bounds =
-    Bounds { left: Left { freezes: 1, cancels: 1, aborts: 1, ..NOTHING }, line_only: true, ..TWO };
+    Bounds { left: Left { freezes: 1, cancels: 1, aborts: 1, ..NOTHING }, with_tasks: 0, ..TWO };
 
 /// A plan-only run beside an applicable one under a freeze: it waits where it is.
-pub const FROZEN_BESIDE: Bounds = Bounds { left: Left { freezes: 1, ..NOTHING }, line_only: true, ..BESIDE };
+pub const FROZEN_BESIDE: Bounds = Bounds { left: Left { freezes: 1, ..NOTHING }, with_tasks: 0, ..BESIDE };
 
 /// One run that is decided, while the hours of applies end and begin at any moment.
 pub const HOURS: Bounds = Bounds { left: Left { decisions: 1, aborts: 1, hours: 2, ..NOTHING }, ..ONE };
 
 /// Two applicable runs that end while planning, and hours that end and begin: only the sweeper lets the line go on.
-pub const HOURS_LINE: Bounds = Bounds { left: Left { aborts: 1, hours: 2, ..NOTHING }, line_only: true, ..TWO };
+pub const HOURS_LINE: Bounds = Bounds { left: Left { aborts: 1, hours: 2, ..NOTHING }, with_tasks: 0, ..TWO };
 
 /// One run whose functions die, or are given up and go on beside their successors, and which is withdrawn.
 pub const FUNCTIONS: Bounds =
@@ -88,19 +91,45 @@ pub const TWO: Bounds =
 /// Two applicable runs that end while planning, with a function that dies, one that is given up, a dying execution and a
 /// withdrawal.
 pub const TWO_IN_LINE: Bounds =
-    Bounds { left: Left { crashes: 1, zombies: 1, aborts: 1, cancels: 1, ..NOTHING }, line_only: true, ..TWO };
+    Bounds { left: Left { crashes: 1, zombies: 1, aborts: 1, cancels: 1, ..NOTHING }, with_tasks: 0, ..TWO };
 
 /// Three applicable runs in line that end while planning, one of which may be withdrawn, and one of whose executions dies.
 pub const THREE_IN_LINE: Bounds = Bounds {
     kinds: &[Kind::Applicable, Kind::Applicable, Kind::Applicable],
     left: Left { cancels: 1, aborts: 1, ..NOTHING },
-    line_only: true,
+    with_tasks: 0,
     ..ONE
 };
 
 /// A plan-only run beside an applicable one: it needs no lock, and opens a quarantine.
 pub const BESIDE: Bounds =
     Bounds { kinds: &[Kind::Applicable, Kind::PlanOnly], left: Left { decisions: 1, aborts: 1, ..NOTHING }, ..ONE };
+
+/// One urgent run under an automatic review, at night and with a freeze.
+pub const URGENT: Bounds = Bounds {
+    ways: [Urgent; RUNS],
+    left: Left { decisions: 1, freezes: 1, ..NOTHING },
+    automatic: true,
+    night: true,
+    ..ONE
+};
+
+/// A routine run and two urgent ones, proposed in any order, that end while planning. One may be withdrawn.
+pub const URGENT_LINE: Bounds =
+    Bounds { ways: [Routine, Urgent, Urgent], left: Left { cancels: 1, ..NOTHING }, ..THREE_IN_LINE };
+
+/// A routine run and an urgent one that end while planning, with a freeze. It is night, until the hours begin and end again.
+pub const URGENT_NIGHT: Bounds = Bounds {
+    ways: [Routine, Urgent, Routine],
+    left: Left { freezes: 1, hours: 2, ..NOTHING },
+    with_tasks: 0,
+    night: true,
+    ..TWO
+};
+
+/// Two urgent runs that end while planning, and a freeze, after which the lock can be free in front of a line.
+pub const URGENT_FROZEN: Bounds =
+    Bounds { ways: [Urgent; RUNS], left: Left { freezes: 1, ..NOTHING }, with_tasks: 0, ..TWO };
 
 /// One run whose functions are given up while its execution dies, is redriven and is withdrawn.
 pub const ONE_AND_MORE: Bounds =

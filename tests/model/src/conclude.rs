@@ -1,12 +1,11 @@
 //! The end of a run that has nothing more to do or is dead, and the sweeper that comes for it.
 
-use plangate_base::types::Kind;
 use plangate_records::failure::FailureReason;
 use plangate_records::run::lifecycle::Status;
 
 use crate::checker::Class;
 use crate::mistake::Mistake;
-use crate::state::{ApplyReceipt, At, ClaimHolder, Ending, LockState, Pc, Process, Step, Token};
+use crate::state::{ApplyReceipt, At, ClaimHolder, Ending, Pc, Process, Step, Token};
 use crate::steps::{ended, failed};
 use crate::table::{Outcome, Turn};
 use crate::world::World;
@@ -130,12 +129,10 @@ impl World<'_> {
         let made = |mistake| self.model.mistake == Some(mistake);
         let asleep = match row.status {
             Status::AwaitingApproval | Status::Approved if self.state.expired[r] => true,
-            Status::Proposed | Status::Planning | Status::Approved => {
-                !(self.state.frozen() || self.state.closed && self.model.bounds.kinds[r] == Kind::Applicable)
-            }
+            Status::Proposed | Status::Planning | Status::Approved => !self.model.must_wait(self.state, r),
             _ => false,
         };
-        let left_behind = self.state.lock.lock == LockState::Free && !self.state.held_back();
+        let left_behind = self.state.left_behind() && !(self.state.closed && made(Mistake::SweeperSleepsAtNight));
         if execution.at == At::Absent && row.status == Status::Proposed {
             if !made(Mistake::SweeperStartsNothing) {
                 self.with("sweeper", run, "sends StartExecution", Class::Plain, |state| state.start[r] = true);

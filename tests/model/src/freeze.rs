@@ -3,7 +3,7 @@
 use plangate_records::run::lifecycle::Status;
 
 use crate::mistake::Mistake;
-use crate::state::{At, LockState, Pc, Process, Scope, Slot, State, Step};
+use crate::state::{Admits, At, LockState, Pc, Process, Scope, Slot, State, Step};
 use crate::table::{Outcome, Turn};
 
 impl Turn<'_> {
@@ -41,7 +41,7 @@ impl Turn<'_> {
         match scope {
             Scope::Workspace => {
                 self.process = self.load_lock(self.process);
-                self.process.frozen = state.gate_frozen || state.closed;
+                self.process.admits = Admits::of(state.gate_frozen, state.closed);
                 let mut lock = crate::Lock { frozen: false, ..state.lock };
                 self.line_goes_on(&mut state, &mut lock);
                 state.put_lock(self.model, lock);
@@ -64,7 +64,7 @@ impl Turn<'_> {
         match self.process.pc {
             Pc::Load | Pc::RewriteLock => {
                 let loaded = self.load_lock(self.process.again());
-                if sweeps && (self.state.lock.lock != LockState::Free || loaded.frozen) {
+                if sweeps && !self.state.left_behind() {
                     self.returns("resume: nothing is left behind", Outcome::Next(At::Ended));
                 } else {
                     self.goes("resume reads", Process { pc: Pc::Commit, row_fresh: true, ..loaded });

@@ -77,4 +77,20 @@ pub enum Mistake {
     OldTokenWins,
     /// An approved run of a pull request does not wait for its forge.
     NobodyAsksTheForge,
+    /// An urgent run queues like any other.
+    UrgentQueuesLast,
+    /// `admit` gives an urgent run a free lock, although another urgent one is queued.
+    UrgentOvertakesUrgent,
+    /// `admit` gives an urgent run the lock, whoever holds it.
+    UrgentTakesTheLock,
+    /// A freeze lets urgent runs through, as the hours do.
+    UrgentPassesFreeze,
+    /// An urgent run that ends outside of the hours passes its lock to any run.
+    UrgentOpensTheHours,
+    /// An urgent run gets the lock outside of the hours, and the later steps wait for them.
+    UrgentKeepsTheHours,
+    /// `guard` sends an urgent run to the reviewer.
+    UrgentIsReviewed,
+    /// The sweeper lets no line go on outside of the hours.
+    SweeperSleepsAtNight,
 }

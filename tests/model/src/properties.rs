@@ -7,7 +7,9 @@ use plangate_records::run::lifecycle::Status;
 
 use crate::checker::{Action, Class, Model, Possibility};
 use crate::protocols::Protocols;
-use crate::state::{ApplyTask, At, Decision, Execution, Left, LockState, Process, RUNS, RunRow, Slot, State, Step};
+use crate::state::{
+    Admits, ApplyTask, At, Decision, Execution, Left, LockState, Process, RUNS, RunRow, Slot, State, Step, Way,
+};
 use crate::table::Turn;
 use crate::world::World;
 
@@ -19,6 +21,9 @@ const NOT_WHILE_APPLYING: &str = "no lock is freed while an engine may apply";
 const NOT_WHILE_PLANNING: &str = "no lock is freed while a plan's task may run";
 const LINE_LOSES_NOBODY: &str = "the line loses nobody";
 const FIRST_IN_FIRST_OUT: &str = "the line is first-in first-out";
+const URGENT_FIRST: &str = "no routine run gets the lock while an urgent one is queued";
+const ONLY_URGENT_AT_NIGHT: &str = "outside of the hours, only an urgent run gets the lock";
+const URGENT_BY_PEOPLE: &str = "an urgent run is never approved automatically";
 const APPLIED_IS_APPLIED: &str = "a run is applied if and only if its engine applied";
 const NOTHING_IS_NOTHING: &str = "a run that says that nothing was applied has applied nothing";
 const TERMINAL_STAYS: &str = "a terminal status is never left, and its record stays";
@@ -44,6 +49,9 @@ pub const PROPERTIES: &[&str] = &[
     NOT_WHILE_PLANNING,
     LINE_LOSES_NOBODY,
     FIRST_IN_FIRST_OUT,
+    URGENT_FIRST,
+    ONLY_URGENT_AT_NIGHT,
+    URGENT_BY_PEOPLE,
     APPLIED_IS_APPLIED,
     NOTHING_IS_NOTHING,
     TERMINAL_STAYS,
@@ -62,6 +70,11 @@ pub const PROPERTIES: &[&str] = &[
 impl Protocols {
     fn applicable(&self, run: usize) -> bool {
         self.bounds.kinds[run] == Kind::Applicable
+    }
+
+    /// By its proposal and not by its record, which a mistake may have written.
+    fn urgent(&self, run: usize) -> bool {
+        self.bounds.ways[run] == Way::Urgent
     }
 
     /// What must hold in each state.
@@ -86,7 +99,8 @@ impl Protocols {
             }
             // Under a freeze or outside of the hours, and until the line goes on after that, nobody holds the lock that they wait for.
             let Left { freezes, hours, .. } = self.bounds.left;
-            let always_open = (state.left.freezes, state.left.hours) == (freezes, hours);
+            let always_open =
+                (state.left.freezes, state.left.hours) == (freezes, hours) && (!self.bounds.night || self.urgent(r));
             let forgotten = queued && state.lock.lock == LockState::Free && always_open;
             if queued != state.line.contains(&Some(run)) || forgotten {
                 return Some(LINE_LOSES_NOBODY);
@@ -117,6 +131,9 @@ impl Protocols {
         if automatic && !(before.eligible && before.status == Status::Reviewing && self.applicable(run)) {
             return Some(AUTOMATIC_IF_ELIGIBLE);
         }
+        if automatic && self.urgent(run) {
+            return Some(URGENT_BY_PEOPLE);
+        }
         let by_people = after.decision.is_some_and(|one| one.choice == Choice::Approve && !one.automatic);
         if by_people && before.decision.is_none() && after.approvers.count_ones() < self.bounds.people.into() {
             return Some(BY_ENOUGH);
@@ -145,17 +162,24 @@ impl Protocols {
         if before.there && before.status != after.status {
             self.taken.borrow_mut().insert((before.status, after.status, !self.applicable(run)));
             if self.applicable(run) && after.status == Status::Planning {
-                let first = if before.status == Status::Queued {
-                    from.line.iter().flatten().all(|other| before.queued_as <= from.runs[*other as usize].queued_as)
-                } else {
-                    from.line.iter().flatten().next().is_none()
-                };
-                if !first {
-                    return Some(FIRST_IN_FIRST_OUT);
-                }
+                return self.broken_by_grant(run, from);
             }
         }
         None
+    }
+
+    /// What must hold when a run gets the lock.
+    fn broken_by_grant(&self, run: usize, from: &State) -> Option<&'static str> {
+        let queued = || from.line.iter().flatten().map(|other| *other as usize);
+        if queued().take_while(|other| *other != run).any(|earlier| self.urgent(earlier) == self.urgent(run)) {
+            return Some(FIRST_IN_FIRST_OUT);
+        }
+        if !self.urgent(run) && queued().any(|other| self.urgent(other)) {
+            return Some(URGENT_FIRST);
+        }
+        // Only in the first night: the hours are in no condition, so a step that has read before their end may still commit.
+        let first_night = self.bounds.night && from.left.hours == self.bounds.left.hours;
+        (first_night && !self.urgent(run)).then_some(ONLY_URGENT_AT_NIGHT)
     }
 
     /// What must hold over each step of the lock.
@@ -191,7 +215,7 @@ impl Model for Protocols {
             runs: [RunRow::ABSENT; RUNS],
             lock: crate::Lock::FRESH,
             gate_frozen: false,
-            closed: false,
+            closed: self.bounds.night,
             answered: [false; 2],
             line: [None; RUNS],
             objects: Default::default(),
@@ -247,13 +271,16 @@ impl Model for Protocols {
                 asked: |_| true,
                 reached: |state| {
                     let closed = matches!(state.lock.lock, LockState::Quarantined(_));
-                    let frozen = |row: &RunRow| match row.status {
+                    let parked =
+                        |row: &RunRow| row.status == Status::Planning && !row.plan_order && state.held_back(row);
+                    let waits = |row: &RunRow| match row.status {
                         Status::Proposed => state.frozen(),
-                        Status::Queued | Status::Approved => state.held_back(),
-                        Status::Planning => state.held_back() && !row.plan_order,
-                        _ => false,
+                        // A parked holder has no plan that could expire, so even an urgent run waits with it for the hours.
+                        Status::Queued => closed || state.held_back(row) || state.runs.iter().any(parked),
+                        Status::Approved => state.held_back(row),
+                        _ => parked(row),
                     };
-                    state.runs.iter().all(|row| !row.open() || closed && row.status == Status::Queued || frozen(row))
+                    state.runs.iter().all(|row| !row.open() || waits(row))
                 },
                 // Nothing is broken for good, and nobody has to do anything.
                 by: &[Class::Plain, Class::Time],
@@ -276,10 +303,11 @@ impl Model for Protocols {
             .map(|((_, row), execution)| {
                 let cancel = if row.cancel { " withdrawn" } else { "" };
                 let wake = if execution.wake { ", woken" } else { "" };
-                format!("{}{cancel} token {:?} in {:?}{wake}", row.status, row.token, execution.at)
+                let urgent = if row.urgent { "urgent, " } else { "" };
+                format!("{urgent}{}{cancel} token {:?} in {:?}{wake}", row.status, row.token, execution.at)
             })
             .collect();
-        let frozen = if state.held_back() { ", frozen or outside of the hours" } else { "" };
+        let frozen = if state.admits() != Admits::All { ", frozen or outside of the hours" } else { "" };
         format!("{} | lock {:?}{frozen}", runs.join("; "), state.lock.lock)
     }
 }
@@ -287,7 +315,8 @@ impl Model for Protocols {
 /// Whether a run is approved and not held back, its plan lives, and its execution waits to hear of it.
 fn approved_and_waited_for(state: &State, run: usize) -> bool {
     let Execution { at, .. } = state.executions[run];
-    state.runs[run].status == Status::Approved && !state.expired[run] && at == At::RequestApproval && !state.held_back()
+    let row = &state.runs[run];
+    row.status == Status::Approved && !state.expired[run] && at == At::RequestApproval && !state.held_back(row)
 }
 
 impl Slot {

@@ -3,10 +3,11 @@
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
+use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
 
 use crate::mistake::Mistake;
-use crate::state::Bounds;
+use crate::state::{Bounds, State};
 
 /// The protocols of the runs of one workspace, within bounds, with a mistake or none.
 #[derive(Debug)]
@@ -30,5 +31,10 @@ impl Protocols {
     #[must_use]
     pub fn with(bounds: Bounds, mistake: Mistake) -> Self {
         Self { mistake: Some(mistake), ..Self::new(bounds) }
+    }
+
+    /// `apply_hours::must_wait`: the hours do not hold for a plan-only run or an urgent one.
+    pub(crate) fn must_wait(&self, state: &State, run: usize) -> bool {
+        if self.bounds.kinds[run] == Kind::Applicable { state.held_back(&state.runs[run]) } else { state.frozen() }
     }
 }

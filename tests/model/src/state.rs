@@ -70,6 +70,8 @@ pub struct RunRow {
     pub since_quarantine: bool,
     /// Whether its forge has lately confirmed that it may be applied.
     pub verified: bool,
+    /// Whether it is urgent.
+    pub urgent: bool,
 }
 
 impl RunRow {
@@ -77,6 +79,7 @@ impl RunRow {
     pub const ABSENT: Self = Self {
         there: false,
         verified: false,
+        urgent: false,
         status: Status::Proposed,
         fence: 0,
         queued_as: 0,
@@ -97,6 +100,12 @@ impl RunRow {
     #[must_use]
     pub const fn open(&self) -> bool {
         self.there && !self.status.is_terminal()
+    }
+
+    /// `queue_key_of`: urgent runs sort first, and then the place counts.
+    #[must_use]
+    pub const fn rank(&self) -> (bool, u8) {
+        (!self.urgent, self.queued_as)
     }
 }
 
@@ -407,6 +416,35 @@ pub struct Ending {
     pub failure: Option<FailureReason>,
 }
 
+/// `apply_hours::Admits`: which applicable runs a freeze and the hours let through.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Admits {
+    /// Every run.
+    All,
+    /// Outside of the hours.
+    Urgent,
+    /// During a freeze.
+    Nothing,
+}
+
+impl Admits {
+    /// What follows from a freeze and the hours.
+    #[must_use]
+    pub const fn of(frozen: bool, closed: bool) -> Self {
+        match (frozen, closed) {
+            (true, _) => Self::Nothing,
+            (false, true) => Self::Urgent,
+            (false, false) => Self::All,
+        }
+    }
+
+    /// Whether the run is let through.
+    #[must_use]
+    pub fn lets(self, row: &RunRow) -> bool {
+        self == Self::All || self == Self::Urgent && row.urgent
+    }
+}
+
 /// A process: one call of a step.
 ///
 /// An item's version serves one question: is it still what this process read? So that is kept, and no number.
@@ -426,8 +464,8 @@ pub struct Process {
     pub lock: Option<Lock>,
     /// Whether it has the version that was read.
     pub lock_fresh: bool,
-    /// Whether a freeze stood when the lock was read, or whether it was outside of the hours of applies.
-    pub frozen: bool,
+    /// Whom a freeze and the hours let through when the lock was read.
+    pub admits: Admits,
     /// The head of the line as it was read.
     pub head: Option<u8>,
     /// Whether that run and its place have the versions that were read.
@@ -447,7 +485,7 @@ impl Hash for Process {
         self.row.hash(hasher);
         self.step.hash(hasher);
         let late = self.late == Some(true);
-        let flags = [self.row_fresh, self.lock_fresh, self.head_fresh, self.claimed, self.frozen, late];
+        let flags = [self.row_fresh, self.lock_fresh, self.head_fresh, self.claimed, self.admits == Admits::All, late];
         let flags = flags.iter().fold(0, |bits: u64, flag| bits << 1 | u64::from(*flag));
         let ending = self.ending.map_or(0, |ending| ending.status as u64 + 1);
         let small = [self.pc as u64, self.run.into(), self.token as u64, ending, self.head.map_or(0, u64::from)];
@@ -467,7 +505,7 @@ impl Process {
             row_fresh: false,
             lock: None,
             lock_fresh: false,
-            frozen: false,
+            admits: Admits::All,
             head: None,
             head_fresh: false,
             late: None,
@@ -598,14 +636,26 @@ impl State {
 
     /// `apply_hours::must_wait`: whether a freeze or the hours keep an applicable run waiting.
     #[must_use]
-    pub const fn held_back(&self) -> bool {
-        self.frozen() || self.closed
+    pub fn held_back(&self, row: &RunRow) -> bool {
+        !self.admits().lets(row)
+    }
+
+    /// `apply_hours::queue_admits`.
+    #[must_use]
+    pub const fn admits(&self) -> Admits {
+        Admits::of(self.frozen(), self.closed)
+    }
+
+    /// Whether the lock is free although the head of the line may have it.
+    #[must_use]
+    pub fn left_behind(&self) -> bool {
+        self.lock.lock == LockState::Free && self.head().is_some_and(|head| !self.held_back(&self.runs[head as usize]))
     }
 
     /// Who is first in the line.
     #[must_use]
     pub fn head(&self) -> Option<u8> {
-        self.line.iter().flatten().next().copied()
+        self.line.iter().flatten().copied().min_by_key(|run| self.runs[*run as usize].rank())
     }
 
     /// Whether all tasks of a run's plan, or apply, have stopped.
@@ -616,17 +666,30 @@ impl State {
     }
 }
 
+/// How a run is proposed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Way {
+    /// Without any option.
+    Routine,
+    /// As urgent.
+    Urgent,
+}
+
 /// What a run of the model is.
 #[derive(Debug, Clone, Copy)]
 pub struct Bounds {
     /// The runs' kinds, as many as there are runs.
     pub kinds: &'static [Kind],
+    /// How each is proposed.
+    pub ways: [Way; RUNS],
     /// What may happen.
     pub left: Left,
     /// How many people may ask at once.
     pub surfaces: u8,
-    /// Whether no task can be started, so that every run ends while planning: the line alone is looked at.
-    pub line_only: bool,
+    /// How many runs, from the first, can start tasks. The others end while planning, which saves most of their states.
+    pub with_tasks: usize,
+    /// Whether the search begins outside of the hours of applies.
+    pub night: bool,
     /// Whether the workspace allows automatic review.
     pub automatic: bool,
     /// Whether decisions may also reject, or name another digest.

@@ -9,7 +9,7 @@ use crate::mistake::Mistake;
 use crate::protocols::Protocols;
 use crate::state::{
     ApplyReceipt, ApplyTask, At, ClaimHolder, Execution, LockState, Pc, PlanReceipt, PlanTask, Process, RunRow, Scope,
-    Slot, State, Step, Token,
+    Slot, State, Step, Token, Way,
 };
 use crate::table::Outcome;
 
@@ -141,7 +141,7 @@ impl World<'_> {
             self.with("clock", run, "the forge's answer is old", Class::Time, |state| {
                 state.put_run(model, run, changed)
             });
-        } else if !self.state.held_back() {
+        } else if !self.state.held_back(&row) {
             self.with("pull-requests", run, "the forge allows the apply", Class::Plain, |state| {
                 state.put_run(model, run, changed);
                 state.send_wake(run, row.token);
@@ -152,13 +152,15 @@ impl World<'_> {
     fn proposals(&mut self, run: u8) {
         let r = run as usize;
         let row = self.state.runs[r];
-        let kinds = self.model.bounds.kinds;
-        // Runs of one kind are alike: which is first makes no difference.
-        let turn = r == 0 || kinds[r - 1] != kinds[r] || self.state.runs[r - 1].there;
+        let bounds = &self.model.bounds;
+        // Of runs that are alike, it makes no difference which is first.
+        let sort = |r: usize| (bounds.kinds[r], bounds.ways[r], r < bounds.with_tasks);
+        let turn = r == 0 || sort(r - 1) != sort(r) || self.state.runs[r - 1].there;
+        let urgent = bounds.ways[r] == Way::Urgent;
         if !row.there && turn {
             let since_quarantine = matches!(self.state.lock.lock, LockState::Quarantined(_));
             self.with("api", run, "propose: recorded, StartExecution sent", Class::Person, |state| {
-                state.runs[r] = RunRow { there: true, since_quarantine, ..RunRow::ABSENT };
+                state.runs[r] = RunRow { there: true, since_quarantine, urgent, ..RunRow::ABSENT };
                 state.start[r] = true;
             });
         }
@@ -212,7 +214,7 @@ impl World<'_> {
         let plan = execution.at == At::Plan;
         let tasks = self.state.tasks[r];
         if !execution.waiting {
-            let place = if self.model.bounds.line_only {
+            let place = if r >= self.model.bounds.with_tasks {
                 None
             } else if plan {
                 tasks.plan.iter().position(|task| *task == PlanTask::None)

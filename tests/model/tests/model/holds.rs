@@ -43,6 +43,10 @@ explored! {
     a_plan_only_run_that_is_frozen: FROZEN_BESIDE;
     one_run_and_the_hours: HOURS;
     a_line_and_the_hours: HOURS_LINE;
+    one_urgent_run: URGENT;
+    urgent_runs_in_line: URGENT_LINE;
+    urgent_runs_that_are_frozen: URGENT_FROZEN;
+    an_urgent_run_and_a_routine_one_at_night: URGENT_NIGHT;
 }
 
 #[test]

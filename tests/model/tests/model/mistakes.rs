@@ -4,7 +4,7 @@
 
 use plangate_model::bounds::{
     FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS, HOURS_LINE, ONE, PEOPLE, REDRIVEN, SURFACES, TASKS, TEAM,
-    THREE_IN_LINE, TWO, TWO_IN_LINE,
+    THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -97,4 +97,19 @@ mistakes! {
         breaks "the apply of a pull request is ordered only if its forge has confirmed it after the approval";
     an_old_token_wins: OldTokenWins in FUNCTIONS
         breaks "an approval whose execution waits for it is never slept through";
+    an_urgent_run_goes_last: UrgentQueuesLast in URGENT_NIGHT
+        breaks "no routine run gets the lock while an urgent one is queued";
+    an_urgent_run_overtakes_another: UrgentOvertakesUrgent in URGENT_FROZEN breaks "the line is first-in first-out";
+    an_urgent_run_overtakes_the_holder: UrgentTakesTheLock in URGENT_LINE
+        breaks "at most one applicable run of a workspace is between admission and end";
+    an_urgent_run_passes_a_freeze: UrgentPassesFreeze in URGENT
+        breaks "once a freeze was answered, nothing is admitted, approved or ordered until it is lifted";
+    a_routine_run_follows_an_urgent_one_at_night: UrgentOpensTheHours in URGENT_NIGHT
+        breaks "outside of the hours, only an urgent run gets the lock";
+    an_urgent_run_waits_for_the_morning: UrgentKeepsTheHours in URGENT
+        breaks "every open run can end, or waits for a person who is told";
+    an_urgent_run_is_left_behind_at_night: SweeperSleepsAtNight in URGENT
+        breaks "every open run can end, or waits for a person who is told";
+    an_urgent_run_is_approved_automatically: UrgentIsReviewed in URGENT
+        breaks "an urgent run is never approved automatically";
 }
