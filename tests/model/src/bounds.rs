@@ -2,7 +2,7 @@
 
 use plangate_base::types::Kind;
 
-use crate::state::Way::{Routine, Urgent};
+use crate::state::Way::{Canceling, Routine, Urgent};
 use crate::state::{Bounds, Left, RUNS};
 
 const NOTHING: Left = Left {
@@ -130,6 +130,17 @@ pub const URGENT_NIGHT: Bounds = Bounds {
 /// Two urgent runs that end while planning, and a freeze, after which the lock can be free in front of a line.
 pub const URGENT_FROZEN: Bounds =
     Bounds { ways: [Urgent; RUNS], left: Left { freezes: 1, ..NOTHING }, with_tasks: 0, ..TWO };
+
+/// A run that is approved and applied, while an urgent one cancels it at any moment.
+pub const CANCELING: Bounds =
+    Bounds { ways: [Routine, Canceling, Routine], left: ONE.left, surfaces: 2, with_tasks: 1, ..TWO };
+
+/// The same, but the first run is urgent too.
+pub const CANCELING_URGENT: Bounds = Bounds { ways: [Urgent, Canceling, Routine], ..CANCELING };
+
+/// A run that waits for its approval, a routine one in line, and an urgent one that cancels.
+pub const CANCELING_LINE: Bounds =
+    Bounds { ways: [Routine, Routine, Canceling], left: NOTHING, with_tasks: 1, ..THREE_IN_LINE };
 
 /// One run whose functions are given up while its execution dies, is redriven and is withdrawn.
 pub const ONE_AND_MORE: Bounds =

@@ -93,4 +93,10 @@ pub enum Mistake {
     UrgentIsReviewed,
     /// The sweeper lets no line go on outside of the hours.
     SweeperSleepsAtNight,
+    /// `cancel_waiting` cancels a holder that is being planned or judged.
+    CancelWaitingIgnoresStatus,
+    /// `cancel_waiting` cancels although the holder changed since it was read.
+    CancelWaitingIgnoresVersion,
+    /// `cancel_waiting` cancels an urgent holder.
+    CancelWaitingTakesUrgent,
 }

@@ -108,6 +108,34 @@ impl Turn<'_> {
         }
     }
 
+    /// The ordinary cancellation, of a holder that only waits. Each attempt looks at the holder again.
+    pub(crate) fn cancel_waiting(&mut self) {
+        match self.process.pc {
+            Pc::FindHolder => match self.state.lock.lock {
+                LockState::Held(holder) => {
+                    self.goes("cancel-waiting reads the lock", Process { run: holder, ..self.process.again() });
+                }
+                _ => self.returns("cancel-waiting: nobody holds the lock", Outcome::Done),
+            },
+            Pc::Load => {
+                let row = self.state.runs[self.run()];
+                let waits = matches!(row.status, Status::AwaitingApproval | Status::Approved)
+                    || self.made(Mistake::CancelWaitingIgnoresStatus);
+                if waits && (!row.urgent || self.made(Mistake::CancelWaitingTakesUrgent)) {
+                    self.cancel();
+                } else {
+                    self.returns("cancel-waiting leaves the holder alone", Outcome::Done);
+                }
+            }
+            Pc::Commit if self.made(Mistake::CancelWaitingIgnoresVersion) => {
+                // An update of the status alone, whatever the record is by now.
+                self.process.row = self.state.runs[self.run()];
+                self.cancel();
+            }
+            _ => self.cancel(),
+        }
+    }
+
     pub(crate) fn acknowledge(&mut self) {
         match self.process.pc {
             Pc::Load => {

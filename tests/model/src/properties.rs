@@ -8,7 +8,7 @@ use plangate_records::run::lifecycle::Status;
 use crate::checker::{Action, Class, Model, Possibility};
 use crate::protocols::Protocols;
 use crate::state::{
-    Admits, ApplyTask, At, Decision, Execution, Left, LockState, Process, RUNS, RunRow, Slot, State, Step, Way,
+    Admits, ApplyTask, At, Decision, Execution, Left, LockState, Pc, Process, RUNS, RunRow, Slot, State, Step, Way,
 };
 use crate::table::Turn;
 use crate::world::World;
@@ -24,6 +24,7 @@ const FIRST_IN_FIRST_OUT: &str = "the line is first-in first-out";
 const URGENT_FIRST: &str = "no routine run gets the lock while an urgent one is queued";
 const ONLY_URGENT_AT_NIGHT: &str = "outside of the hours, only an urgent run gets the lock";
 const URGENT_BY_PEOPLE: &str = "an urgent run is never approved automatically";
+const CANCELS_ONLY_WAITING: &str = "an urgent run cancels only a holder that waits and is not urgent";
 const APPLIED_IS_APPLIED: &str = "a run is applied if and only if its engine applied";
 const NOTHING_IS_NOTHING: &str = "a run that says that nothing was applied has applied nothing";
 const TERMINAL_STAYS: &str = "a terminal status is never left, and its record stays";
@@ -52,6 +53,7 @@ pub const PROPERTIES: &[&str] = &[
     URGENT_FIRST,
     ONLY_URGENT_AT_NIGHT,
     URGENT_BY_PEOPLE,
+    CANCELS_ONLY_WAITING,
     APPLIED_IS_APPLIED,
     NOTHING_IS_NOTHING,
     TERMINAL_STAYS,
@@ -74,7 +76,7 @@ impl Protocols {
 
     /// By its proposal and not by its record, which a mistake may have written.
     fn urgent(&self, run: usize) -> bool {
-        self.bounds.ways[run] == Way::Urgent
+        matches!(self.bounds.ways[run], Way::Urgent | Way::Canceling)
     }
 
     /// What must hold in each state.
@@ -140,6 +142,11 @@ impl Protocols {
         }
         if self.bounds.team && after.status == Status::Applying && !before.verified {
             return Some(FORGE_AGREES);
+        }
+        let only_waits =
+            matches!(before.status, Status::AwaitingApproval | Status::Approved) && !from.objects[run].order;
+        if canceled_for_urgent(run, from, to) && (!only_waits || self.urgent(run)) {
+            return Some(CANCELS_ONLY_WAITING);
         }
         if before.cancel && after.status == Status::Applying {
             return Some(WITHDRAWN_STAYS);
@@ -247,6 +254,7 @@ impl Model for Protocols {
                     Step::Conclude => turn.conclude(),
                     Step::Decide(choice, digest_right, person) => turn.decide(choice, digest_right, person),
                     Step::Cancel => turn.cancel(),
+                    Step::CancelWaiting => turn.cancel_waiting(),
                     Step::Acknowledge => turn.acknowledge(),
                     Step::Freeze(scope) => turn.freeze(scope),
                     Step::Lift(scope) => turn.lift(scope),
@@ -310,6 +318,14 @@ impl Model for Protocols {
         let frozen = if state.admits() != Admits::All { ", frozen or outside of the hours" } else { "" };
         format!("{} | lock {:?}{frozen}", runs.join("; "), state.lock.lock)
     }
+}
+
+/// Whether the step is the transaction in which `cancel_waiting` cancels the run, or marks it.
+fn canceled_for_urgent(run: usize, from: &State, to: &State) -> bool {
+    let at = |process: &Option<Process>, pc| {
+        process.is_some_and(|one| one.step == Step::CancelWaiting && one.run as usize == run && one.pc == pc)
+    };
+    from.asked.iter().zip(&to.asked).any(|(before, after)| at(before, Pc::Commit) && at(after, Pc::StopExecution))
 }
 
 /// Whether a run is approved and not held back, its plan lives, and its execution waits to hear of it.

@@ -370,6 +370,8 @@ pub enum Step {
     Decide(Choice, bool, u8),
     /// `cancel::cancel`.
     Cancel,
+    /// What an urgent proposal with `cancel_waiting` does after it has started its run.
+    CancelWaiting,
     /// `acknowledge::acknowledge`.
     Acknowledge,
     /// `freeze::freeze`, of what.
@@ -383,6 +385,8 @@ pub enum Step {
 /// Where in a step a process is: what it does next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Pc {
+    /// Reads who holds the lock, and goes on with that run.
+    FindHolder,
     /// Reads.
     Load,
     /// Does its transaction.
@@ -673,6 +677,8 @@ pub enum Way {
     Routine,
     /// As urgent.
     Urgent,
+    /// As urgent, with `cancel_waiting`.
+    Canceling,
 }
 
 /// What a run of the model is.

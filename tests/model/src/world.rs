@@ -156,12 +156,18 @@ impl World<'_> {
         // Of runs that are alike, it makes no difference which is first.
         let sort = |r: usize| (bounds.kinds[r], bounds.ways[r], r < bounds.with_tasks);
         let turn = r == 0 || sort(r - 1) != sort(r) || self.state.runs[r - 1].there;
-        let urgent = bounds.ways[r] == Way::Urgent;
-        if !row.there && turn {
+        let urgent = matches!(bounds.ways[r], Way::Urgent | Way::Canceling);
+        let cancels = bounds.ways[r] == Way::Canceling;
+        let place = self.free_place().filter(|_| cancels);
+        if !row.there && turn && (!cancels || place.is_some()) {
             let since_quarantine = matches!(self.state.lock.lock, LockState::Quarantined(_));
             self.with("api", run, "propose: recorded, StartExecution sent", Class::Person, |state| {
                 state.runs[r] = RunRow { there: true, since_quarantine, urgent, ..RunRow::ABSENT };
                 state.start[r] = true;
+                if let Some(place) = place {
+                    state.asked[place] =
+                        Some(Process { pc: Pc::FindHolder, ..Process::call(Step::CancelWaiting, run, Token::None) });
+                }
             });
         }
         if self.state.start[r] {
@@ -400,10 +406,14 @@ impl World<'_> {
         }
     }
 
+    /// Where one more request can be served.
+    fn free_place(&self) -> Option<usize> {
+        self.state.asked.iter().take(self.model.bounds.surfaces.into()).position(Option::is_none)
+    }
+
     fn people(&mut self, run: u8) {
         let row = self.state.runs[run as usize];
-        let places = self.model.bounds.surfaces.into();
-        let Some(place) = self.state.asked.iter().take(places).position(Option::is_none) else { return };
+        let Some(place) = self.free_place() else { return };
         let ask = |state: &mut State, step| state.asked[place] = Some(Process::call(step, run, Token::None));
         if row.status == Status::AwaitingApproval && self.state.left.decisions > 0 {
             let mut choices = vec![(Choice::Approve, true, "approves")];

@@ -47,6 +47,9 @@ explored! {
     urgent_runs_in_line: URGENT_LINE;
     urgent_runs_that_are_frozen: URGENT_FROZEN;
     an_urgent_run_and_a_routine_one_at_night: URGENT_NIGHT;
+    an_urgent_run_that_cancels: CANCELING;
+    an_urgent_run_that_cancels_behind_an_urgent_one: CANCELING_URGENT;
+    an_urgent_run_that_cancels_in_front_of_a_line: CANCELING_LINE;
 }
 
 #[test]

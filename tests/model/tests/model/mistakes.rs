@@ -3,8 +3,8 @@
 #![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
 
 use plangate_model::bounds::{
-    FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS, HOURS_LINE, ONE, PEOPLE, REDRIVEN, SURFACES, TASKS, TEAM,
-    THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
+    CANCELING, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS, HOURS_LINE, ONE, PEOPLE, REDRIVEN,
+    SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -112,4 +112,10 @@ mistakes! {
         breaks "every open run can end, or waits for a person who is told";
     an_urgent_run_is_approved_automatically: UrgentIsReviewed in URGENT
         breaks "an urgent run is never approved automatically";
+    an_urgent_run_cancels_a_plan: CancelWaitingIgnoresStatus in CANCELING
+        breaks "an urgent run cancels only a holder that waits and is not urgent";
+    an_urgent_run_cancels_an_apply: CancelWaitingIgnoresVersion in CANCELING
+        breaks "an urgent run cancels only a holder that waits and is not urgent";
+    an_urgent_run_cancels_another: CancelWaitingTakesUrgent in CANCELING_URGENT
+        breaks "an urgent run cancels only a holder that waits and is not urgent";
 }

@@ -56,6 +56,7 @@ fn the_steps_are_functions_of_the_code() {
         ("Conclude", "steps/conclude.rs", "conclude"),
         ("Decide", "actions/decide.rs", "decide"),
         ("Cancel", "actions/cancel.rs", "cancel"),
+        ("CancelWaiting", "actions/cancel.rs", "cancel_as"),
         ("Acknowledge", "actions/acknowledge.rs", "acknowledge"),
         ("Freeze", "actions/freeze.rs", "freeze"),
         ("Lift", "actions/freeze.rs", "lift"),
