@@ -2,7 +2,7 @@
 
 use plangate_base::types::Kind;
 
-use crate::state::Way::{Canceling, Routine, Urgent};
+use crate::state::Way::{Canceling, Renewal, Routine, Urgent};
 use crate::state::{Bounds, Left, RUNS};
 
 const NOTHING: Left = Left {
@@ -141,6 +141,33 @@ pub const CANCELING_URGENT: Bounds = Bounds { ways: [Urgent, Canceling, Routine]
 /// A run that waits for its approval, a routine one in line, and an urgent one that cancels.
 pub const CANCELING_LINE: Bounds =
     Bounds { ways: [Routine, Routine, Canceling], left: NOTHING, with_tasks: 1, ..THREE_IN_LINE };
+
+/// A run that may be rejected or withdrawn or expire, and that two people renew at once. Renewals end while planning.
+pub const RENEWED_TWICE: Bounds = Bounds {
+    ways: [Routine, Renewal, Renewal],
+    left: Left { decisions: 1, cancels: 1, ..NOTHING },
+    surfaces: 2,
+    with_tasks: 1,
+    any_decision: true,
+    ..THREE_IN_LINE
+};
+
+/// A run that expires and is renewed, while another one is proposed at any moment and an execution dies.
+pub const RENEWED_BESIDE: Bounds =
+    Bounds { ways: [Routine, Routine, Renewal], left: Left { aborts: 1, ..NOTHING }, with_tasks: 1, ..THREE_IN_LINE };
+
+/// An urgent run that expires at night and is renewed, before or after the hours begin.
+pub const RENEWED_URGENT: Bounds =
+    Bounds { ways: [Urgent, Renewal, Routine], left: Left { hours: 1, ..NOTHING }, with_tasks: 1, night: true, ..TWO };
+
+/// A run and its renewal under an automatic review, which two people must approve otherwise.
+pub const RENEWED_PEOPLE: Bounds = Bounds {
+    ways: [Routine, Renewal, Routine],
+    left: Left { decisions: 3, ..NOTHING },
+    automatic: true,
+    people: 2,
+    ..TWO
+};
 
 /// One run whose functions are given up while its execution dies, is redriven and is withdrawn.
 pub const ONE_AND_MORE: Bounds =

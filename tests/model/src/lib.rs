@@ -12,6 +12,7 @@ mod freeze;
 mod mistake;
 mod people;
 mod properties;
+mod propose;
 mod protocols;
 pub mod signing;
 mod state;

@@ -99,4 +99,16 @@ pub enum Mistake {
     CancelWaitingIgnoresVersion,
     /// `cancel_waiting` cancels an urgent holder.
     CancelWaitingTakesUrgent,
+    /// A run is renewed however it has ended.
+    RenewIgnoresStatus,
+    /// A run is renewed although a newer one was proposed.
+    RenewIgnoresNewer,
+    /// A renewal is stored although the ledger changed since it was read.
+    RenewIgnoresLedgerVersion,
+    /// The renewal of an urgent run is urgent.
+    RenewalStaysUrgent,
+    /// `guard` sends a renewal to the reviewer.
+    RenewalIsReviewed,
+    /// `decide` also counts the approvals of the expired run.
+    RenewalKeepsApprovals,
 }

@@ -43,9 +43,12 @@ impl Turn<'_> {
                 let mut state = self.state.clone();
                 let row = self.process.row;
                 let approvers = row.approvers | 1 << person;
-                let given = match self.made(Mistake::DecideCountsApprovals) {
-                    true => row.approvers.count_ones() + 1,
-                    false => approvers.count_ones(),
+                let given = match (self.model.mistake, row.renews) {
+                    (Some(Mistake::DecideCountsApprovals), _) => row.approvers.count_ones() + 1,
+                    (Some(Mistake::RenewalKeepsApprovals), Some(expired)) => {
+                        (approvers | state.runs[expired as usize].approvers).count_ones()
+                    }
+                    _ => approvers.count_ones(),
                 };
                 if given < self.model.bounds.people.into() {
                     state.put_run(self.model, self.process.run, RunRow { approvers, ..row });

@@ -25,6 +25,10 @@ const URGENT_FIRST: &str = "no routine run gets the lock while an urgent one is 
 const ONLY_URGENT_AT_NIGHT: &str = "outside of the hours, only an urgent run gets the lock";
 const URGENT_BY_PEOPLE: &str = "an urgent run is never approved automatically";
 const CANCELS_ONLY_WAITING: &str = "an urgent run cancels only a holder that waits and is not urgent";
+const RENEWED_IF_EXPIRED: &str = "only an expired run is renewed";
+const RENEWED_IF_NEWEST: &str = "only the newest applicable proposal is renewed";
+const RENEWED_ONCE: &str = "a run is renewed at most once";
+const RENEWAL_BY_PEOPLE: &str = "a renewal is never approved automatically";
 const APPLIED_IS_APPLIED: &str = "a run is applied if and only if its engine applied";
 const NOTHING_IS_NOTHING: &str = "a run that says that nothing was applied has applied nothing";
 const TERMINAL_STAYS: &str = "a terminal status is never left, and its record stays";
@@ -54,6 +58,10 @@ pub const PROPERTIES: &[&str] = &[
     ONLY_URGENT_AT_NIGHT,
     URGENT_BY_PEOPLE,
     CANCELS_ONLY_WAITING,
+    RENEWED_IF_EXPIRED,
+    RENEWED_IF_NEWEST,
+    RENEWED_ONCE,
+    RENEWAL_BY_PEOPLE,
     APPLIED_IS_APPLIED,
     NOTHING_IS_NOTHING,
     TERMINAL_STAYS,
@@ -135,6 +143,12 @@ impl Protocols {
         }
         if automatic && self.urgent(run) {
             return Some(URGENT_BY_PEOPLE);
+        }
+        if automatic && self.bounds.ways[run] == Way::Renewal {
+            return Some(RENEWAL_BY_PEOPLE);
+        }
+        if let (false, Some(renewed)) = (before.there, after.renews) {
+            return broken_by_renewal(renewed, from);
         }
         let by_people = after.decision.is_some_and(|one| one.choice == Choice::Approve && !one.automatic);
         if by_people && before.decision.is_none() && after.approvers.count_ones() < self.bounds.people.into() {
@@ -225,6 +239,7 @@ impl Model for Protocols {
             closed: self.bounds.night,
             answered: [false; 2],
             line: [None; RUNS],
+            newest: None,
             objects: Default::default(),
             tasks: Default::default(),
             executions: [Execution::ABSENT; RUNS],
@@ -255,6 +270,7 @@ impl Model for Protocols {
                     Step::Decide(choice, digest_right, person) => turn.decide(choice, digest_right, person),
                     Step::Cancel => turn.cancel(),
                     Step::CancelWaiting => turn.cancel_waiting(),
+                    Step::Renew => turn.renew(),
                     Step::Acknowledge => turn.acknowledge(),
                     Step::Freeze(scope) => turn.freeze(scope),
                     Step::Lift(scope) => turn.lift(scope),
@@ -318,6 +334,17 @@ impl Model for Protocols {
         let frozen = if state.admits() != Admits::All { ", frozen or outside of the hours" } else { "" };
         format!("{} | lock {:?}{frozen}", runs.join("; "), state.lock.lock)
     }
+}
+
+/// What must hold when the renewal of a run is stored.
+fn broken_by_renewal(renewed: u8, from: &State) -> Option<&'static str> {
+    if from.runs[renewed as usize].status != Status::Expired {
+        return Some(RENEWED_IF_EXPIRED);
+    }
+    if from.runs.iter().any(|row| row.renews == Some(renewed)) {
+        return Some(RENEWED_ONCE);
+    }
+    (from.newest != Some(renewed)).then_some(RENEWED_IF_NEWEST)
 }
 
 /// Whether the step is the transaction in which `cancel_waiting` cancels the run, or marks it.

@@ -72,6 +72,8 @@ pub struct RunRow {
     pub verified: bool,
     /// Whether it is urgent.
     pub urgent: bool,
+    /// The run that it renews.
+    pub renews: Option<u8>,
 }
 
 impl RunRow {
@@ -80,6 +82,7 @@ impl RunRow {
         there: false,
         verified: false,
         urgent: false,
+        renews: None,
         status: Status::Proposed,
         fence: 0,
         queued_as: 0,
@@ -372,6 +375,8 @@ pub enum Step {
     Cancel,
     /// What an urgent proposal with `cancel_waiting` does after it has started its run.
     CancelWaiting,
+    /// The proposal of a renewal.
+    Renew,
     /// `acknowledge::acknowledge`.
     Acknowledge,
     /// `freeze::freeze`, of what.
@@ -474,6 +479,8 @@ pub struct Process {
     pub head: Option<u8>,
     /// Whether that run and its place have the versions that were read.
     pub head_fresh: bool,
+    /// Whether nothing was proposed since a renewal read the ledger. Its other events only make a renewal read again.
+    pub ledger_fresh: bool,
     /// Whether the plan had expired when the step was called; known once it has first looked.
     pub late: Option<bool>,
     /// The token that it was called with.
@@ -512,6 +519,7 @@ impl Process {
             admits: Admits::All,
             head: None,
             head_fresh: false,
+            ledger_fresh: false,
             late: None,
             token,
             ending: None,
@@ -566,6 +574,8 @@ pub struct State {
     pub answered: [bool; 2],
     /// The line: who stands at each place.
     pub line: [Option<u8>; RUNS],
+    /// The newest applicable proposal, by the head of the workspace's ledger.
+    pub newest: Option<u8>,
     /// The objects.
     pub objects: [Objects; RUNS],
     /// The tasks.
@@ -679,6 +689,8 @@ pub enum Way {
     Urgent,
     /// As urgent, with `cancel_waiting`.
     Canceling,
+    /// As the renewal of another run.
+    Renewal,
 }
 
 /// What a run of the model is.

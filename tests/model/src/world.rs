@@ -152,18 +152,17 @@ impl World<'_> {
     fn proposals(&mut self, run: u8) {
         let r = run as usize;
         let row = self.state.runs[r];
-        let bounds = &self.model.bounds;
+        let model = self.model;
+        let bounds = &model.bounds;
         // Of runs that are alike, it makes no difference which is first.
         let sort = |r: usize| (bounds.kinds[r], bounds.ways[r], r < bounds.with_tasks);
         let turn = r == 0 || sort(r - 1) != sort(r) || self.state.runs[r - 1].there;
         let urgent = matches!(bounds.ways[r], Way::Urgent | Way::Canceling);
         let cancels = bounds.ways[r] == Way::Canceling;
         let place = self.free_place().filter(|_| cancels);
-        if !row.there && turn && (!cancels || place.is_some()) {
-            let since_quarantine = matches!(self.state.lock.lock, LockState::Quarantined(_));
+        if !row.there && turn && bounds.ways[r] != Way::Renewal && (!cancels || place.is_some()) {
             self.with("api", run, "propose: recorded, StartExecution sent", Class::Person, |state| {
-                state.runs[r] = RunRow { there: true, since_quarantine, urgent, ..RunRow::ABSENT };
-                state.start[r] = true;
+                state.record(model, run, RunRow { urgent, ..RunRow::ABSENT });
                 if let Some(place) = place {
                     state.asked[place] =
                         Some(Process { pc: Pc::FindHolder, ..Process::call(Step::CancelWaiting, run, Token::None) });
@@ -436,6 +435,9 @@ impl World<'_> {
                 state.left.cancels -= 1;
                 ask(state, Step::Cancel);
             });
+        }
+        if row.status.is_terminal() && self.model.next_renewal(self.state).is_some() {
+            self.with("person", run, "renews", Class::Person, |state| ask(state, Step::Renew));
         }
         if run == 0 {
             self.freezes(place);

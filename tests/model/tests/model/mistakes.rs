@@ -4,7 +4,8 @@
 
 use plangate_model::bounds::{
     CANCELING, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS, HOURS_LINE, ONE, PEOPLE, REDRIVEN,
-    SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
+    RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO,
+    TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -118,4 +119,16 @@ mistakes! {
         breaks "an urgent run cancels only a holder that waits and is not urgent";
     an_urgent_run_cancels_another: CancelWaitingTakesUrgent in CANCELING_URGENT
         breaks "an urgent run cancels only a holder that waits and is not urgent";
+    a_run_that_did_not_expire_is_renewed: RenewIgnoresStatus in RENEWED_TWICE breaks "only an expired run is renewed";
+    a_renewal_comes_after_a_newer_run: RenewIgnoresNewer in RENEWED_BESIDE
+        breaks "only the newest applicable proposal is renewed";
+    a_renewal_misses_a_proposal: RenewIgnoresLedgerVersion in RENEWED_BESIDE
+        breaks "only the newest applicable proposal is renewed";
+    two_people_renew_one_run: RenewIgnoresLedgerVersion in RENEWED_TWICE breaks "a run is renewed at most once";
+    a_renewal_ignores_the_hours: RenewalStaysUrgent in RENEWED_URGENT
+        breaks "outside of the hours, only an urgent run gets the lock";
+    a_renewal_is_approved_automatically: RenewalIsReviewed in RENEWED_PEOPLE
+        breaks "a renewal is never approved automatically";
+    an_old_approval_counts_for_a_renewal: RenewalKeepsApprovals in RENEWED_PEOPLE
+        breaks "a run is approved by as many different people as its policy asks for";
 }

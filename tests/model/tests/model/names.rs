@@ -57,6 +57,7 @@ fn the_steps_are_functions_of_the_code() {
         ("Decide", "actions/decide.rs", "decide"),
         ("Cancel", "actions/cancel.rs", "cancel"),
         ("CancelWaiting", "actions/cancel.rs", "cancel_as"),
+        ("Renew", "actions/propose.rs", "record"),
         ("Acknowledge", "actions/acknowledge.rs", "acknowledge"),
         ("Freeze", "actions/freeze.rs", "freeze"),
         ("Lift", "actions/freeze.rs", "lift"),
