@@ -138,6 +138,9 @@ pub const CANCELING: Bounds =
 /// The same, but the first run is urgent too.
 pub const CANCELING_URGENT: Bounds = Bounds { ways: [Urgent, Canceling, Routine], ..CANCELING };
 
+/// A run that waits for its approval, an urgent one that cancels it, and a freeze.
+pub const CANCELING_FROZEN: Bounds = Bounds { left: Left { freezes: 1, ..NOTHING }, ..CANCELING };
+
 /// A run that waits for its approval, a routine one in line, and an urgent one that cancels.
 pub const CANCELING_LINE: Bounds =
     Bounds { ways: [Routine, Routine, Canceling], left: NOTHING, with_tasks: 1, ..THREE_IN_LINE };

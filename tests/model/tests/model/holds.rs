@@ -50,6 +50,7 @@ explored! {
     an_urgent_run_that_cancels: CANCELING;
     an_urgent_run_that_cancels_behind_an_urgent_one: CANCELING_URGENT;
     an_urgent_run_that_cancels_in_front_of_a_line: CANCELING_LINE;
+    an_urgent_run_that_cancels_under_a_freeze: CANCELING_FROZEN;
     a_run_that_two_people_renew: RENEWED_TWICE;
     a_renewal_beside_another_proposal: RENEWED_BESIDE;
     the_renewal_of_an_urgent_run: RENEWED_URGENT;
