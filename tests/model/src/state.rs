@@ -660,10 +660,14 @@ impl State {
         Admits::of(self.frozen(), self.closed)
     }
 
-    /// Whether the lock is free although the head of the line may have it.
+    /// `freeze::resume`: whether the lock is free although the line may go on.
     #[must_use]
     pub fn left_behind(&self) -> bool {
-        self.lock.lock == LockState::Free && self.head().is_some_and(|head| !self.held_back(&self.runs[head as usize]))
+        let may_begin = match self.admits() {
+            Admits::Urgent => self.head().is_some_and(|head| self.runs[head as usize].urgent),
+            admits => admits == Admits::All,
+        };
+        self.lock.lock == LockState::Free && may_begin
     }
 
     /// Who is first in the line.
