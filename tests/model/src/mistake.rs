@@ -111,4 +111,8 @@ pub enum Mistake {
     RenewalIsReviewed,
     /// `decide` also counts the approvals of the expired run.
     RenewalKeepsApprovals,
+    /// The proposal cancels the holder, whether or not its urgent run is queued yet.
+    ProposalCancelsAtOnce,
+    /// `cancel_waiting` does not look whether an urgent run would get the lock.
+    CancelWaitingIgnoresTheLine,
 }

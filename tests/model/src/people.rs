@@ -124,7 +124,12 @@ impl Turn<'_> {
                 let row = self.state.runs[self.run()];
                 let waits = matches!(row.status, Status::AwaitingApproval | Status::Approved)
                     || self.made(Mistake::CancelWaitingIgnoresStatus);
-                if waits && (!row.urgent || self.made(Mistake::CancelWaitingTakesUrgent)) {
+                // Read together with the lock, so the transaction that cancels gives the lock to this very run.
+                let next = self.state.head().map(|head| self.state.runs[head as usize]);
+                let makes_room = next.is_some_and(|next| next.urgent && !self.state.held_back(&next))
+                    || self.made(Mistake::ProposalCancelsAtOnce)
+                    || self.made(Mistake::CancelWaitingIgnoresTheLine);
+                if waits && makes_room && (!row.urgent || self.made(Mistake::CancelWaitingTakesUrgent)) {
                     self.cancel();
                 } else {
                     self.returns("cancel-waiting leaves the holder alone", Outcome::Done);

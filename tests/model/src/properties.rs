@@ -25,6 +25,7 @@ const URGENT_FIRST: &str = "no routine run gets the lock while an urgent one is 
 const ONLY_URGENT_AT_NIGHT: &str = "outside of the hours, only an urgent run gets the lock";
 const URGENT_BY_PEOPLE: &str = "an urgent run is never approved automatically";
 const CANCELS_ONLY_WAITING: &str = "an urgent run cancels only a holder that waits and is not urgent";
+const MAKES_ROOM: &str = "a holder that is canceled for an urgent run passes its lock to an urgent run";
 const RENEWED_IF_EXPIRED: &str = "only an expired run is renewed";
 const RENEWED_IF_NEWEST: &str = "only the newest applicable proposal is renewed";
 const RENEWED_ONCE: &str = "a run is renewed at most once";
@@ -58,6 +59,7 @@ pub const PROPERTIES: &[&str] = &[
     ONLY_URGENT_AT_NIGHT,
     URGENT_BY_PEOPLE,
     CANCELS_ONLY_WAITING,
+    MAKES_ROOM,
     RENEWED_IF_EXPIRED,
     RENEWED_IF_NEWEST,
     RENEWED_ONCE,
@@ -161,6 +163,10 @@ impl Protocols {
             matches!(before.status, Status::AwaitingApproval | Status::Approved) && !from.objects[run].order;
         if canceled_for_urgent(run, from, to) && (!only_waits || self.urgent(run)) {
             return Some(CANCELS_ONLY_WAITING);
+        }
+        let to_urgent = matches!(to.lock.lock, LockState::Held(next) if self.urgent(next.into()));
+        if canceled_for_urgent(run, from, to) && !to_urgent {
+            return Some(MAKES_ROOM);
         }
         if before.cancel && after.status == Status::Applying {
             return Some(WITHDRAWN_STAYS);

@@ -373,7 +373,7 @@ pub enum Step {
     Decide(Choice, bool, u8),
     /// `cancel::cancel`.
     Cancel,
-    /// What an urgent proposal with `cancel_waiting` does after it has started its run.
+    /// What `admit` does after it has queued an urgent run with `cancel_waiting`.
     CancelWaiting,
     /// The proposal of a renewal.
     Renew,
@@ -632,6 +632,13 @@ impl State {
             Slot::Zombie => &mut self.zombie,
             Slot::Sweeper => &mut self.sweeper,
             Slot::Asked(place) => &mut self.asked[place as usize],
+        }
+    }
+
+    /// Begins `cancel_waiting` for an urgent run. It is lost if no request can be served, as in a crash.
+    pub fn begin_cancel_waiting(&mut self, run: u8, surfaces: u8) {
+        if let Some(place) = self.asked.iter_mut().take(surfaces.into()).find(|place| place.is_none()) {
+            *place = Some(Process { pc: Pc::FindHolder, ..Process::call(Step::CancelWaiting, run, Token::None) });
         }
     }
 

@@ -158,14 +158,11 @@ impl World<'_> {
         let sort = |r: usize| (bounds.kinds[r], bounds.ways[r], r < bounds.with_tasks);
         let turn = r == 0 || sort(r - 1) != sort(r) || self.state.runs[r - 1].there;
         let urgent = matches!(bounds.ways[r], Way::Urgent | Way::Canceling);
-        let cancels = bounds.ways[r] == Way::Canceling;
-        let place = self.free_place().filter(|_| cancels);
-        if !row.there && turn && bounds.ways[r] != Way::Renewal && (!cancels || place.is_some()) {
+        if !row.there && turn && bounds.ways[r] != Way::Renewal {
             self.with("api", run, "propose: recorded, StartExecution sent", Class::Person, |state| {
                 state.record(model, run, RunRow { urgent, ..RunRow::ABSENT });
-                if let Some(place) = place {
-                    state.asked[place] =
-                        Some(Process { pc: Pc::FindHolder, ..Process::call(Step::CancelWaiting, run, Token::None) });
+                if bounds.ways[r] == Way::Canceling && model.mistake == Some(Mistake::ProposalCancelsAtOnce) {
+                    state.begin_cancel_waiting(run, bounds.surfaces);
                 }
             });
         }

@@ -3,9 +3,9 @@
 #![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
 
 use plangate_model::bounds::{
-    CANCELING, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS, HOURS_LINE, ONE, PEOPLE, REDRIVEN,
-    RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO,
-    TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
+    CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS,
+    HOURS_LINE, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS,
+    TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -131,4 +131,8 @@ mistakes! {
         breaks "a renewal is never approved automatically";
     an_old_approval_counts_for_a_renewal: RenewalKeepsApprovals in RENEWED_PEOPLE
         breaks "a run is approved by as many different people as its policy asks for";
+    a_proposal_cancels_too_early: ProposalCancelsAtOnce in CANCELING_LINE
+        breaks "a holder that is canceled for an urgent run passes its lock to an urgent run";
+    an_urgent_run_cancels_in_vain: CancelWaitingIgnoresTheLine in CANCELING_FROZEN
+        breaks "a holder that is canceled for an urgent run passes its lock to an urgent run";
 }
