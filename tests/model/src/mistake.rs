@@ -77,4 +77,42 @@ pub enum Mistake {
     OldTokenWins,
     /// An approved run of a pull request does not wait for its forge.
     NobodyAsksTheForge,
+    /// An urgent run queues like any other.
+    UrgentQueuesLast,
+    /// `admit` gives an urgent run a free lock, although another urgent one is queued.
+    UrgentOvertakesUrgent,
+    /// `admit` gives an urgent run the lock, whoever holds it.
+    UrgentTakesTheLock,
+    /// A freeze lets urgent runs through, as the hours do.
+    UrgentPassesFreeze,
+    /// An urgent run that ends outside of the hours passes its lock to any run.
+    UrgentOpensTheHours,
+    /// An urgent run gets the lock outside of the hours, and the later steps wait for them.
+    UrgentKeepsTheHours,
+    /// `guard` sends an urgent run to the reviewer.
+    UrgentIsReviewed,
+    /// The sweeper lets no line go on outside of the hours.
+    SweeperSleepsAtNight,
+    /// `cancel_waiting` cancels a holder that is being planned or judged.
+    CancelWaitingIgnoresStatus,
+    /// `cancel_waiting` cancels although the holder changed since it was read.
+    CancelWaitingIgnoresVersion,
+    /// `cancel_waiting` cancels an urgent holder.
+    CancelWaitingTakesUrgent,
+    /// A run is renewed however it has ended.
+    RenewIgnoresStatus,
+    /// A run is renewed although a newer one was proposed.
+    RenewIgnoresNewer,
+    /// A renewal is stored although the ledger changed since it was read.
+    RenewIgnoresLedgerVersion,
+    /// The renewal of an urgent run is urgent.
+    RenewalStaysUrgent,
+    /// `guard` sends a renewal to the reviewer.
+    RenewalIsReviewed,
+    /// `decide` also counts the approvals of the expired run.
+    RenewalKeepsApprovals,
+    /// The proposal cancels the holder, whether or not its urgent run is queued yet.
+    ProposalCancelsAtOnce,
+    /// `cancel_waiting` does not look whether an urgent run would get the lock.
+    CancelWaitingIgnoresTheLine,
 }

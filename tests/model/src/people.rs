@@ -43,9 +43,12 @@ impl Turn<'_> {
                 let mut state = self.state.clone();
                 let row = self.process.row;
                 let approvers = row.approvers | 1 << person;
-                let given = match self.made(Mistake::DecideCountsApprovals) {
-                    true => row.approvers.count_ones() + 1,
-                    false => approvers.count_ones(),
+                let given = match (self.model.mistake, row.renews) {
+                    (Some(Mistake::DecideCountsApprovals), _) => row.approvers.count_ones() + 1,
+                    (Some(Mistake::RenewalKeepsApprovals), Some(expired)) => {
+                        (approvers | state.runs[expired as usize].approvers).count_ones()
+                    }
+                    _ => approvers.count_ones(),
                 };
                 if given < self.model.bounds.people.into() {
                     state.put_run(self.model, self.process.run, RunRow { approvers, ..row });
@@ -105,6 +108,39 @@ impl Turn<'_> {
                 woken.send_wake(self.process.run, self.process.row.token);
                 self.ends_as("cancel cannot stop the execution, and wakes it", Class::Fault, woken, Outcome::Done);
             }
+        }
+    }
+
+    /// The ordinary cancellation, of a holder that only waits. Each attempt looks at the holder again.
+    pub(crate) fn cancel_waiting(&mut self) {
+        match self.process.pc {
+            Pc::FindHolder => match self.state.lock.lock {
+                LockState::Held(holder) => {
+                    self.goes("cancel-waiting reads the lock", Process { run: holder, ..self.process.again() });
+                }
+                _ => self.returns("cancel-waiting: nobody holds the lock", Outcome::Done),
+            },
+            Pc::Load => {
+                let row = self.state.runs[self.run()];
+                let waits = matches!(row.status, Status::AwaitingApproval | Status::Approved)
+                    || self.made(Mistake::CancelWaitingIgnoresStatus);
+                // Read together with the lock, so the transaction that cancels gives the lock to this very run.
+                let next = self.state.head().map(|head| self.state.runs[head as usize]);
+                let makes_room = next.is_some_and(|next| next.urgent && !self.state.held_back(&next))
+                    || self.made(Mistake::ProposalCancelsAtOnce)
+                    || self.made(Mistake::CancelWaitingIgnoresTheLine);
+                if waits && makes_room && (!row.urgent || self.made(Mistake::CancelWaitingTakesUrgent)) {
+                    self.cancel();
+                } else {
+                    self.returns("cancel-waiting leaves the holder alone", Outcome::Done);
+                }
+            }
+            Pc::Commit if self.made(Mistake::CancelWaitingIgnoresVersion) => {
+                // An update of the status alone, whatever the record is by now.
+                self.process.row = self.state.runs[self.run()];
+                self.cancel();
+            }
+            _ => self.cancel(),
         }
     }
 

@@ -9,7 +9,7 @@ use crate::mistake::Mistake;
 use crate::protocols::Protocols;
 use crate::state::{
     ApplyReceipt, ApplyTask, At, ClaimHolder, Execution, LockState, Pc, PlanReceipt, PlanTask, Process, RunRow, Scope,
-    Slot, State, Step, Token,
+    Slot, State, Step, Token, Way,
 };
 use crate::table::Outcome;
 
@@ -141,7 +141,7 @@ impl World<'_> {
             self.with("clock", run, "the forge's answer is old", Class::Time, |state| {
                 state.put_run(model, run, changed)
             });
-        } else if !self.state.held_back() {
+        } else if !self.state.held_back(&row) {
             self.with("pull-requests", run, "the forge allows the apply", Class::Plain, |state| {
                 state.put_run(model, run, changed);
                 state.send_wake(run, row.token);
@@ -152,14 +152,18 @@ impl World<'_> {
     fn proposals(&mut self, run: u8) {
         let r = run as usize;
         let row = self.state.runs[r];
-        let kinds = self.model.bounds.kinds;
-        // Runs of one kind are alike: which is first makes no difference.
-        let turn = r == 0 || kinds[r - 1] != kinds[r] || self.state.runs[r - 1].there;
-        if !row.there && turn {
-            let since_quarantine = matches!(self.state.lock.lock, LockState::Quarantined(_));
+        let model = self.model;
+        let bounds = &model.bounds;
+        // Of runs that are alike, it makes no difference which is first.
+        let sort = |r: usize| (bounds.kinds[r], bounds.ways[r], r < bounds.with_tasks);
+        let turn = r == 0 || sort(r - 1) != sort(r) || self.state.runs[r - 1].there;
+        let urgent = matches!(bounds.ways[r], Way::Urgent | Way::Canceling);
+        if !row.there && turn && bounds.ways[r] != Way::Renewal {
             self.with("api", run, "propose: recorded, StartExecution sent", Class::Person, |state| {
-                state.runs[r] = RunRow { there: true, since_quarantine, ..RunRow::ABSENT };
-                state.start[r] = true;
+                state.record(model, run, RunRow { urgent, ..RunRow::ABSENT });
+                if bounds.ways[r] == Way::Canceling && model.mistake == Some(Mistake::ProposalCancelsAtOnce) {
+                    state.begin_cancel_waiting(run, bounds.surfaces);
+                }
             });
         }
         if self.state.start[r] {
@@ -212,7 +216,7 @@ impl World<'_> {
         let plan = execution.at == At::Plan;
         let tasks = self.state.tasks[r];
         if !execution.waiting {
-            let place = if self.model.bounds.line_only {
+            let place = if r >= self.model.bounds.with_tasks {
                 None
             } else if plan {
                 tasks.plan.iter().position(|task| *task == PlanTask::None)
@@ -398,10 +402,14 @@ impl World<'_> {
         }
     }
 
+    /// Where one more request can be served.
+    fn free_place(&self) -> Option<usize> {
+        self.state.asked.iter().take(self.model.bounds.surfaces.into()).position(Option::is_none)
+    }
+
     fn people(&mut self, run: u8) {
         let row = self.state.runs[run as usize];
-        let places = self.model.bounds.surfaces.into();
-        let Some(place) = self.state.asked.iter().take(places).position(Option::is_none) else { return };
+        let Some(place) = self.free_place() else { return };
         let ask = |state: &mut State, step| state.asked[place] = Some(Process::call(step, run, Token::None));
         if row.status == Status::AwaitingApproval && self.state.left.decisions > 0 {
             let mut choices = vec![(Choice::Approve, true, "approves")];
@@ -424,6 +432,9 @@ impl World<'_> {
                 state.left.cancels -= 1;
                 ask(state, Step::Cancel);
             });
+        }
+        if row.status.is_terminal() && self.model.next_renewal(self.state).is_some() {
+            self.with("person", run, "renews", Class::Person, |state| ask(state, Step::Renew));
         }
         if run == 0 {
             self.freezes(place);

@@ -43,6 +43,18 @@ explored! {
     a_plan_only_run_that_is_frozen: FROZEN_BESIDE;
     one_run_and_the_hours: HOURS;
     a_line_and_the_hours: HOURS_LINE;
+    one_urgent_run: URGENT;
+    urgent_runs_in_line: URGENT_LINE;
+    urgent_runs_that_are_frozen: URGENT_FROZEN;
+    an_urgent_run_and_a_routine_one_at_night: URGENT_NIGHT;
+    an_urgent_run_that_cancels: CANCELING;
+    an_urgent_run_that_cancels_behind_an_urgent_one: CANCELING_URGENT;
+    an_urgent_run_that_cancels_in_front_of_a_line: CANCELING_LINE;
+    an_urgent_run_that_cancels_under_a_freeze: CANCELING_FROZEN;
+    a_run_that_two_people_renew: RENEWED_TWICE;
+    a_renewal_beside_another_proposal: RENEWED_BESIDE;
+    the_renewal_of_an_urgent_run: RENEWED_URGENT;
+    a_renewal_that_two_people_approve: RENEWED_PEOPLE;
 }
 
 #[test]

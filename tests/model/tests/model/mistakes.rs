@@ -3,8 +3,9 @@
 #![expect(clippy::panic, clippy::print_stdout, reason = "what a test does, in a function that several share")]
 
 use plangate_model::bounds::{
-    FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS, HOURS_LINE, ONE, PEOPLE, REDRIVEN, SURFACES, TASKS, TEAM,
-    THREE_IN_LINE, TWO, TWO_IN_LINE,
+    CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS,
+    HOURS_LINE, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS,
+    TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -97,4 +98,41 @@ mistakes! {
         breaks "the apply of a pull request is ordered only if its forge has confirmed it after the approval";
     an_old_token_wins: OldTokenWins in FUNCTIONS
         breaks "an approval whose execution waits for it is never slept through";
+    an_urgent_run_goes_last: UrgentQueuesLast in URGENT_NIGHT
+        breaks "no routine run gets the lock while an urgent one is queued";
+    an_urgent_run_overtakes_another: UrgentOvertakesUrgent in URGENT_FROZEN breaks "the line is first-in first-out";
+    an_urgent_run_overtakes_the_holder: UrgentTakesTheLock in URGENT_LINE
+        breaks "at most one applicable run of a workspace is between admission and end";
+    an_urgent_run_passes_a_freeze: UrgentPassesFreeze in URGENT
+        breaks "once a freeze was answered, nothing is admitted, approved or ordered until it is lifted";
+    a_routine_run_follows_an_urgent_one_at_night: UrgentOpensTheHours in URGENT_NIGHT
+        breaks "outside of the hours, only an urgent run gets the lock";
+    an_urgent_run_waits_for_the_morning: UrgentKeepsTheHours in URGENT
+        breaks "every open run can end, or waits for a person who is told";
+    an_urgent_run_is_left_behind_at_night: SweeperSleepsAtNight in URGENT
+        breaks "every open run can end, or waits for a person who is told";
+    an_urgent_run_is_approved_automatically: UrgentIsReviewed in URGENT
+        breaks "an urgent run is never approved automatically";
+    an_urgent_run_cancels_a_plan: CancelWaitingIgnoresStatus in CANCELING
+        breaks "an urgent run cancels only a holder that waits and is not urgent";
+    an_urgent_run_cancels_an_apply: CancelWaitingIgnoresVersion in CANCELING
+        breaks "an urgent run cancels only a holder that waits and is not urgent";
+    an_urgent_run_cancels_another: CancelWaitingTakesUrgent in CANCELING_URGENT
+        breaks "an urgent run cancels only a holder that waits and is not urgent";
+    a_run_that_did_not_expire_is_renewed: RenewIgnoresStatus in RENEWED_TWICE breaks "only an expired run is renewed";
+    a_renewal_comes_after_a_newer_run: RenewIgnoresNewer in RENEWED_BESIDE
+        breaks "only the newest applicable proposal is renewed";
+    a_renewal_misses_a_proposal: RenewIgnoresLedgerVersion in RENEWED_BESIDE
+        breaks "only the newest applicable proposal is renewed";
+    two_people_renew_one_run: RenewIgnoresLedgerVersion in RENEWED_TWICE breaks "a run is renewed at most once";
+    a_renewal_ignores_the_hours: RenewalStaysUrgent in RENEWED_URGENT
+        breaks "outside of the hours, only an urgent run gets the lock";
+    a_renewal_is_approved_automatically: RenewalIsReviewed in RENEWED_PEOPLE
+        breaks "a renewal is never approved automatically";
+    an_old_approval_counts_for_a_renewal: RenewalKeepsApprovals in RENEWED_PEOPLE
+        breaks "a run is approved by as many different people as its policy asks for";
+    a_proposal_cancels_too_early: ProposalCancelsAtOnce in CANCELING_LINE
+        breaks "a holder that is canceled for an urgent run passes its lock to an urgent run";
+    an_urgent_run_cancels_in_vain: CancelWaitingIgnoresTheLine in CANCELING_FROZEN
+        breaks "a holder that is canceled for an urgent run passes its lock to an urgent run";
 }
