@@ -10,6 +10,7 @@ pub(crate) mod export;
 mod export_folder;
 mod ledgers;
 mod objects;
+mod outside_changes;
 mod projections;
 mod receipt_comparison;
 pub(crate) mod report;

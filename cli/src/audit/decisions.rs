@@ -58,6 +58,10 @@ pub(super) struct RunFacts {
     pub(super) derived_from: Option<RunId>,
     /// The reason of an urgent run.
     pub(super) urgent: Option<String>,
+    /// Everybody who counts as a proposer: also who opened, wrote, pushed or merged the change, or proposed it first.
+    pub(super) authors: BTreeSet<String>,
+    /// Whether somebody without a principal is behind the change.
+    pub(super) has_unknown_author: bool,
 }
 
 impl RunFacts {
@@ -88,6 +92,9 @@ impl RunFacts {
         };
         self.proposer = Some(proposer.person.to_string());
         self.on_behalf_of = proposer.on_behalf_of.as_ref().map(ToString::to_string);
+        let authors = [&proposer.person].into_iter().chain(&proposer.on_behalf_of).chain(&proposer.changed_by);
+        self.authors = authors.map(ToString::to_string).collect();
+        self.has_unknown_author = proposer.has_unknown_author();
         self.derived_from.clone_from(derived_from);
         self.urgent = urgent.as_ref().map(|reason| reason.subject().to_owned());
         let purpose = purpose.as_deref().cloned().unwrap_or_default();
@@ -103,6 +110,11 @@ impl RunFacts {
             .map(|address| PullRequestId::of(&address).map_or_else(|| address.to_string(), |id| id.to_string()));
         let source = if purpose.uncommitted { "proposer, with uncommitted changes" } else { "proposer" };
         self.reported_by = (self.commit.is_some() || self.pull_request.is_some()).then_some(source);
+    }
+
+    pub(super) fn authors_text(&self) -> String {
+        let unknown = self.has_unknown_author.then_some("(somebody without a principal)");
+        Vec::from_iter(self.authors.iter().map(String::as_str).chain(unknown)).join(", ")
     }
 
     /// The codes of the findings. An event has only the first hundred, so a code can be missing.

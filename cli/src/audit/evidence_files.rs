@@ -17,6 +17,7 @@ use super::chains::Chains;
 use super::evidence_pages::{self, PAGES, RunEvidence};
 use super::export_folder::ExportFolder;
 use super::ledgers::Ledgers;
+use super::outside_changes::OutsideChange;
 use super::{decisions, projections};
 use crate::args::audit::Decisions;
 use crate::error::CliError;
@@ -71,10 +72,17 @@ pub(super) struct Sample {
 }
 
 impl Selection {
-    /// The runs, and how they were selected.
+    /// The runs, how they were selected, and the changes from outside that no run shows.
     fn resolve(&self, chains: &mut Chains<'_>, ledgers: &Ledgers) -> Result<(BTreeSet<RunId>, Facts), CliError> {
         let Sample { size, seed, from, to, workspace } = match self {
-            Self::Runs(runs) => return Ok((runs.clone(), vec![("selection".into(), "named by their ids".into())])),
+            Self::Runs(runs) => {
+                let mut facts = vec![("selection".into(), "named by their ids".into())];
+                // Named runs have no period, so any time counts.
+                let workspaces = BTreeSet::from_iter(runs.iter().filter_map(|run| ledgers.runs.get(run)));
+                let all = ledgers.outside_changes(&Decisions { from: None, to: None, workspace: None })?;
+                facts.extend(all.iter().filter(|change| workspaces.contains(&change.workspace)).map(outside_fact));
+                return Ok((runs.clone(), facts));
+            }
             Self::Sample(sample) => sample,
         };
         let wanted = Decisions { from: *from, to: *to, workspace: workspace.clone() };
@@ -92,8 +100,14 @@ impl Selection {
             ("decided until", to.map(moment_utc)),
             ("workspace", workspace.clone()),
         ];
-        Ok((runs, evidence_pages::known(facts)))
+        let mut facts = evidence_pages::known(facts);
+        facts.extend(ledgers.outside_changes(&wanted)?.iter().map(outside_fact));
+        Ok((runs, facts))
     }
+}
+
+fn outside_fact(change: &OutsideChange) -> (String, String) {
+    ("changed from outside".into(), change.in_words())
 }
 
 /// Adds the evidence to an export, and returns the number of its runs.

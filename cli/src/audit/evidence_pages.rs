@@ -74,6 +74,7 @@ impl RunEvidence<'_> {
             ("urgent", run.urgent.clone()),
             ("proposed by", run.proposer.clone()),
             ("on behalf of", run.on_behalf_of.clone()),
+            ("authors", Some(run.authors_text())),
         ]);
         facts.extend(self.decisions().map(|one| (label(one), format!("{}, {}", one.by.name(), moment_utc(one.at)))));
         facts.push(("result".into(), result(&run)));

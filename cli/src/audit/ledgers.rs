@@ -1,4 +1,4 @@
-//! What the ledgers and the control plane's chain record: the versions of documents, and the workspace of each run.
+//! What the ledgers and the control plane's chain record: the versions of documents, the workspace of each run, and changes from outside.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,6 +9,8 @@ use plangate_records::config::DocumentKind;
 use serde_json::Value;
 
 use super::chains::Chains;
+use super::outside_changes::OutsideChange;
+use crate::args::audit::Decisions;
 use crate::error::CliError;
 use crate::format::inert;
 
@@ -36,13 +38,16 @@ impl Version {
 pub(super) struct Ledgers {
     documents: BTreeMap<DocumentKind, BTreeMap<String, Vec<Version>>>,
     pub(super) runs: BTreeMap<RunId, WorkspaceId>,
+    outside: Vec<OutsideChange>,
 }
 
 impl Ledgers {
     pub(super) fn read(chains: &mut Chains<'_>) -> Result<Self, CliError> {
         let mut ledgers = Self::default();
         for chain in chains.all()?.iter().filter(|chain| matches!(chain, Chain::Gate | Chain::Workspace(_))) {
-            chains.events(chain)?.into_iter().for_each(|event| ledgers.add(event));
+            let events = chains.events(chain)?;
+            ledgers.outside.extend(OutsideChange::all_in(&events));
+            events.into_iter().for_each(|event| ledgers.add(event));
         }
         Ok(ledgers)
     }
@@ -83,6 +88,24 @@ impl Ledgers {
     /// The last name of a workspace.
     pub(super) fn name(&self, workspace: &WorkspaceId) -> Option<&str> {
         self.documents.get(&DocumentKind::Workspace)?.get(workspace.as_str())?.last()?.name()
+    }
+
+    /// The changes from outside that can have happened in the period and the workspace of a selection, oldest first.
+    ///
+    /// # Errors
+    /// The workspace is unknown.
+    pub(super) fn outside_changes(&self, wanted: &Decisions) -> Result<Vec<OutsideChange>, CliError> {
+        let workspaces = self.select(wanted.workspace.as_deref())?;
+        let is_wanted = |change: &&OutsideChange| {
+            change.may_be_in(wanted.from, wanted.to)
+                && workspaces.as_ref().is_none_or(|ids| ids.contains(change.workspace.as_str()))
+        };
+        let mut changes = Vec::from_iter(self.outside.iter().filter(is_wanted).cloned());
+        for change in &mut changes {
+            change.workspace_name = self.name(&change.workspace).map(str::to_owned);
+        }
+        changes.sort_by(|one, other| (one.before, &one.workspace).cmp(&(other.before, &other.workspace)));
+        Ok(changes)
     }
 
     /// The ids of the workspaces that have this id, or ever had this name. `None` selects all.

@@ -1,5 +1,7 @@
 //! `plangate audit report`: all approvals and rejections, as a table for spreadsheets (`R45`, `R52`).
 
+use std::collections::BTreeSet;
+
 use plangate_base::ids::RunId;
 use plangate_base::pattern::Pattern;
 use plangate_base::time::Timestamp;
@@ -12,17 +14,18 @@ use super::decisions::{self, Decision};
 use super::export::archive_bucket;
 use super::export_folder::ExportFolder;
 use super::ledgers::Ledgers;
+use super::outside_changes::OutsideChange;
 use super::resource_search::ResourceSearch;
 use super::{objects, projections};
 use crate::args::audit::{AuditReport, Decisions};
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{count, moment_utc};
+use crate::format::{count, inert, moment_utc};
 use crate::output::console::Console;
 use crate::output::csv::csv;
 
 /// The names of the columns, in the order of [`cells`]. A new one goes to the end, because spreadsheets refer to places.
-const COLUMNS: [&str; 23] = [
+const COLUMNS: [&str; 24] = [
     "decided_at",
     "decision",
     "decided_by",
@@ -46,10 +49,14 @@ const COLUMNS: [&str; 23] = [
     "derived_from",
     "urgent",
     "resources",
+    "authors",
 ];
 
 /// How many resources a cell lists. That of a spreadsheet takes 32,767 characters.
 const LISTED_RESOURCES: usize = 50;
+
+/// How many changes from outside are listed beside a table.
+const LISTED_CHANGES: usize = 20;
 
 /// The output of `audit report --json`.
 #[derive(Debug, Serialize)]
@@ -57,6 +64,8 @@ struct Report {
     from: Option<Timestamp>,
     to: Option<Timestamp>,
     decisions: Vec<Decision>,
+    /// Changes that have no decision. They can concern any resource of their workspace.
+    outside_changes: Vec<OutsideChange>,
     /// Chains with changed or missing events.
     broken: Vec<Chain>,
     /// Runs that may have changed the resource.
@@ -88,6 +97,7 @@ pub(crate) fn report(console: &Console, args: &AuditReport) -> Result<Exit, CliE
         let from = report.from.map_or_else(String::new, |from| format!(" from {}", moment_utc(from)));
         let to = report.to.map_or_else(String::new, |to| format!(" to {}", moment_utc(to)));
         console.note(&format!("{}{from}{to}", count(report.decisions.len() as u64, "decision")));
+        note_outside_changes(console, &report);
     }
     if args.resource.is_some() && report.decisions.is_empty() {
         console.note("the id of an object is in no plan until its first change: also try its address or name");
@@ -97,6 +107,23 @@ pub(crate) fn report(console: &Console, args: &AuditReport) -> Result<Exit, CliE
     }
     let exit = warn_of_broken(console, &report.broken);
     Ok(if report.unsearched.is_empty() { exit } else { Exit::Error })
+}
+
+/// Lists the changes from outside, first those in the workspaces of the rows.
+fn note_outside_changes(console: &Console, report: &Report) {
+    if report.outside_changes.is_empty() {
+        return;
+    }
+    let with_rows = BTreeSet::from_iter(report.decisions.iter().filter_map(|row| row.workspace.as_ref()));
+    let mut changes = Vec::from_iter(&report.outside_changes);
+    changes.sort_by_key(|change| !with_rows.contains(&change.workspace));
+    console.note("changes from outside have no row, and can concern any resource of their workspace:");
+    for change in changes.iter().take(LISTED_CHANGES) {
+        console.note(&format!("  {}", inert(&change.in_words())));
+    }
+    if changes.len() > LISTED_CHANGES {
+        console.note(&format!("  and {} more, which --json lists", changes.len() - LISTED_CHANGES));
+    }
 }
 
 fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) -> Result<Report, CliError> {
@@ -112,7 +139,8 @@ fn read(folder: &ExportFolder, args: &AuditReport, live_bucket: Option<String>) 
         unsearched = search(folder, bucket, resource, &mut decisions)?;
         decisions.retain(|decision| !decision.resources.is_empty() && to.is_none_or(|to| decision.decided_at <= to));
     }
-    Ok(Report { from, to, decisions, broken: chains.broken, unsearched })
+    let outside_changes = ledgers.outside_changes(&args.decisions)?;
+    Ok(Report { from, to, decisions, outside_changes, broken: chains.broken, unsearched })
 }
 
 /// Adds the matching resources to the decisions.
@@ -144,7 +172,7 @@ fn search(
     Ok(unsearched)
 }
 
-fn cells(row: &Decision) -> [String; 23] {
+fn cells(row: &Decision) -> [String; 24] {
     fn text(value: Option<impl ToString>) -> String {
         value.map_or_else(String::new, |value| value.to_string())
     }
@@ -175,5 +203,6 @@ fn cells(row: &Decision) -> [String; 23] {
         text(facts.derived_from.as_ref()),
         text(facts.urgent.as_ref().map(|reason| format!("urgent: {reason}"))),
         resources.join("; "),
+        facts.authors_text(),
     ]
 }

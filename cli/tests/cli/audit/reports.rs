@@ -48,12 +48,12 @@ fn decisions_of_a_period_are_a_table_that_a_spreadsheet_can_open() {
     let (shown, name) = (Digest::of(b"shown"), "'=cmd|' /C calc'!A0");
     let row = |at: &str, decision: &str, by: &str, number: u8, result: &str, others: &str| {
         format!(
-            "\"{at}\",\"{decision}\",\"{by}\",\"{}\",\"{WORKSPACE}\",\"{name}\",\"ana\",\"\",\"{shown}\",\"{result}\",\"\",\"'+1, \"\"fine\"\"\",\"{others}\"{}\r\n",
+            "\"{at}\",\"{decision}\",\"{by}\",\"{}\",\"{WORKSPACE}\",\"{name}\",\"ana\",\"\",\"{shown}\",\"{result}\",\"\",\"'+1, \"\"fine\"\"\",\"{others}\"{},\"ana\"\r\n",
             run_id(number),
             ",\"\"".repeat(10)
         )
     };
-    let names = "\u{feff}decided_at,decision,decided_by,run,workspace,workspace_name,proposer,on_behalf_of,projection,result,failure,reason,also_approved_by,commit,pull_request,reported_by,purpose,findings,apply_began_at,apply_ended_at,derived_from,urgent,resources\r\n";
+    let names = "\u{feff}decided_at,decision,decided_by,run,workspace,workspace_name,proposer,on_behalf_of,projection,result,failure,reason,also_approved_by,commit,pull_request,reported_by,purpose,findings,apply_began_at,apply_ended_at,derived_from,urgent,resources,authors\r\n";
     let rejected = row("2026-11-30T12:00:00Z", "rejected", "ben", 1, "rejected", "cleo");
     let applied = row("2026-11-30T23:59:59Z", "approved", "automatic", 2, "applied", "");
     assert_eq!(said.out, format!("{names}{rejected}{applied}"));
@@ -106,10 +106,10 @@ fn a_row_has_the_source_the_findings_and_the_times_of_its_run() {
     let said = export.audit("report", &["--workspace", "Shop"]);
     let ends = [
         format!(
-            r#""{claimed}","github.com/acme/infra#7","proposer, with uncommitted changes","'=More replicas","access-widened (2 in all)","2026-11-29T05:00:00Z","2026-11-29T05:01:00Z","","urgent: the shop is down","""#
+            r#""{claimed}","github.com/acme/infra#7","proposer, with uncommitted changes","'=More replicas","access-widened (2 in all)","2026-11-29T05:00:00Z","2026-11-29T05:01:00Z","","urgent: the shop is down","","ana""#
         ),
         format!(
-            r#""{verified}","github.com/acme/infra#8","forge","'=More replicas","access-widened (2 in all)","","","{}","","""#,
+            r#""{verified}","github.com/acme/infra#8","forge","'=More replicas","access-widened (2 in all)","","","{}","","","ana""#,
             run_id(0)
         ),
     ];
@@ -155,7 +155,7 @@ fn a_resource_is_found_by_its_address_and_by_its_id_from_its_creation_on() {
     }
     assert_eq!(changed(&export, &["i-1", "--to", "2026-11-29T05:00:30Z"]), [0], "only a later run has the id");
     let said = export.audit("report", &["--resource", "module.app"]);
-    assert!(said.out.ends_with(&format!("\"{moved} (move from {web})\"\r\n")), "{said:?}");
+    assert!(said.out.ends_with(&format!("\"{moved} (move from {web})\",\"ana\"\r\n")), "{said:?}");
 }
 
 #[test]

@@ -1,0 +1,104 @@
+//! What a list of decisions would miss: the other authors of a run, and changes that no run has made.
+
+use plangate_base::digest::Digest;
+use serde_json::{Value, json};
+
+use super::export::{Export, WORKSPACE, resource, run_id};
+
+fn found(export: &mut Export, workspace: &str, at: &str, what: Value) {
+    export.at = at.to_owned();
+    export.event(&format!("ws/{workspace}"), json!({"kind": "gate", "function": "intake"}), what);
+}
+
+fn drift() -> Value {
+    let counts = json!({"create": 0, "update": 1, "delete": 0, "replace": 0});
+    json!({"type": "drift-found", "run": run_id(9), "projection": Digest::of(b"drift"), "counts": counts})
+}
+
+/// An apply on the 10th, a change of the state between the 12th and the 14th, and drift on the 20th.
+fn shop(proposer: Value) -> Export {
+    let mut export = Export::new();
+    export.at = "2026-11-10T05:00:00Z".into();
+    export.document("workspace", WORKSPACE, json!({"name": "shop"}), json!({}));
+    export.run(0, "applied", &[resource("aws_instance.web", &["create"], None)], json!({"proposer": proposer}));
+    let seen = |at: &str| json!({"state": {"state": "none"}, "run": run_id(8), "phase": "plan", "from": at, "to": at});
+    let (before, after) = ("2026-11-12T05:00:00Z", "2026-11-14T05:00:00Z");
+    let change =
+        json!({"type": "changed-outside-gate", "run": run_id(8), "before": seen(before), "after": seen(after)});
+    found(&mut export, WORKSPACE, after, change);
+    found(&mut export, WORKSPACE, "2026-11-20T05:00:00Z", drift());
+    export
+}
+
+fn team() -> Value {
+    json!({"person": "ana", "arn": "1@github.com", "changed_by": ["ana", "cem"]})
+}
+
+#[test]
+fn the_last_column_has_all_authors() {
+    for (proposer, cell, authors) in [
+        (team(), "ana, cem", json!(["ana", "cem"])),
+        (json!({"person": "ci", "arn": "arn", "on_behalf_of": "ana"}), "ana, ci", json!(["ana", "ci"])),
+        (
+            json!({"person": "ana", "arn": "arn", "unknown_person": true}),
+            "ana, (somebody without a principal)",
+            json!(["ana"]),
+        ),
+    ] {
+        let export = shop(proposer);
+        let said = export.audit("report", &[]);
+        assert!(said.out.ends_with(&format!(",\"{cell}\"\r\n")), "{said:?}");
+        let row = &export.audit("report", &["--json"]).json()["decisions"][0];
+        assert_eq!((&row["authors"], &row["has_unknown_author"]), (&authors, &json!(cell.contains('('))));
+    }
+}
+
+#[test]
+fn a_change_from_outside_is_noted_in_each_period_in_which_it_can_have_happened() {
+    let mut export = shop(team());
+    export.document("workspace", "ws-0000000000000001", json!({"name": "other"}), json!({}));
+    for (arguments, expected) in [
+        (["--to", "2026-11-09"], [].as_slice()),
+        (["--to", "2026-11-11"], &["drift-found"]),
+        (["--to", "2026-11-13"], &["changed-outside-gate", "drift-found"]),
+        (["--from", "2026-11-15"], &["drift-found"]),
+        (["--from", "2026-11-21"], &[]),
+        (["--workspace", "other"], &[]),
+    ] {
+        let report = export.audit("report", &[&["--json"], arguments.as_slice()].concat()).json();
+        let types = Vec::from_iter(report["outside_changes"].as_array().unwrap().iter().map(|one| &one["type"]));
+        assert_eq!(json!(types), json!(expected), "{arguments:?}");
+    }
+    let said = export.audit("report", &["--resource", "aws_instance.web"]);
+    let notes = format!(
+        "1 decision
+changes from outside have no row, and can concern any resource of their workspace:
+  shop: the state was changed outside plangate between 2026-11-12 05:00:00 UTC and 2026-11-14 05:00:00 UTC, found by {}
+  shop: drift arose between 2026-11-10 05:00:00 UTC and 2026-11-20 05:00:00 UTC, found by {}
+",
+        run_id(8),
+        run_id(9)
+    );
+    assert_eq!((said.code, said.out.lines().count(), said.err), (0, 2, notes));
+}
+
+#[test]
+fn other_workspaces_do_not_displace_the_notes_about_the_rows() {
+    let mut export = shop(team());
+    (0..30).for_each(|_| found(&mut export, "ws-0000000000000001", "2026-11-01T05:00:00Z", drift()));
+    let said = export.audit("report", &[]);
+    assert!(said.err.contains("shop: drift") && said.err.ends_with("and 12 more, which --json lists\n"), "{said:?}");
+}
+
+#[test]
+fn the_index_of_the_evidence_has_both() {
+    for selection in [[run_id(0).as_str()].as_slice(), &["--sample", "1", "--seed", "s", "--to", "2026-11-13"]] {
+        let export = shop(team());
+        let said = export.audit("evidence", selection);
+        assert_eq!(said.code, 0, "{said:?}");
+        let index = std::fs::read_to_string(export.file("index.html")).unwrap();
+        for part in ["ana, cem", "shop: the state was changed outside plangate", "shop: drift arose"] {
+            assert!(index.contains(part), "{part}");
+        }
+    }
+}
