@@ -1271,6 +1271,10 @@ Resources:
             Effect: Allow
             Action: [s3:PutObject, s3:GetObject]
             Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+          - Sid: FindUnpublishedOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
   ProjectFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -1326,6 +1330,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+          - Sid: FindRemovedOutputs
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"]
   GuardFunction:
     Type: AWS::Lambda::Function
     Properties:

@@ -278,6 +278,16 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
         name not in ("api", "project", "guard", "review", "authorize", "notify", "page", "pull-requests"))
 
 
+@pytest.mark.parametrize("name", CONTROL)
+def test_published_outputs_are_read_by_few_functions(gate, name):
+    s3, readers = gate.client(f"plangate-{name}", "s3"), {
+        "head.json": ("api", "prepare", "drift", "project", "guard"), f"{RUN}/outputs.json": ("api", "prepare", "authorize", "guard")}
+    for file, names in readers.items():
+        place = {"Bucket": gate.bucket, "Key": f"outputs/{OURS}/{file}"}
+        gate.client(f"plangate-{OURS}-apply", "s3").put_object(**place, Body=b"{}")
+        assert refused(s3.get_object, **place) == (name not in names), file
+
+
 def test_purge_alone_deletes_bundles_and_only_by_version(gate, estate):
     bundle, order = f"bundles/{OURS}/purged.tar.zst", f"orders/{OURS}/{RUN}/plan.json"
     version = gate.client("plangate-api", "s3").put_object(Bucket=gate.bucket, Key=bundle, Body=b"a secret")["VersionId"]

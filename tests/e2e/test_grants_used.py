@@ -120,6 +120,7 @@ def builds_on(world, workspace):
     called(world, "Drift")
     wait_until(reader.drift_runs, "a check of the reader")[0].ended_well("planned")
     world.person("alice").cli("state", "list", network.id)
+    network.propose().ended_well("no_changes")
 
 
 def lives(world, workspace, models, slack):

@@ -22,7 +22,7 @@ use crate::output::console::Console;
 use crate::output::interrupt::Interruptible;
 use crate::output::style::{Paint, Tone};
 use crate::runs::log_tail::LogTail;
-use crate::runs::{change, confirmation, engine_error, projection, waiting};
+use crate::runs::{change, confirmation, engine_error, projection, state_lock, waiting};
 
 /// How far a run is followed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -216,6 +216,7 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
             }
         }
     }
+    console.out(&state_lock::found(run, clock::now()?))?;
     let error = engine_error::of(api, view);
     if let Some(error) = &error {
         console.out(error)?;

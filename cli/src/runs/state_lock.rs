@@ -18,14 +18,22 @@ pub(crate) fn holder(lock: &OrphanedLock, now: Timestamp) -> String {
 
 /// Why an apply of the run would fail, and how to prevent it. `None` if the plan found no lock.
 pub(crate) fn warning(run: &Run, now: Timestamp) -> Option<String> {
-    let lock = run.held_state_lock()?;
+    Some(advice(run, run.held_state_lock()?, now))
+}
+
+/// The same for a run that has ended with its plan, as a paragraph. Empty if it found no lock that people may remove.
+pub(crate) fn found(run: &Run, now: Timestamp) -> String {
+    run.found_state_lock().map_or(String::new(), |lock| format!("\n{}", advice(run, lock, now)))
+}
+
+fn advice(run: &Run, lock: &OrphanedLock, now: Timestamp) -> String {
     let command =
         run.remove_lock_command().map_or(".".to_owned(), |command| format!(", or with:\n  {}", inert(&command)));
     let program = run.plan.as_ref().map_or("tofu", |plan| Dialect::from(plan.engine.name).program());
-    Some(format!(
+    format!(
         "Another process has locked the state: {}\nAn apply waits one minute for this lock, then it fails. If the process has \
          ended, remove the lock with `{program} force-unlock {}`{command}\n",
         holder(lock, now),
         inert(&lock.id)
-    ))
+    )
 }

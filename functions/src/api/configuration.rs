@@ -208,6 +208,8 @@ pub(crate) async fn acknowledge(
 ) -> Result<HttpAnswer, Error> {
     let request: AcknowledgeRequest = event.json()?;
     let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
-    acknowledge::acknowledge(&context.step(), caller, &workspace, &request).await?;
-    Ok(HttpAnswer::of(200, &workspace_status::lock(context, &workspace).await?)?)
+    let steps = acknowledge::acknowledge(&context.step(), caller, &workspace, &request).await?;
+    let mut lock = workspace_status::lock(context, &workspace).await?;
+    lock.steps.extend(steps);
+    Ok(HttpAnswer::of(200, &lock)?)
 }

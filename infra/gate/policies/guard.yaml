@@ -17,3 +17,7 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+- Sid: FindRemovedOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"]

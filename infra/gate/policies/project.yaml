@@ -10,3 +10,7 @@
   Effect: Allow
   Action: [s3:PutObject, s3:GetObject]
   Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
+- Sid: FindUnpublishedOutputs
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"

@@ -161,7 +161,10 @@ impl Reads {
             }
             if let Some(run) = changing.filter(|_| order.kind == Kind::Applicable) {
                 return Err(changed(format!(
-                    "{run} changes the outputs of `{name}`, and has not published the new ones"
+                    "{run} changes the outputs of `{name}`, and has not published the new ones; if it has ended, the next \
+                     approved run there publishes them, also one without changes: a correction, `plangate rollback {}`, or \
+                     `/plangate accept` in a pull request",
+                    source.workspace
                 )));
             }
             context.log.text(&format!("plangate: outputs of {name}: as {} has published them", current.run));

@@ -180,3 +180,28 @@ impl std::fmt::Display for OutputsRead {
         write!(f, "{}{}", self.name, if self.changed { " (changed since the last apply)" } else { "" })
     }
 }
+
+/// What an apply means for the workspaces that read its outputs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(inline)]
+pub enum ReaderEffect {
+    /// A published output is removed or withheld.
+    Removed,
+    /// Outputs change.
+    Changed,
+    /// The plan changes no output, but the state may have others than the published ones.
+    Published,
+}
+
+/// The workspaces that read the outputs of a run's workspace.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Readers {
+    /// What the apply means for them.
+    pub effect: ReaderEffect,
+    /// The names of the first ten.
+    pub names: Vec<String>,
+    /// The number of all.
+    pub total: u64,
+}

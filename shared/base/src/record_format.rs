@@ -44,6 +44,7 @@ pub enum Feature {
     CapacityWait,
     HarmFindings,
     Layers,
+    Readers,
     MaskingFindings,
     Stops,
 }
@@ -68,6 +69,7 @@ impl Feature {
             Self::HarmFindings => (RecordFormat::V3, "a finding about harm or the plan role"),
             Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
             Self::Stops => (RecordFormat::V4, "a stop"),
+            Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),

@@ -257,6 +257,12 @@ pub async fn find_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Optio
     Ok(read_workspace(store, id).await?.map(|(_, spec)| spec))
 }
 
+/// Reads a workspace's spec, unless the workspace was deleted.
+pub(crate) async fn existing_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Option<WorkspaceSpec>, Error> {
+    let document = get(store, DocumentKind::Workspace, id.as_str()).await?;
+    document.map(|document| workspace_spec(document.spec)).transpose()
+}
+
 async fn read_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Option<(Item, WorkspaceSpec)>, Error> {
     let Some(item) = store.get(&config_key(DocumentKind::Workspace, id.as_str())).await? else { return Ok(None) };
     let spec = workspace_of(&item)?;
@@ -300,8 +306,7 @@ pub(crate) async fn workspace_and_check(
 /// The table does not answer, the workspace does not exist (a refusal), or its document is corrupt.
 pub async fn known_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<WorkspaceSpec, Error> {
     let missing = || Refusal::new(Reason::NotFound, format!("there is no workspace `{id}`"));
-    let document = get(store, DocumentKind::Workspace, id.as_str()).await?.ok_or_else(missing)?;
-    workspace_spec(document.spec)
+    Ok(existing_workspace(store, id).await?.ok_or_else(missing)?)
 }
 
 /// All workspaces, read consistently.

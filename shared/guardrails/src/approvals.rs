@@ -164,6 +164,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
             | Reason::ChangeCountExceeded
             | Reason::ProjectionOverBudget
             | Reason::OutputChanged
+            | Reason::OutputRemoved
             | Reason::DestroyRequested
             | Reason::Rollback
             | Reason::StoppedChange

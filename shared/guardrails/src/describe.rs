@@ -69,7 +69,7 @@ impl Described<'_> {
             (_, Some(one)) if one.grades.contains(&Grade::Administrative) => 3,
             (_, Some(one)) if one.grades.contains(&Grade::OtherAccount) => 4,
             (Some(reason), _) if reason <= Reason::ProtectedChanged || reason.is_harm() => 5,
-            (Some(Reason::DestroyRequested | Reason::Rollback), _) => 5,
+            (Some(Reason::DestroyRequested | Reason::Rollback | Reason::OutputRemoved), _) => 5,
             (_, Some(_)) => 6,
             (_, None) => 7,
         }

@@ -65,6 +65,8 @@ coded_enum! {
         ProviderNotAllowed = "provider-not-allowed" => Some("allowed_providers"),
         /// An output changes.
         OutputChanged = "output-changed" => Some("deny_output_changes"),
+        /// An output that other workspaces can read goes away. See docs/guides/layers.md#changing-outputs.
+        OutputRemoved = "output-removed" => None,
         /// An object was changed outside the configuration.
         DriftPresent = "drift-present" => Some("deny_drift"),
         /// A resource is moved or imported.
@@ -151,6 +153,7 @@ impl Finding {
             reason if reason.is_harm() => (Feature::HarmFindings, Reason::ProtectedChanged),
             Reason::CredentialInPlainText => (Feature::MaskingFindings, Reason::ProtectedChanged),
             Reason::PolicyPatternUseless => (Feature::MaskingFindings, Reason::TypeNotAllowed),
+            Reason::OutputRemoved => (Feature::Readers, Reason::OutputChanged),
             _ => return,
         };
         if format.allows(feature) {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
+use plangate_base::outputs::ReaderEffect;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
@@ -18,6 +19,7 @@ use crate::findings::Explained;
 use crate::group::split;
 use crate::members::some;
 use crate::model::{Effect, Member, Overview};
+use crate::readers;
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -127,6 +129,10 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     if let Some(change) = run.external_change() {
         let text = format!("changed outside plangate since {} recorded it", change.before.run);
         facts.push(Fact::new("state", text, Weight::Notice));
+    }
+    if let Some(readers) = &run.readers {
+        let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
+        facts.push(Fact::new("readers", readers::in_words(readers), weight));
     }
     // The size of a change matters less than what it does.
     findings.sort_by_key(|one| {

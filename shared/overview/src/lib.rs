@@ -15,6 +15,7 @@ mod members;
 mod model;
 mod notes;
 mod outline;
+mod readers;
 mod resource;
 mod text;
 mod unreadable;

@@ -46,7 +46,7 @@ coded_enum! {
         /// The configuration uses an output that is withheld, or of a workspace that it may not read.
         OutputWithheld = "output-withheld" => "read the detail; the other workspace has to name its readers, and secrets belong in Parameter Store",
         /// The outputs of another workspace differ from those that the plan got, or an apply is changing them.
-        OutputsChanged = "outputs-changed" => "propose again when the apply of the other workspace has ended",
+        OutputsChanged = "outputs-changed" => "read the detail, and propose again when the other workspace has published its outputs",
         /// A run that had to be applied before this one has ended otherwise.
         EarlierRunFailed = "earlier-run-failed" => "correct the earlier workspace, and propose both again",
         /// The plan task ended without a receipt.

@@ -17,7 +17,7 @@ pub mod wording;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person, RunId, WorkspaceId};
-use plangate_base::outputs::{Offer, OutputsRead};
+use plangate_base::outputs::{Offer, OutputsRead, Readers};
 use plangate_base::purpose::Purpose;
 use plangate_base::schema;
 use plangate_base::schema_tag;
@@ -492,6 +492,9 @@ pub struct Run {
     /// The warnings of the plan, if it has any.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub engine_warnings: Option<EngineWarnings>,
+    /// The workspaces that read outputs which the apply may change.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub readers: Option<Readers>,
     /// The result of the guardrails.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub guardrails: Option<GuardrailRecord>,

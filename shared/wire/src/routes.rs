@@ -131,7 +131,7 @@ plangate_base::coded_enum! {
             .takes(of::<configuration::ChangeDecisionRequest>)
             .answers(200, of::<configuration::ChangeAnswer>)
             .refuses(&[DistinctApproverRequired, ChangeMoved]),
-        /// Releases a quarantined lock after a person has checked the infrastructure.
+        /// Releases a quarantined lock after a person has checked the infrastructure. The answer's `steps` are what is left to do.
         Acknowledge = "POST /v1/workspaces/{workspace}/acknowledge" => |_| iam("configuration", "administer")
             .takes(of::<locks::AcknowledgeRequest>)
             .answers(200, of::<locks::LockView>)

@@ -2,7 +2,8 @@
 
 use http::Method;
 use plangate_records::config::DocumentKind;
-use plangate_wire::AcknowledgeRequest;
+use plangate_wire::{AcknowledgeRequest, SuggestedCommand};
+use serde::Deserialize;
 
 use super::{documents, edit};
 use crate::api::configuration::workspace_id;
@@ -12,6 +13,7 @@ use crate::args::documents::WorkspaceCommand;
 use crate::args::run::RunName;
 use crate::error::CliError;
 use crate::exit::Exit;
+use crate::format::inert;
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 
@@ -72,5 +74,9 @@ fn acknowledge(
         console.out_json(&answer)?;
     }
     console.note(&format!("the quarantine of {id} is lifted"));
+    let steps = answer.get("steps").and_then(|steps| Vec::<SuggestedCommand>::deserialize(steps).ok());
+    for step in steps.unwrap_or_default() {
+        console.note(&format!("next: {}:\n  {}", inert(&step.what), inert(&step.command)));
+    }
     Ok(Exit::Success)
 }

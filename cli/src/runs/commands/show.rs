@@ -19,7 +19,7 @@ use crate::output::style::Tone;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::old_masking;
 use crate::runs::projection::VerifiedProjection;
-use crate::runs::{change, engine_error, facts, projection, run_events, run_view};
+use crate::runs::{change, engine_error, facts, projection, run_events, run_view, state_lock};
 
 /// The output of `show --json`.
 #[derive(Serialize)]
@@ -85,6 +85,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         );
         head += &sheet.into_text();
     }
+    head += &state_lock::found(&run.run, now);
     if !annotations.is_empty() {
         head += &format!("\n{}", run_view::annotations(&annotations, console.paint));
     }

@@ -42,10 +42,9 @@ fn every_reason_has_a_case_that_gives_it() {
         .map(|bytes| serde_json::from_slice(&bytes).unwrap())
         .collect();
     // These follow from the history of a workspace, which the tests of the control plane have.
-    for reason in Reason::ALL
-        .iter()
-        .filter(|reason| !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent))
-    {
+    for reason in Reason::ALL.iter().filter(|reason| {
+        !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent | Reason::OutputRemoved)
+    }) {
         let gives = |case: &serde_json::Value| {
             case["expected"]["findings"]
                 .as_array()

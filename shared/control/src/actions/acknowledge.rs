@@ -5,20 +5,23 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::types::Kind;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
-use plangate_wire::{AcknowledgeRequest, Reason};
+use plangate_wire::{AcknowledgeRequest, Reason, SuggestedCommand};
 
 use crate::access::Caller;
 use crate::context::StepContext;
+use crate::documents::existing_workspace;
 use crate::error::{Error, Refusal};
 use crate::table::requests::IdempotentRequest;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::waiting::queue::{grant_to_next, wake_holder};
-use crate::workspaces::state_tracker;
+use crate::workspaces::last_applied::last_applied;
+use crate::workspaces::{outputs, state_tracker};
 
-/// Releases the lock of `workspace` on behalf of `caller`, and grants it to the next queued run.
+/// Releases the lock of `workspace` on behalf of `caller`, and grants it to the next queued run. Returns what is left to do.
 ///
 /// # Errors
 /// A refusal, or AWS does not answer.
@@ -27,7 +30,7 @@ pub async fn acknowledge(
     caller: &Caller,
     workspace: &WorkspaceId,
     request: &AcknowledgeRequest,
-) -> Result<(), Error> {
+) -> Result<Vec<SuggestedCommand>, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     caller.require(Action::Administer, Some(workspace))?;
     Refusal::validate_reason("note", &request.note)?;
@@ -74,5 +77,42 @@ pub async fn acknowledge(
         Ok(Attempt::Write(writes, ()))
     })
     .await?;
-    wake_holder(store, workflow, workspace).await
+    wake_holder(store, workflow, workspace).await?;
+    remaining_steps(context, &RunRow::load(store, &request.run).await?.run).await
+}
+
+/// The steps that remove what an interrupted apply has left. `checked` is the plan-only run that has read the state since.
+async fn remaining_steps(context: &StepContext<'_>, checked: &Run) -> Result<Vec<SuggestedCommand>, Error> {
+    let (StepContext { store, objects, .. }, workspace) = (*context, &checked.workspace);
+    let mut steps = Vec::new();
+    let mut add =
+        |what: &str, command: &str| steps.push(SuggestedCommand { what: what.into(), command: command.into() });
+    if let Some((lock, command)) = checked.found_state_lock().zip(checked.remove_lock_command()) {
+        let holder = format!("{} since {}, id {}", lock.operation, lock.created, lock.id);
+        add(
+            &format!(
+                "the state was still locked ({holder}), which fails every apply; if that process has ended, remove the lock"
+            ),
+            &command,
+        );
+    }
+    if let Some(spec) = existing_workspace(store, workspace).await?
+        && outputs::are_awaited(store, objects, workspace, &spec).await?
+    {
+        let wait = "readers of the outputs cannot apply until a run here is approved and applied";
+        if spec.pull_requests.is_some_and(|rules| rules.only) {
+            add(&format!("{wait}; plan a pull request again"), "/plangate plan");
+            add("if its plan has changes, write `/plangate apply`; otherwise", "/plangate accept");
+        } else if let Some(applied) = last_applied(store, workspace).await? {
+            // The default of a rollback is another configuration than the interrupted one, which can be the current one.
+            let command = format!("plangate rollback {workspace} --to {} --watch", applied.id);
+            add(&format!("{wait}; propose a correction, or go back"), &command);
+        } else {
+            add(
+                &format!("{wait}; propose the folder"),
+                &format!("plangate propose FOLDER --workspace {workspace} --watch"),
+            );
+        }
+    }
+    Ok(steps)
 }

@@ -304,6 +304,7 @@ pub(crate) async fn record(
         provider_versions: Vec::new(),
         paths: None,
         engine_warnings: None,
+        readers: None,
         required_approvals: Vec::new(),
         agreements: Vec::new(),
         decision: None,

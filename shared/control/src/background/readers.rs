@@ -10,7 +10,7 @@ use plangate_records::run::lifecycle::Status;
 
 use crate::background::drift::{Turn, propose_drift_check};
 use crate::context::StepContext;
-use crate::documents::find_workspace;
+use crate::documents::existing_workspace;
 use crate::error::Error;
 use crate::ports::store::{Item, Store, StoreError, Write};
 use crate::table::keys::{UNCHECKED_READERS, readers_key};
@@ -56,7 +56,8 @@ pub async fn check(
         return Ok(0);
     }
     let source = RunRow::load(store, applied).await?.run;
-    let readers = find_workspace(store, &source.workspace).await?.map(|spec| spec.output_readers).unwrap_or_default();
+    let readers =
+        existing_workspace(store, &source.workspace).await?.map(|spec| spec.output_readers).unwrap_or_default();
     let (mut proposed, mut is_done) = (0, true);
     // The mark of a later apply takes over.
     if let Some(head) = outputs::head(objects, &source.workspace).await?.filter(|head| head.current.run == *applied) {
@@ -111,7 +112,7 @@ async fn last_check_if_due(
             && run.reads().iter().any(|read| read.changed && read.workspace == source.workspace)
     };
     let is_due = (is_behind || last.as_ref().is_some_and(saw_others)) && !last.as_ref().is_some_and(knows);
-    Ok((is_due && find_workspace(store, reader).await?.is_some()).then_some(row))
+    Ok((is_due && existing_workspace(store, reader).await?.is_some()).then_some(row))
 }
 
 /// Whether the newest run of a workspace may still be applied, as a later run of the same change is.

@@ -1,6 +1,7 @@
 //! Step `guard`: evaluates the guardrails on the plan, before any reviewer and without network access (`R30`-`R35`).
 
 use plangate_base::ids::RunId;
+use plangate_base::outputs::Readers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
@@ -34,6 +35,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
+use crate::workspaces::readers::{self, Impact};
 use crate::workspaces::stops::{self, Stops};
 
 /// The next state of the run's execution.
@@ -95,7 +97,7 @@ pub async fn guard(
     let workspace = &row.run.workspace;
     store.prefetch(&[apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)]).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
-    let Evaluation { outcome, mut approvals, setup, paths, targets } =
+    let Evaluation { outcome, mut approvals, setup, paths, targets, readers } =
         evaluate(&store, context, engine, installation, &row.run, &history).await?;
     add_people(&mut approvals, &row.run);
     let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
@@ -122,6 +124,7 @@ pub async fn guard(
             row.run.engine_warnings = Some(setup.warnings.clone()).filter(|warnings| warnings.count > 0);
             row.run.paths = paths.clone();
         }
+        row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
         let mut events = Vec::new();
         if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
             row.run.providers = targets.clone();
@@ -196,6 +199,7 @@ struct Evaluation {
     targets: Vec<ProviderTarget>,
     setup: PlanSetup,
     paths: Option<CheckoutPaths>,
+    readers: Option<Readers>,
 }
 
 async fn evaluate(
@@ -232,6 +236,10 @@ async fn evaluate(
         (Ok(document), Ok(withhold)) => providers::targets(document, &withhold, run.account()),
         _ => Vec::new(),
     };
+    let impact = match parsed.as_ref().ok().zip(projection.as_ref()) {
+        Some(plan) => readers::impact(context, run, &pinned.spec, plan, applied.as_ref()).await?,
+        None => Impact::default(),
+    };
     // A runner before 0.3 does not tell whether the configuration has read its old paths.
     let unknown = || PlanSetup { reads_own_path: true, ..PlanSetup::default() };
     let mut setup = parsed.as_ref().ok().and_then(PlanDocument::setup).cloned().unwrap_or_else(unknown);
@@ -244,6 +252,7 @@ async fn evaluate(
     let mut history_findings = history.findings(store, run, context.format).await?;
     let stops = Stops::load(store, &run.workspace).await?;
     history_findings.extend(stops::findings(store, context.objects, &stops, run).await?);
+    history_findings.extend(impact.findings);
     let context = GuardContext {
         installation: Some(installation.clone()),
         provider_findings,
@@ -260,6 +269,7 @@ async fn evaluate(
         paths: setup.paths(offered),
         setup,
         targets,
+        readers: impact.readers,
     })
 }
 
@@ -272,5 +282,6 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         targets: Vec::new(),
         setup: PlanSetup::default(),
         paths,
+        readers: None,
     }
 }

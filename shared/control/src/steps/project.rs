@@ -4,7 +4,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::{Feature, RecordFormat};
-use plangate_base::types::{FormerProjection, Kind, ProjectionRecord, StoredObject};
+use plangate_base::types::{FormerProjection, Kind, PlanExit, ProjectionRecord, StoredObject};
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::record::GuardrailRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
@@ -25,6 +25,7 @@ use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::workspaces::outputs;
 
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
@@ -56,19 +57,23 @@ enum Rendered {
 pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let actor = Actor::gate("project");
-    let (store, row) = PrefetchedStore::load_run(store, run).await?;
+    let (store, mut row) = PrefetchedStore::load_run(store, run).await?;
     match row.run.status {
         Status::Evaluating if row.run.projection.is_some() => return Ok(Projected::Changes),
         Status::Evaluating => {}
         Status::NoChanges => return Ok(Projected::NoChanges),
         status => return Err(Error::not_ready(status)),
     }
-    let pinned = row.run.pinned.as_ref().ok_or(Error::NotReady { status: row.run.status })?;
-    let policy = pinned_policy(&store, &pinned.policy).await?;
     let earlier = match row.run.derived_from.as_ref().filter(|_| row.run.makes_current()) {
         Some(first) => Some(RunRow::load(&store, first).await?.run),
         None => None,
     };
+    if has_to_publish(&StepContext { store: &store, ..*context }, &row.run).await? {
+        row.run.provenance.get_or_insert_default().makes_current = true;
+    }
+    let makes_current = row.run.makes_current();
+    let pinned = row.run.pinned.as_ref().ok_or(Error::NotReady { status: row.run.status })?;
+    let policy = pinned_policy(&store, &pinned.policy).await?;
     let state = |run: &Run| run.plan.as_ref().map(|plan| plan.state.clone());
     let rendered = match earlier {
         Some(first) if state(&first) != state(&row.run) => moved("the state has changed"),
@@ -99,6 +104,9 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             Rendered::Projection(record) => {
                 let StoredObject { digest, bytes, .. } = record.object;
                 row.run.projection = Some(ProjectionRecord::clone(record));
+                if makes_current {
+                    row.run.provenance.get_or_insert_default().makes_current = true;
+                }
                 if let Some(source) = row.run.pull_request_mut() {
                     source.difference.clone_from(&difference);
                 }
@@ -127,6 +135,16 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
     })
     .await?;
     projected.ok_or(Error::Ended { status: Status::Failed })
+}
+
+/// Whether a run without changes has to be applied, because readers wait for outputs. Only an approved apply publishes them.
+async fn has_to_publish(context: &StepContext<'_>, run: &Run) -> Result<bool, Error> {
+    let is_empty = run.plan.as_ref().is_some_and(|plan| plan.exit_code == PlanExit::NoChanges);
+    let could = is_empty && run.kind == Kind::Applicable && run.options.is_default();
+    match run.pinned.as_ref().filter(|_| could && context.format.allows(Feature::Layers)) {
+        Some(pinned) => outputs::are_awaited(context.store, context.objects, &run.workspace, &pinned.spec).await,
+        None => Ok(false),
+    }
 }
 
 /// The end of a run that was to make a configuration current.

@@ -166,10 +166,11 @@ impl ApplyHistory {
     }
 }
 
-/// The findings of a run that come from the history and the stops of its workspace.
+/// The findings of a run that come from the history, the stops and the readers of its workspace.
 pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
-    let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one.path.clone())));
-    let ours =
-        known.filter(|(reason, _)| matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange));
-    ours.map(|(reason, path)| Finding { reason, address: None, path }).collect()
+    let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one)));
+    let ours = known.filter(|(reason, _)| {
+        matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
+    });
+    ours.map(|(reason, one)| Finding { reason, address: one.address.clone(), path: one.path.clone() }).collect()
 }

@@ -8,13 +8,16 @@ use plangate_base::outputs::{
 };
 use plangate_base::untrusted;
 use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
 use plangate_records::run::Run;
 
-use crate::documents::find_workspace;
+use crate::documents::existing_workspace;
 use crate::error::Error;
 use crate::ports::objects::Objects;
 use crate::ports::store::Store;
+use crate::table::rows::RunRow;
+use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::last_applied;
 
 fn invalid(error: impl ToString) -> Error {
@@ -41,6 +44,36 @@ pub async fn read(objects: &dyn Objects, workspace: &WorkspaceId, version: &Publ
     if outputs.digest() == version.digest { Ok(outputs) } else { Err(invalid("they have another digest")) }
 }
 
+/// The names of the outputs that readers get now.
+pub(crate) async fn published_names(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<BTreeSet<String>, Error> {
+    let Some(head) = head(objects, workspace).await? else { return Ok(BTreeSet::new()) };
+    Ok(read(objects, workspace, &head.current).await?.values.into_keys().collect())
+}
+
+/// Whether the readers of a workspace wait for outputs that an interrupted apply has not published.
+pub(crate) async fn are_awaited(
+    store: &dyn Store,
+    objects: &dyn Objects,
+    workspace: &WorkspaceId,
+    spec: &WorkspaceSpec,
+) -> Result<bool, Error> {
+    if spec.output_readers.is_empty() {
+        return Ok(false);
+    }
+    match head(objects, workspace).await {
+        Ok(Some(head)) => Ok(head.changing.is_some()),
+        // Before the first publication, there is no head that an apply could mark.
+        Ok(None) => {
+            let Some(latest) = ApplyHistory::load(store, workspace).await?.latest().cloned() else { return Ok(false) };
+            let failure = RunRow::find(store, &latest).await?.and_then(|row| row.run.failure);
+            Ok(failure.is_some_and(|failure| failure.reason == FailureReason::ApplyOutcomeUnknown))
+        }
+        // Only an apply repairs it.
+        Err(Error::RecordInvalid { .. }) => Ok(true),
+        Err(error) => Err(error),
+    }
+}
+
 /// What each workspace under `reads` offers to `reader` now.
 pub(crate) async fn offers(
     store: &dyn Store,
@@ -50,7 +83,8 @@ pub(crate) async fn offers(
 ) -> Result<Vec<Offer>, Error> {
     let (mut offers, mut room) = (Vec::new(), SOURCES_LIMIT as u64);
     for workspace in spec.reads.iter().map(|read| read.workspace.clone()).collect::<BTreeSet<_>>() {
-        let source = find_workspace(store, &workspace).await?.filter(|source| source.output_readers.contains(reader));
+        let source =
+            existing_workspace(store, &workspace).await?.filter(|source| source.output_readers.contains(reader));
         let Some(source) = source else {
             offers.push(Offer { name: workspace.to_string(), workspace, outputs: Offered::NotPermitted });
             continue;

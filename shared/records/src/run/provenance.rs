@@ -19,7 +19,7 @@ pub struct Provenance {
     /// An earlier run with the same bundle.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub repeats: Option<RepeatedRun>,
-    /// Whether the run only makes the bundle of `derived_from` the current configuration. Its plan must be empty.
+    /// Whether the run only makes its bundle the current configuration, and publishes the outputs. Its plan must be empty.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub makes_current: bool,
     /// Whether the proposal, or a run that it repeats, is known to be older than the current configuration.

@@ -6,6 +6,8 @@ use plangate_base::types::Kind;
 
 use crate::protocol::receipt::OrphanedLock;
 use crate::run::Run;
+use crate::run::lifecycle::Status;
+use crate::run::state_tracker::StateComparison;
 
 /// Separates the operation from its owner.
 const BY: &str = " by ";
@@ -42,6 +44,14 @@ impl Run {
     pub fn held_state_lock(&self) -> Option<&OrphanedLock> {
         let undecided = self.kind == Kind::Applicable && !self.status.is_terminal() && self.apply.is_none();
         self.plan.as_ref().filter(|_| undecided)?.state_lock.orphan.as_ref()
+    }
+
+    /// The lock that a run found which has ended with its plan. `None` if an apply of plangate may have held it, because nobody must remove that.
+    #[must_use]
+    pub fn found_state_lock(&self) -> Option<&OrphanedLock> {
+        let is_alone = self.compared.as_ref().is_some_and(|compared| *compared != StateComparison::Unclear);
+        let has_ended = matches!(self.status, Status::Planned | Status::NoChanges);
+        self.plan.as_ref().filter(|_| is_alone && has_ended)?.state_lock.orphan.as_ref()
     }
 
     /// The lock that remained on the state when the run's apply had ended.

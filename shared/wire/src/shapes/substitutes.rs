@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 const RELATIVES: &[(&str, &str)] = &[
     ("credential-in-plain-text", "protected-resource-changed"),
     ("policy-pattern-useless", "type-not-allowed"),
+    ("output-removed", "output-changed"),
     ("plan-role-granted", "touches-gate"),
     ("safeguard-removed", "protected-resource-changed"),
     ("service-stopped", "protected-resource-changed"),

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::ids::{DocumentId, RunId};
+use plangate_base::ids::{DocumentId, RunId, WorkspaceId};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::GrantSpec;
 use plangate_records::config::principal::PrincipalSpec;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_wire::Reason;
 use serde::Serialize;
 use serde_json::Value;
@@ -16,6 +17,7 @@ use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Store};
 use crate::table::keys::{GROUP_GRANTS, grants_partition};
 use crate::table::rows;
+use crate::workspaces::readers::{self, Reader};
 
 /// How many users a message names.
 const NAMED: usize = 5;
@@ -91,6 +93,16 @@ pub(super) async fn check_document(store: &dyn Store, document: &StoredDocument)
     };
     users.sort();
     Ok(check(&format!("the {} `{id}`", document.kind.as_str()), &users)?)
+}
+
+/// Refuses to delete a workspace whose outputs others read.
+pub(super) async fn check_readers(store: &dyn Store, id: &WorkspaceId, spec: &WorkspaceSpec) -> Result<(), Error> {
+    let user = |Reader { name, id }| User { kind: DocumentKind::Workspace.as_str(), id: id.to_string(), name };
+    let users = Vec::from_iter(readers::of(store, id, spec).await?.into_iter().map(user));
+    Ok(check(&format!("the workspace `{}`", spec.name), &users).map_err(|mut refusal| {
+        refusal.message += ", under `reads`";
+        refusal
+    })?)
 }
 
 async fn find(

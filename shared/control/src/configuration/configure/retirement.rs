@@ -33,6 +33,7 @@ pub(super) async fn retire(
     actor: &Actor,
     now: Timestamp,
 ) -> Result<Vec<Write>, Error> {
+    in_use::check_readers(store, workspace, spec).await?;
     let mut writes = Vec::new();
     let mut lock = LockRow::load(store, workspace).await?;
     if let LockState::Held { run } = &lock.lock.lock
