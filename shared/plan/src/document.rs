@@ -244,6 +244,11 @@ impl<'a> PlanDocument<'a> {
         self.planned.outputs.iter().any(|output| !output.actions.is_no_op())
     }
 
+    /// The names of the outputs that the plan changes or keeps.
+    pub fn output_names(&self) -> impl Iterator<Item = &str> {
+        self.planned.outputs.iter().map(|output| output.name.as_ref())
+    }
+
     /// The options of the plan, if the runner recorded them.
     pub fn options(&self) -> Option<&PlanOptions> {
         self.origin.as_ref().map(|origin| &origin.options)

@@ -80,7 +80,7 @@ pub(crate) async fn impact(
     match outputs::published_names(context.objects, &run.workspace).await {
         Ok(mut published) => {
             // The state can lack an output already, after an interrupted apply or break-glass.
-            let planned = BTreeSet::from_iter(document.planned().outputs.iter().map(|output| output.name.as_ref()));
+            let planned = BTreeSet::from_iter(document.output_names());
             published.retain(|name| removed.contains(name) || !planned.contains(name.as_str()));
             removed = published;
         }
