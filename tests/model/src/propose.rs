@@ -1,4 +1,4 @@
-//! Storing a proposal, and renewing an expired run. As `actions/propose.rs` in the code.
+//! Storing a proposal, and renewing an expired run. As `actions/propose.rs` and `renewals.rs` in the code.
 
 use plangate_base::types::Kind;
 use plangate_records::run::lifecycle::Status;
