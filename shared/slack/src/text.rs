@@ -7,6 +7,9 @@ use serde_json::{Value, json};
 /// The most characters that one text of a block may have.
 pub(crate) const TEXT_LIMIT: usize = 3000;
 
+/// The most characters of a field of a section.
+const FIELD_LIMIT: usize = 2000;
+
 /// The most characters of a header.
 const HEADER_LIMIT: usize = 150;
 
@@ -20,9 +23,22 @@ pub(crate) fn plain(text: &str) -> Value {
     json!({ "type": "plain_text", "text": text, "emoji": false })
 }
 
-/// A label and somebody else's value, for a field of a section.
+/// A label and somebody else's value, for a field of a section. It is cut where Slack would refuse the whole message.
 pub(crate) fn field(label: &str, value: &str) -> Value {
-    plain(&format!("{label}\n{}", inert(value)))
+    plain(&fitted(&format!("{label}\n{}", inert(value)), FIELD_LIMIT))
+}
+
+/// A text whose [`length`] is at most `limit`, with a sign if it was longer.
+fn fitted(text: &str, limit: usize) -> String {
+    if length(text) <= limit {
+        return text.to_owned();
+    }
+    let mut used = 0;
+    let fits = |letter: &char| {
+        used += letter.len_utf16();
+        used < limit
+    };
+    text.chars().take_while(fits).chain(['…']).collect()
 }
 
 /// Text as it is, in a fixed pitch. Slack reads no markup in it.
@@ -33,8 +49,7 @@ pub(crate) fn preformatted(text: &str) -> Value {
 
 /// The first line of a message. A longer one than Slack accepts is cut.
 pub(crate) fn header(text: &str) -> Value {
-    let text: String = inert(text).chars().take(HEADER_LIMIT).collect();
-    json!({ "type": "header", "text": plain(&text) })
+    json!({ "type": "header", "text": plain(&fitted(&inert(text), HEADER_LIMIT)) })
 }
 
 /// A text with a time, which Slack shows in the reader's time zone.
@@ -104,6 +119,16 @@ mod tests {
         assert_eq!(pieces.join("\n").lines().collect::<Vec<_>>(), text.lines().collect::<Vec<_>>());
         assert_eq!(super::pieces(&"x".repeat(TEXT_LIMIT)), None);
         assert_eq!(super::pieces("\n\n").unwrap(), Vec::<String>::new());
+    }
+
+    #[test]
+    fn a_field_and_a_header_are_cut_to_what_slack_takes() {
+        let shown = |value: &str| field("Why", value)["text"].as_str().unwrap().to_owned();
+        assert_eq!(shown(&"x".repeat(1996)), format!("Why\n{}", "x".repeat(1996)));
+        assert_eq!(shown(&"x".repeat(1997)), format!("Why\n{}…", "x".repeat(1995)));
+        assert_eq!(shown(&"🚀".repeat(1000)), format!("Why\n{}…", "🚀".repeat(997)));
+        assert!(length(&shown(&"\u{202e}".repeat(1000))) <= 2000, "what is written out counts");
+        assert_eq!(header(&"🚀".repeat(100))["text"]["text"], format!("{}…", "🚀".repeat(74)));
     }
 
     #[test]
