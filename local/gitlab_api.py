@@ -199,6 +199,7 @@ class GitLabApi:
             ("POST", f"{one}/notes", self._note),
             ("PUT", rf"{one}/notes/(\d+)", self._edit_note),
             ("POST", rf"{one}/notes/(\d+)/award_emoji", self._award),
+            ("GET", "/pipelines", self._pipelines),
             ("GET", "/repository/branches/([^/]+)", self._branch),
             ("GET", "/repository/commits/([^/]+)", self._commit),
             ("GET", "/repository/commits/([^/]+)/statuses", self._statuses),
@@ -303,6 +304,12 @@ class GitLabApi:
     def _merge_base(self, request: Request, project: Project) -> Answer:
         one, other = (self._resolve(project, ref) for ref in request.query["refs[]"].split(","))
         return Answer(200, {"id": project.git.base(one, other)})
+
+    def _pipelines(self, request: Request, project: Project) -> Answer:
+        """Those of a commit on a branch. The pipeline of a merge request has a ref of its own."""
+        own = {each.pipeline for each in project.merge_requests.values()}
+        found = sorted({each.pipeline for each in project.statuses if each.sha == request.query["sha"]} - own, reverse=True)
+        return Answer(200, page([{"id": each, "sha": request.query["sha"], "ref": request.query["ref"], "source": "push"} for each in found], request, PAGE))
 
     def _statuses(self, request: Request, project: Project, ref: str) -> Answer:
         commit, pipeline = self._resolve(project, ref), request.query.get("pipeline_id")

@@ -24,6 +24,8 @@ pub(super) struct Changeset {
     pub(super) push: Option<Push>,
     /// The commit as people know it. GitHub checks out a merge for a pull request, which exists only there.
     pub(super) commit: CommitId,
+    /// The target branch for which it is planned, if that is known.
+    pub(super) target: Option<String>,
     /// The changed files, relative to the top.
     pub(super) paths: Vec<String>,
     /// The settings of the target branch. Its folders count.
@@ -59,6 +61,7 @@ impl Changeset {
         })?;
         let job = Job::of_process().filter(|job| job.is_about(&head));
         let range = range(&git, &head, job.as_ref(), args)?;
+        let target = target_branch(&git, &head, job.as_ref(), args)?;
         let options =
             ["diff-tree", "-r", "-z", "--name-only", "--no-renames", "--relative", "--ignore-submodules=none"];
         let changed = git.ask(&[&options[..], &[&range.base, head.as_str(), "--"]].concat());
@@ -69,6 +72,7 @@ impl Changeset {
             pull_request: address.as_ref().and_then(PullRequestId::of),
             push: push(&git, job.as_ref(), &range)
                 .filter(|_| range.target == head.as_str() && args.pull_request.is_none()),
+            target,
             paths: names.map(|name| String::from_utf8_lossy(name).into_owned()).collect(),
             settings: settings_of(&git, &range.target)?,
             // The change can correct them.
@@ -77,6 +81,60 @@ impl Changeset {
             commit: job.and_then(|job| job.purpose.commit).unwrap_or(head),
         })
     }
+}
+
+/// The target branch for which the checkout is planned.
+fn target_branch(
+    git: &Git<'_>,
+    head: &CommitId,
+    job: Option<&Job>,
+    args: &RepoPlan,
+) -> Result<Option<String>, CliError> {
+    let name = match (job, &args.target) {
+        (Some(job @ Job { comparison: Comparison::Target(branch), .. }), named) if !branch.is_empty() => {
+            match (merged_into(git, head, Some(job)), named) {
+                (Some(parent), _) => return require_target(git, job, branch, &parent).map(|()| Some(branch.clone())),
+                (None, None) => return Ok(Some(branch.clone())),
+                (None, Some(named)) => named.clone(),
+            }
+        }
+        (_, Some(named)) => named.clone(),
+        (None, None) if args.since.is_none() => default_branch(git)?,
+        (_, None) => return Ok(None),
+    };
+    // `--target` also takes `origin/main`, a tag or a hash.
+    let full = |name: &str| commit(git, name).and_then(|_| git.text(&["rev-parse", "--symbolic-full-name", name]));
+    let full = full(&format!("refs/remotes/origin/{name}")).or_else(|| full(&name)).unwrap_or_default();
+    Ok(full.strip_prefix("refs/remotes/origin/").or_else(|| full.strip_prefix("refs/heads/")).map(str::to_owned))
+}
+
+/// The commit of the target, if the job has checked out a merge of the two branches. Its second parent is the pull request.
+fn merged_into(git: &Git<'_>, head: &CommitId, job: Option<&Job>) -> Option<String> {
+    let proposed = job?.purpose.commit.as_ref()?;
+    match parents(git, head).as_slice() {
+        [target, other] if proposed.as_str() == other => Some(target.clone()),
+        _ => None,
+    }
+}
+
+/// Requires that GitHub's merge was made with `branch`. After a change of the target, it can still be the one with the former target:
+/// <https://github.com/actions/checkout/issues/919>.
+fn require_target(git: &Git<'_>, job: &Job, branch: &str, parent: &str) -> Result<(), CliError> {
+    // The merge of a train or a stack also has the pull requests before this one.
+    if job.system != System::GitHub || job.is_stacked {
+        return Ok(());
+    }
+    let tip = commit(git, &format!("refs/remotes/origin/{branch}"));
+    if tip.as_ref().is_some_and(|tip| git.text(&["merge-base", tip, parent]).as_deref() == Some(parent)) {
+        return Ok(());
+    }
+    if tip.is_none() || is_shallow(git) {
+        return if job.is_retargeted { Err(missing(branch, Some(job.system), FULL)) } else { Ok(()) };
+    }
+    Err(CliError::Usage(format!(
+        "GitHub has merged the pull request with a commit that `{}` does not have, such as one of its former target: push a commit",
+        inert(branch)
+    )))
 }
 
 /// The push that has brought the commits of `range`.
@@ -113,17 +171,10 @@ fn range(git: &Git<'_>, head: &CommitId, job: Option<&Job>, args: &RepoPlan) -> 
         (_, _, Some(job)) => (job.comparison.clone(), Some(job.system)),
         _ => (Comparison::Target(default_branch(git)?), None),
     };
-    let parents = parents(git, head);
     let exists = |hash: &String| commit(git, hash).is_some();
     match comparison {
         Comparison::Target(branch) => {
-            // Both systems can check out a merge of the two branches. Its second parent is the pull request.
-            let proposed = job.and_then(|job| job.purpose.commit.as_ref());
-            let merged_into = match parents.as_slice() {
-                [target, other] if proposed.is_some_and(|commit| commit.as_str() == other) => Some(target.clone()),
-                _ => None,
-            };
-            if let Some(target) = merged_into {
+            if let Some(target) = merged_into(git, head, job) {
                 let base = target.clone();
                 return if exists(&target) { Ok(Range { target, base }) } else { Err(missing(&branch, system, 2)) };
             }
@@ -138,7 +189,7 @@ fn range(git: &Git<'_>, head: &CommitId, job: Option<&Job>, args: &RepoPlan) -> 
             let before = before.map(|commit| commit.to_string());
             // A clone with the whole history lacks the former commit only after a forced push.
             let is_lost = before.is_none() || !is_shallow(git);
-            let base = match (before.filter(exists), parents.first()) {
+            let base = match (before.filter(exists), parents(git, head).first()) {
                 (Some(before), _) => before,
                 // A first commit has changed everything.
                 (None, None) => git.text(&["hash-object", "-t", "tree", "/dev/null"]).unwrap_or_default(),

@@ -58,6 +58,7 @@ pub(super) fn send(
         pull_request: change.pull_request.clone().filter(|_| change.push.is_none()),
         push: change.push.clone(),
         commit: change.commit.clone(),
+        target: change.target.clone().filter(|_| change.push.is_none()),
         workspaces,
         unknown_folders: unknown
             .filter_map(|workspace| Label::shortened(&workspace.folder))
@@ -67,19 +68,22 @@ pub(super) fn send(
     let put = |report: &PullRequestReport| {
         api.send::<PullRequestAnswer>(&Method::PUT, &["v1", "pull-requests"], report, RetryPolicy::Idempotent)
     };
+    // Release 0.3 knows no targets.
+    let untargeted = PullRequestReport { target: None, ..report.clone() };
     // Release 0.2 knows neither pushes nor unknown folders. It gets the pull request that the message of the commit names.
-    let older = PullRequestReport {
+    let oldest = PullRequestReport {
         pull_request: change.pull_request.clone(),
         push: None,
         unknown_folders: Vec::new(),
-        ..report.clone()
+        ..untargeted.clone()
     };
-    let answer = match put(&report) {
-        Err(error) if error.is(Reason::InvalidRequest) && older != report && older.pull_request.is_some() => {
-            put(&older)
+    let mut answer = put(&report);
+    for (refused, older) in [(&report, &untargeted), (&untargeted, &oldest)] {
+        let is_refused = answer.as_ref().is_err_and(|error| error.is(Reason::InvalidRequest));
+        if is_refused && older != refused && older.repository().is_some() {
+            answer = put(older);
         }
-        answer => answer,
-    };
+    }
     match answer {
         Ok(answer) => Ok(Some(answer)),
         // Release 0.1 has no pull requests.

@@ -42,6 +42,10 @@ pub(crate) struct Job {
     pub(crate) purpose: Purpose,
     /// What the change is compared with.
     pub(crate) comparison: Comparison,
+    /// Whether a change of the pull request's target has started the job.
+    pub(crate) is_retargeted: bool,
+    /// Whether the pull request is a part of one of GitHub's stacks, and not its lowest one.
+    pub(crate) is_stacked: bool,
 }
 
 impl Job {
@@ -76,6 +80,12 @@ struct Event {
     pull_request: Option<Request>,
     head_commit: Option<HeadCommit>,
     before: Option<CommitId>,
+    changes: Option<Changes>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Changes {
+    base: Option<serde::de::IgnoredAny>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -84,6 +94,7 @@ struct Request {
     title: String,
     head: Head,
     base: Option<Base>,
+    stack: Option<Stack>,
     user: Option<User>,
 }
 
@@ -95,6 +106,11 @@ struct Head {
 }
 
 #[derive(Debug, Deserialize)]
+struct Stack {
+    base: Base,
+}
+
+#[derive(Debug, PartialEq, Eq, Deserialize)]
 struct Base {
     #[serde(rename = "ref")]
     branch: String,
@@ -124,6 +140,11 @@ fn github(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
     let reference = text("GITHUB_REF").unwrap_or_default();
     let mut purpose = Purpose { repository: repository.parse().ok(), ..Purpose::default() };
     let mut comparison = Comparison::Before(event.before.filter(is_commit));
+    let is_retargeted = event.changes.is_some_and(|changes| changes.base.is_some());
+    let is_stacked = event
+        .pull_request
+        .as_ref()
+        .is_some_and(|request| request.stack.as_ref().is_some_and(|stack| request.base.as_ref() != Some(&stack.base)));
     // Other events with a pull request, such as `pull_request_target`, check out the target branch.
     match event.pull_request.filter(|_| reference.starts_with("refs/pull/")) {
         Some(request) => {
@@ -144,7 +165,8 @@ fn github(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
             purpose.author = author.and_then(|author| Label::shortened(&author.name));
         }
     }
-    Some(Job { system: System::GitHub, checkout, folder: text("GITHUB_WORKSPACE")?.into(), purpose, comparison })
+    let folder = text("GITHUB_WORKSPACE")?.into();
+    Some(Job { system: System::GitHub, checkout, folder, purpose, comparison, is_retargeted, is_stacked })
 }
 
 /// Whether this is a commit. A new branch has none before, and both systems then name a hash of zeros.
@@ -174,7 +196,8 @@ fn gitlab(text: &dyn Fn(&str) -> Option<String>) -> Option<Job> {
     };
     let before = text("CI_COMMIT_BEFORE_SHA").and_then(|commit| commit.parse().ok()).filter(is_commit);
     let comparison = text("CI_MERGE_REQUEST_TARGET_BRANCH_NAME").map_or(Comparison::Before(before), Comparison::Target);
-    Some(Job { system: System::GitLab, checkout, folder: text("CI_PROJECT_DIR")?.into(), purpose, comparison })
+    let folder = text("CI_PROJECT_DIR")?.into();
+    Some(Job { system: System::GitLab, checkout, folder, purpose, comparison, is_retargeted: false, is_stacked: false })
 }
 
 #[cfg(test)]

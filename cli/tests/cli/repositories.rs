@@ -1,5 +1,7 @@
 //! `repo`: the workspaces of a repository with three environments and two modules, and those that a change touches.
 
+mod targets;
+
 use std::path::Path;
 
 use plangate_base::ids::{RunId, WorkspaceId};

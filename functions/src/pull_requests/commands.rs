@@ -279,6 +279,9 @@ impl Judge<'_> {
 
     /// The run that the pipeline has proposed for the newest commit.
     fn planned(&self, workspace: &WorkspaceId) -> Result<&Run, Obstacle> {
+        if let Some(mismatch) = &self.situation.survey.mismatch {
+            return Err(mismatch.explain(&self.situation.facts).into());
+        }
         let commit = self.situation.facts.newest_commit().short();
         match self.situation.reported(workspace).map(|one| &one.result) {
             Some(ReportedResult::Planned { run }) => {

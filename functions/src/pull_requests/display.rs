@@ -70,6 +70,8 @@ pub(crate) struct Display<'a> {
     pub(crate) takes_commands: bool,
     /// Whether each workspace has a status. Otherwise there is only the one for all.
     has_rows: bool,
+    /// Whether the statuses of workspaces may still show plans that no longer count.
+    corrects_rows: bool,
     is_from_fork: bool,
     /// Whether the pipeline had enough time.
     has_waited: bool,
@@ -109,6 +111,9 @@ impl<'a> Display<'a> {
                     summary =
                         Summary::new(State::Waiting, "An earlier merge was applied after this plan. Not applied yet");
                 }
+                if let (Some(mismatch), Outcome::Expected) = (&situation.survey.mismatch, outcome) {
+                    summary = Summary::new(State::Waiting, mismatch.summary());
+                }
                 Some(Row {
                     name: &spec.name,
                     folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
@@ -127,6 +132,7 @@ impl<'a> Display<'a> {
         let is_reported = situation.report.is_some();
         let unknown: Vec<&str> =
             situation.report.iter().flat_map(|report| &report.unknown_folders).map(|one| one.as_str()).collect();
+        let mismatch = situation.survey.mismatch.as_ref();
         let notice = match stage {
             _ if is_from_fork => Some(FORK.to_owned()),
             Stage::Closed => {
@@ -136,8 +142,10 @@ impl<'a> Display<'a> {
                 "No workspace exists for {}. Create it, or give a renamed folder its old workspace in `plangate.yaml`.",
                 listed(&unknown)
             )),
-            Stage::Open | Stage::Merged if !is_reported && has_waited => Some(format!("{UNREPORTED}.")),
-            Stage::Open | Stage::Merged => None,
+            Stage::Open | Stage::Merged if !is_reported && has_waited && mismatch.is_none() => {
+                Some(format!("{UNREPORTED}."))
+            }
+            Stage::Open | Stage::Merged => mismatch.map(|mismatch| mismatch.explain(&situation.facts)),
         };
         let overall = if is_from_fork && situation.unmet(&[Requirement::ApprovedReview]).is_empty() {
             Summary::new(State::Passed, "A reviewed pull request from a fork: it is planned after the merge")
@@ -145,6 +153,8 @@ impl<'a> Display<'a> {
             Summary::new(State::Waiting, "Pull requests from forks get no plan, and pass with a review")
         } else if !unknown.is_empty() {
             Summary::new(State::Failed, format!("No workspace: {}", unknown.join(", ")))
+        } else if let Some(mismatch) = mismatch {
+            Summary::new(State::Waiting, mismatch.summary())
         } else if is_reported {
             of_all(rows.iter().map(|row| (row.name, row.summary.state)))
         } else if has_waited {
@@ -155,7 +165,20 @@ impl<'a> Display<'a> {
         let (commit, answers) = (situation.facts.newest_commit(), record.answers.as_slice());
         let takes_commands = allowed.commands && !is_from_fork && stage != Stage::Closed;
         let has_rows = !is_from_fork && is_reported;
-        Self { commit, stage, rows, overall, notice, answers, takes_commands, has_rows, is_from_fork, has_waited }
+        let corrects_rows = mismatch.is_some();
+        Self {
+            commit,
+            stage,
+            rows,
+            overall,
+            notice,
+            answers,
+            takes_commands,
+            has_rows,
+            corrects_rows,
+            is_from_fork,
+            has_waited,
+        }
     }
 
     /// The statuses of the pull request. Those that people wait for come first, because a forge may not take all of them at once.
@@ -170,13 +193,14 @@ impl<'a> Display<'a> {
             .iter()
             .filter(|row| {
                 self.has_rows
+                    || self.corrects_rows
                     || row.run().is_some()
                     || matches!(row.outcome, Outcome::AppliedWith(_) | Outcome::Undone(_))
             })
             .collect();
         rows.sort_by_key(|row| !row.is_affected());
         let of_rows = rows.into_iter().map(|row| WantedStatus {
-            is_optional: !row.is_affected() && !row.always_status,
+            is_optional: !row.is_affected() && !row.always_status || self.corrects_rows && row.run().is_none(),
             ..wanted(format!("{OVERALL}/{}", row.name), &row.summary, row.is_affected(), row.run())
         });
         std::iter::once(wanted(OVERALL.to_owned(), &self.overall, self.has_rows, None)).chain(of_rows).collect()

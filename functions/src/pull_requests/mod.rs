@@ -32,6 +32,7 @@ mod requeue;
 mod situation;
 mod stops;
 mod survey;
+mod targets;
 #[cfg(test)]
 mod tests;
 mod wakes;

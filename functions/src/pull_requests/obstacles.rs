@@ -46,6 +46,25 @@ impl Situation {
         }
         let require: Vec<Requirement> = rules.require.iter().copied().filter(|one| counts(*one)).collect();
         found.extend(self.unmet(&require));
+        if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {
+            found.extend(self.until_merge(&require));
+        }
+        found
+    }
+
+    /// The reasons against an apply that the merge takes away.
+    fn until_merge(&self, require: &[Requirement]) -> Vec<String> {
+        let mut found = Vec::from_iter(self.facts.stacked_on.iter().map(|below| {
+            format!("It is stacked on {}, whose changes its diff does not show. Merge that first.", listed(&[below]))
+        }));
+        let is_unknown = matches!(&self.survey.readiness, Some(Ok(readiness)) if readiness.reviewers_unknown);
+        if is_unknown && require.contains(&Requirement::ApprovedReview) {
+            found.push(
+                "A ruleset requires teams or code owners, and the forge does not tell whether they have approved. It enforces that at the \
+                 merge, so an administrator has to set `pull_requests.apply` to `after-merge`."
+                    .to_owned(),
+            );
+        }
         found
     }
 

@@ -30,7 +30,7 @@ use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
 use plangate_records::pull_request::command::{command_line, listed};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
-use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit};
+use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 
 use crate::pull_requests::commands::{Judge, Message, Response};
@@ -43,6 +43,7 @@ use crate::pull_requests::requeue::requeue_at;
 use crate::pull_requests::situation::{Situation, Survey, is_open, reported_runs};
 use crate::pull_requests::stops::StopKeeper;
 use crate::pull_requests::survey::{Interruption, Surveyor};
+use crate::pull_requests::targets::{Mismatch, seen};
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
@@ -226,8 +227,10 @@ impl Worker<'_> {
             report = find_report(self.store, &record.id, facts.newest_commit()).await?;
         }
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
-        let mut situation = Situation { facts, report, workspaces, runs, newest, now, survey: Survey::default() };
-        if situation.is_from_fork() {
+        let mismatch = report.as_ref().and_then(|report| Mismatch::of(report, &facts, record));
+        let survey = Survey { mismatch, ..Survey::default() };
+        let mut situation = Situation { facts, report, workspaces, runs, newest, now, survey };
+        if situation.is_from_fork() || situation.survey.mismatch.is_some() {
             situation.report = None;
         }
         let reported = reported_runs(situation.report.as_ref()).map(|(_, run)| run);
@@ -266,7 +269,7 @@ impl Reconciler<'_> {
         self.execute(&command).await
     }
 
-    /// Ends the runs of older commits, and determines which runs count.
+    /// Ends the runs of older commits and other targets, and determines which runs count.
     async fn end_replaced(&mut self) -> Result<(), Error> {
         for (run, why) in self.situation.replaced(&self.leased.record) {
             tracing::info!(%run, why, "a replaced run is ended");
@@ -277,10 +280,7 @@ impl Reconciler<'_> {
         self.situation.determine_newest(&self.leased.record);
         let record = &mut self.leased.record;
         record.runs = self.situation.newest.clone();
-        let commit = self.situation.facts.newest_commit();
-        if record.newest.as_ref().is_none_or(|newest| newest.commit != *commit) {
-            record.newest = Some(SeenCommit { commit: commit.clone(), since: self.situation.now });
-        }
+        record.newest = Some(seen(record, &self.situation.facts, self.worker.format, self.situation.now));
         Ok(())
     }
 

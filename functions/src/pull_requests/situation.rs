@@ -18,6 +18,8 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
+use crate::pull_requests::targets::{Mismatch, has_new_target, is_for_other_target};
+
 /// What is known.
 #[derive(Debug, Clone)]
 pub(crate) struct Situation {
@@ -40,6 +42,8 @@ pub(crate) struct Situation {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Survey {
     pub(crate) histories: BTreeMap<WorkspaceId, ApplyHistory>,
+    /// Why a report about the newest commit does not count.
+    pub(crate) mismatch: Option<Mismatch>,
     /// The plans of the last commit before the merge.
     pub(crate) reviewed: BTreeMap<WorkspaceId, RunId>,
     /// The current runs whose commits contain the pull request.
@@ -159,7 +163,7 @@ impl Situation {
         self.runs.insert(run.id.clone(), run);
     }
 
-    /// The open runs that a push, a merge or the end of the pull request has replaced, with the reason. None of them is being applied.
+    /// The open runs that a push, a new target, a merge or the end of the pull request has replaced, with the reason. None of them is being applied.
     pub(crate) fn replaced(&self, record: &PullRequestRecord) -> BTreeMap<RunId, &'static str> {
         let recorded = record.runs.values().filter_map(|run| self.runs.get(run));
         let waits = |run: &&Run| is_open(run) && run.status != Status::Applying;
@@ -167,6 +171,11 @@ impl Situation {
         if self.stage() == Stage::Closed {
             let reported = reported_runs(self.report.as_ref()).filter_map(|(_, run)| self.runs.get(run));
             return named(recorded.chain(reported).filter(waits).collect(), "the pull request was closed");
+        }
+        if has_new_target(record, &self.facts)
+            || recorded.clone().filter(waits).any(|run| is_for_other_target(run, &self.facts))
+        {
+            return named(recorded.filter(waits).collect(), "the pull request has another target");
         }
         if !self.has_new_commit(record) {
             return BTreeMap::new();
@@ -188,13 +197,17 @@ impl Situation {
 
     /// Determines the newest run of each workspace. The runs in [`Self::replaced`] have ended before.
     pub(crate) fn determine_newest(&mut self, record: &PullRequestRecord) {
-        let is_new = self.has_new_commit(record) && self.stage() != Stage::Closed;
+        let is_new =
+            (self.has_new_commit(record) || has_new_target(record, &self.facts)) && self.stage() != Stage::Closed;
         let recorded = record.runs.iter().filter_map(|(workspace, run)| Some((workspace, self.runs.get(run)?)));
         // A run that is being applied stays until its end, whatever commit it has.
-        let is_outdated =
-            |run: &Run| run.pull_request().is_some_and(|source| !source.merged && source.commit != self.facts.head);
+        let is_outdated = |run: &Run| {
+            let unmerged = run.pull_request().filter(|source| !source.merged);
+            unmerged.is_some_and(|source| source.commit != self.facts.head || is_for_other_target(run, &self.facts))
+        };
         let counts = |run: &Run| is_open(run) || !is_outdated(run) && (!is_new || self.survives_merge(record, run));
         let mut newest: BTreeMap<&WorkspaceId, &Run> = recorded.filter(|(_, run)| counts(run)).collect();
+        newest.retain(|_, run| run.kind == Kind::Applicable || self.survey.mismatch.is_none());
         for (workspace, run) in reported_runs(self.report.as_ref()) {
             let Some(run) = self.runs.get(run) else { continue };
             // Within a second, ids have no order. The recorded run is then the newer one, because a command follows the report.

@@ -218,7 +218,9 @@ impl<'a> Surveyor<'a> {
                 None => self.plans_of(&other).await?.remove(workspace),
             };
             let Some(plan) = plan else { continue };
-            if !self.contains(commit, other.newest_commit()).await? {
+            // The commit may contain any merge into its branch whose own commit is not known.
+            let may_contain = other.is_merge_unknown && other.target_branch == situation.facts.target_branch;
+            if !may_contain && !self.contains(commit, other.newest_commit()).await? {
                 continue;
             }
             if let Some(running) = current.as_ref().and_then(applied_commit)

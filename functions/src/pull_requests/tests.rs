@@ -6,6 +6,7 @@ mod fake_forge;
 mod fuse;
 mod rules;
 mod shown;
+mod targets;
 mod team;
 mod world;
 

@@ -44,6 +44,7 @@ pub enum Feature {
     CapacityWait,
     HarmFindings,
     Layers,
+    Targets,
     MaskingFindings,
     Stops,
 }
@@ -69,6 +70,7 @@ impl Feature {
             Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
             Self::Stops => (RecordFormat::V4, "a stop"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
+            Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),
             Self::PlanSetup => (RecordFormat::V3, "the provider versions, paths and warnings of a plan"),
             Self::CapacityWait => (RecordFormat::V3, "that a run waits for capacity"),
             Self::Operations => (RecordFormat::V3, "an urgent run, or one that undoes drift"),

@@ -35,12 +35,16 @@ pub struct PullRequestFacts {
     pub address: Option<String>,
     /// The commit that the merge has made on the target branch, if it was merged.
     pub merged_as: Option<CommitId>,
+    /// Whether the merge has made another commit than `merged_as`, which the forge does not tell.
+    pub is_merge_unknown: bool,
     /// The newest commit.
     pub head: CommitId,
     /// The branch of the newest commit.
     pub branch: String,
     /// The branch into which it is merged.
     pub target_branch: String,
+    /// The branch of the pull request below it in a stack. Its commits contain that one, and its diff does not.
+    pub stacked_on: Option<String>,
     /// Whether it comes from another repository.
     pub is_from_fork: bool,
     /// The author.
@@ -65,6 +69,12 @@ impl PullRequestFacts {
     #[must_use]
     pub fn newest_commit(&self) -> &CommitId {
         self.merged_as.as_ref().unwrap_or(&self.head)
+    }
+
+    /// The branch with which its jobs compare it.
+    #[must_use]
+    pub fn base_branch(&self) -> &str {
+        self.stacked_on.as_ref().unwrap_or(&self.target_branch)
     }
 }
 
@@ -97,10 +107,21 @@ pub struct Readiness {
     pub changes_requested: bool,
     /// Whether the forge's own rules ask for a further review.
     pub review_required: bool,
+    /// Whether these rules ask for certain reviewers, and the forge does not tell whether they have approved. It enforces that at the merge.
+    pub reviewers_unknown: bool,
     /// Whether the target branch has commits that the pull request lacks.
     pub is_behind: bool,
     /// The other checks of the newest commit.
     pub checks: Checks,
+}
+
+/// What code owners, the branch protection and rulesets say about the reviews.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Decision {
+    Satisfied,
+    ReviewRequired,
+    /// They ask for certain reviewers, and the forge does not tell whether those have approved.
+    Unknown,
 }
 
 /// The checks of a commit, without those of plangate.

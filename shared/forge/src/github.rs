@@ -27,7 +27,7 @@ use known_answers::KnownAnswers;
 
 use crate::Forge;
 use crate::error::{CallError, ClientError};
-use crate::facts::{Account, Comment, PullRequestFacts, Readiness};
+use crate::facts::{Account, Comment, Decision, PullRequestFacts, Readiness};
 use crate::http::{Answer, Request, all_pages, now};
 use crate::status::{ShownStatus, Status};
 
@@ -145,9 +145,11 @@ impl Forge for GitHub {
 
     async fn readiness(&self, pull_request: &PullRequestFacts) -> Result<Readiness, CallError> {
         let reviews = self.reviews(pull_request).await?;
+        let is_approved = !reviews.approved_by.is_empty();
+        let decision = if is_approved { Some(self.decision(pull_request, reviews.approvals).await?) } else { None };
         Ok(Readiness {
-            review_required: !reviews.approved_by.is_empty()
-                && self.review_required(pull_request, reviews.approvals).await?,
+            review_required: decision == Some(Decision::ReviewRequired),
+            reviewers_unknown: decision == Some(Decision::Unknown),
             approved_by: reviews.approved_by,
             changes_requested: reviews.changes_requested,
             is_behind: self.is_behind(pull_request).await?,

@@ -155,6 +155,7 @@ impl Forge for GitLab {
         Ok(Readiness {
             approved_by,
             review_required,
+            reviewers_unknown: false,
             changes_requested: self.changes_requested(pull_request).await?,
             is_behind: self.is_behind(pull_request).await?,
             checks: self.other_checks(pull_request).await?,

@@ -19,6 +19,19 @@ pub struct SeenCommit {
     pub commit: CommitId,
     /// When plangate first saw it.
     pub since: Timestamp,
+    /// The targets that the pull request had with this commit.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub targets: Option<SeenTargets>,
+}
+
+/// The target branches of a pull request, as plangate saw them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SeenTargets {
+    /// The first one. A stored report without a target arrived before any was seen, and counts for this one.
+    pub first: String,
+    /// The newest one.
+    pub last: String,
 }
 
 /// What became of a command in a comment.

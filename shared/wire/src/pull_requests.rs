@@ -30,6 +30,11 @@ pub struct PullRequestReport {
     pub push: Option<Push>,
     /// The commit: the newest one of the pull request, or what its merge has made on the target branch.
     pub commit: CommitId,
+    /// The target branch of `pull_request` for which the plans were made. They count for no other. Without it, they count for the target at
+    /// the arrival of the report.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(length(min = 1, max = 1000), pattern(schema::LINE))]
+    pub target: Option<String>,
     /// The workspaces.
     #[schemars(length(min = 1, max = MOST_WORKSPACES))]
     pub workspaces: Vec<ReportedWorkspace>,

@@ -57,6 +57,8 @@ impl FakeForge {
             is_draft: false,
             address: None,
             merged_as: None,
+            is_merge_unknown: false,
+            stacked_on: None,
             head: commit('a'),
             branch: "https".to_owned(),
             target_branch: "main".to_owned(),
@@ -69,6 +71,7 @@ impl FakeForge {
             approved_by: vec![Account { id: 2, login: "bob".to_owned() }],
             changes_requested: false,
             review_required: false,
+            reviewers_unknown: false,
             is_behind: false,
             checks: Checks::Passed,
         };

@@ -40,6 +40,7 @@ fn situation(newest: Run, rules: &Value) -> Situation {
         report: Some(PullRequestReport {
             pull_request: Some(id()),
             push: None,
+            target: None,
             unknown_folders: Vec::new(),
             commit: commit('a'),
             workspaces: vec![reported],
@@ -142,6 +143,7 @@ fn an_apply_is_accepted_only_if_nothing_speaks_against_it() {
             situation.facts.is_from_fork = is_from_fork;
             let author = Account { id: 2, login: "bob".to_owned() };
             let readiness = Readiness {
+                reviewers_unknown: false,
                 approved_by: if is_approved { vec![author] } else { Vec::new() },
                 changes_requested: false,
                 review_required: false,

@@ -5,3 +5,4 @@ mod gate;
 mod repository;
 mod simulation;
 mod stops;
+mod unknown_merges;

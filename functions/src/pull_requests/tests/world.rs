@@ -141,6 +141,7 @@ impl World {
         let report = PullRequestReport {
             pull_request: Some(id()),
             push: None,
+            target: None,
             unknown_folders: Vec::new(),
             commit: commit.clone(),
             workspaces,

@@ -24,6 +24,8 @@ use crate::workspaces::apply_history::ApplyHistory;
 
 /// The most characters of the path of a folder.
 const FOLDER_LIMIT: usize = 1_000;
+/// The most characters of the name of a branch.
+const BRANCH_LIMIT: usize = 1_000;
 /// The most characters of a message.
 const MESSAGE_LIMIT: usize = 2_000;
 /// The most bytes of a stored report. DynamoDB takes 400 KB, and the item has other attributes, too.
@@ -46,6 +48,10 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     if !context.format.allows(Feature::TeamRules) {
         report.unknown_folders.clear();
     }
+    report.target = match &report.pull_request {
+        Some(id) if context.format.allows(Feature::Targets) => target_of(store, id, &report).await?,
+        _ => None,
+    };
     let body = fitted(&mut report)?;
     let mut bodies = BTreeMap::new();
     if let Some(Push { repository, branch, earlier }) = &report.push {
@@ -70,6 +76,15 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
         Ok(Attempt::Write(writes.collect(), true))
     })
     .await
+}
+
+/// The target that a report names. That of an older job names none, and gets the one that the pull request has with this commit.
+async fn target_of(store: &dyn Store, id: &PullRequestId, report: &PullRequestReport) -> Result<Option<String>, Error> {
+    if report.target.is_some() {
+        return Ok(report.target.clone());
+    }
+    let seen = records::find(store, id).await?.newest.filter(|newest| newest.commit == report.commit);
+    Ok(seen.and_then(|seen| seen.targets).map(|targets| targets.last))
 }
 
 /// The workspaces that a stored report calls unaffected, although they are reserved for its pull request or one that it merges.
@@ -141,6 +156,9 @@ fn checked(report: &PullRequestReport) -> Result<PullRequestReport, Refusal> {
     }
     if report.push.as_ref().map_or(0, |push| push.earlier.len()).max(report.unknown_folders.len()) > MOST_LISTED {
         return Err(invalid(format!("`push.earlier` and `unknown_folders` must have at most {MOST_LISTED} entries")));
+    }
+    if report.target.as_ref().is_some_and(|target| !plain(target, BRANCH_LIMIT)) {
+        return Err(invalid(format!("`target` must be one line of 1 to {BRANCH_LIMIT} characters")));
     }
     let mut seen = BTreeSet::new();
     for ReportedWorkspace { workspace, folder, result, .. } in &mut report.workspaces {

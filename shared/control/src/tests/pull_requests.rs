@@ -408,6 +408,7 @@ fn report(workspaces: Vec<(WorkspaceId, ReportedResult)>) -> PullRequestReport {
     PullRequestReport {
         pull_request: Some(pull_request(42)),
         push: None,
+        target: None,
         unknown_folders: Vec::new(),
         commit: COMMIT.parse().unwrap(),
         workspaces,

@@ -25,6 +25,18 @@ struct PullRequest {
     merged_by: Option<User>,
     head: Side,
     base: Side,
+    stack: Option<Stack>,
+}
+
+/// Pull requests that build on each other. All of them are merged into the base of the stack.
+#[derive(Deserialize)]
+struct Stack {
+    base: StackBase,
+}
+
+#[derive(Deserialize)]
+struct StackBase {
+    r#ref: String,
 }
 
 #[derive(Deserialize)]
@@ -64,6 +76,8 @@ impl GitHub {
         }
         let pull_request: PullRequest = answer.json()?;
         let repository = |side: &Side| side.repo.as_ref().map(|repository| repository.id);
+        let base = &pull_request.base.r#ref;
+        let target_branch = pull_request.stack.map_or_else(|| base.clone(), |stack| stack.base.r#ref);
         Ok(Some(PullRequestFacts {
             number: pull_request.number,
             title: pull_request.title,
@@ -72,10 +86,12 @@ impl GitHub {
             address: pull_request.html_url,
             // Before a merge, this is a commit that GitHub has made to try it.
             merged_as: pull_request.merge_commit_sha.filter(|_| pull_request.merged),
+            is_merge_unknown: false,
             is_from_fork: repository(&pull_request.head).is_none_or(|id| Some(id) != repository(&pull_request.base)),
             head: pull_request.head.sha,
             branch: pull_request.head.r#ref,
-            target_branch: pull_request.base.r#ref,
+            stacked_on: (*base != target_branch).then(|| base.clone()),
+            target_branch,
             author: account(pull_request.user),
             merged_by: pull_request.merged_by.map(Account::from),
             pipeline: None,

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::{GitHub, User};
 use crate::error::CallError;
-use crate::facts::{Account, PullRequestFacts};
+use crate::facts::{Account, Decision, PullRequestFacts};
 use crate::http::Request;
 
 const DECISION: &str = "query($owner: String!, $name: String!, $number: Int!) \
@@ -34,6 +34,34 @@ pub(super) struct Reviews {
     pub(super) changes_requested: bool,
     /// The approvals of any commit that nobody has dismissed.
     pub(super) approvals: u64,
+}
+
+/// A rule of a ruleset: <https://docs.github.com/en/rest/repos/rules#get-rules-for-a-branch>.
+#[derive(Deserialize)]
+struct Rule {
+    #[serde(default)]
+    parameters: Demands,
+}
+
+/// What a rule asks of reviews. Rules of other types have none of these fields.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Demands {
+    required_approving_review_count: u64,
+    require_code_owner_review: bool,
+    required_reviewers: Vec<RequiredTeam>,
+}
+
+#[derive(Deserialize)]
+struct RequiredTeam {
+    /// With 0, the team is only asked.
+    minimum_approvals: Option<u64>,
+}
+
+impl Demands {
+    fn names_reviewers(&self) -> bool {
+        self.require_code_owner_review || self.required_reviewers.iter().any(|team| team.minimum_approvals != Some(0))
+    }
 }
 
 impl GitHub {
@@ -62,29 +90,34 @@ impl GitHub {
     }
 
     /// Whether code owners, the branch protection or a ruleset ask for more than these approvals.
-    pub(super) async fn review_required(
+    pub(super) async fn decision(
         &self,
         pull_request: &PullRequestFacts,
         approvals: u64,
-    ) -> Result<bool, CallError> {
+    ) -> Result<Decision, CallError> {
         let variables = json!({ "owner": self.owner, "name": self.name, "number": pull_request.number });
         let request = Request::post("/graphql", json!({ "query": DECISION, "variables": variables }));
         let answer: Value = self.app.graphql.send(&self.token().await?, request).await?.json()?;
         let decision =
             answer.pointer("/data/repository/pullRequest/reviewDecision").filter(|_| answer.get("errors").is_none());
         if let Some(decision) = decision.ok_or_else(CallError::unreadable)?.as_str() {
-            return Ok(decision != "APPROVED");
+            return Ok(if decision == "APPROVED" { Decision::Satisfied } else { Decision::ReviewRequired });
         }
         // There can be no decision although a ruleset asks for reviews.
         let path = format!("/rules/branches/{}", encoded(&pull_request.target_branch));
-        let rules = match self.list(&path, |page: Vec<Value>| page).await {
+        let rules = match self.list(&path, |page: Vec<Rule>| page).await {
             // The plan or the version of GitHub has no rulesets.
             Err(error) if matches!(error.code(), "no_permission" | "http_404") => Vec::new(),
             rules => rules?,
         };
-        let mut counts =
-            rules.iter().filter_map(|rule| rule.pointer("/parameters/required_approving_review_count")?.as_u64());
-        Ok(counts.any(|required| required > approvals))
+        Ok(if rules.iter().any(|rule| rule.parameters.required_approving_review_count > approvals) {
+            Decision::ReviewRequired
+        } else if rules.iter().any(|rule| rule.parameters.names_reviewers()) {
+            // The App cannot read the members of teams.
+            Decision::Unknown
+        } else {
+            Decision::Satisfied
+        })
     }
 
     async fn can_write(&self, user: &User) -> Result<bool, CallError> {

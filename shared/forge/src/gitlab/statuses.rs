@@ -1,6 +1,9 @@
 //! Statuses of commits. GitLab keeps them in pipelines, beside the jobs, and lets a merge request be merged if its pipeline has passed.
 
+use std::collections::BTreeMap;
+
 use plangate_base::purpose::CommitId;
+use plangate_http::address::encoded;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -18,6 +21,9 @@ const OVERALL_ON_GITLAB: &str = "plangate (all workspaces)";
 
 /// The longest address of a page, in characters. With a longer one, GitLab refuses the status.
 const LONGEST_PAGE: usize = 255;
+
+/// What starts the pipelines that check a push: the push, another CI system, or somebody who repeats it. Schedules and triggers do other work.
+const CHECKING_SOURCES: [&str; 4] = ["push", "external", "web", "api"];
 
 /// A status as it is sent: <https://docs.gitlab.com/api/commits>.
 #[derive(Serialize)]
@@ -43,11 +49,18 @@ struct CommitStatus {
     allow_failure: bool,
 }
 
+#[derive(Deserialize)]
+struct ListedPipeline {
+    id: u64,
+    /// Older releases of GitLab do not tell it.
+    source: Option<String>,
+}
+
 impl GitLab {
     /// The jobs, and the statuses of other programs.
     pub(super) async fn other_checks(&self, pull_request: &PullRequestFacts) -> Result<Checks, CallError> {
         let statuses = match &pull_request.merged_as {
-            Some(commit) => self.statuses_of(commit, None).await?,
+            Some(commit) => self.statuses_of_merge(pull_request, commit).await?,
             None => self.statuses_in(pull_request).await?,
         };
         let others = statuses.into_iter().filter(|status| status.own_name().is_none());
@@ -55,6 +68,26 @@ impl GitLab {
             let outcome = status.outcome();
             (status.name, outcome)
         })))
+    }
+
+    /// The newest status of each name in the pipelines that check the merged commit.
+    async fn statuses_of_merge(
+        &self,
+        pull_request: &PullRequestFacts,
+        commit: &CommitId,
+    ) -> Result<Vec<CommitStatus>, CallError> {
+        let path = format!("/pipelines?sha={}&ref={}", commit.as_str(), encoded(&pull_request.target_branch));
+        let mut listed: Vec<ListedPipeline> = self.list(&path).await?;
+        listed.retain(|pipeline| pipeline.source.as_deref().is_none_or(|source| CHECKING_SOURCES.contains(&source)));
+        // After a fast-forward merge, the pipeline of the merge request has checked the same commit.
+        let own = pull_request.pipeline.iter().filter(|pipeline| pipeline.commit == *commit);
+        let mut statuses = Vec::new();
+        for pipeline in listed.iter().map(|pipeline| pipeline.id).chain(own.map(|pipeline| pipeline.id)) {
+            statuses.extend(self.statuses_of(commit, Some(pipeline)).await?);
+        }
+        statuses.sort_by_key(|status| status.id);
+        let by_name: BTreeMap<_, _> = statuses.into_iter().map(|status| (status.name.clone(), status)).collect();
+        Ok(by_name.into_values().collect())
     }
 
     async fn statuses_in(&self, pull_request: &PullRequestFacts) -> Result<Vec<CommitStatus>, CallError> {

@@ -56,6 +56,8 @@ fn facts() -> PullRequestFacts {
         is_draft: false,
         address: None,
         merged_as: None,
+        is_merge_unknown: false,
+        stacked_on: None,
         head: commit('a'),
         branch: "bigger".to_owned(),
         target_branch: "main".to_owned(),
@@ -434,6 +436,43 @@ async fn code_owners_and_rulesets_can_ask_for_a_further_review() {
     }
     let (github, _server) = reviewed(&[], vec![answer("POST /graphql", 200, json!({ "errors": [{}] }))]);
     assert!(github.readiness(&facts()).await.is_err());
+}
+
+#[tokio::test]
+async fn without_a_decision_it_is_unknown_whether_the_reviewers_of_a_ruleset_have_approved() {
+    let team = |approvals| {
+        let reviewer = json!({ "id": 7, "type": "Team" });
+        json!({ "required_reviewers": [{ "file_patterns": ["*"], "minimum_approvals": approvals, "reviewer": reviewer }] })
+    };
+    for (said, parameters, expected) in [
+        (None, team(1), true),
+        (None, team(0), false),
+        (None, json!({ "require_code_owner_review": true }), true),
+        (None, json!({ "require_code_owner_review": false, "required_reviewers": [] }), false),
+        (Some("APPROVED"), team(1), false),
+    ] {
+        let rules = json!([{ "type": "pull_request", "parameters": parameters }]);
+        let (github, _server) = reviewed(&[], vec![decision(json!(said)), list("/rules/branches/main?", rules)]);
+        let readiness = github.readiness(&facts()).await.unwrap();
+        assert_eq!(
+            (readiness.reviewers_unknown, readiness.review_required),
+            (expected, false),
+            "{said:?} {parameters}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_stacked_pull_request_has_the_target_of_its_stack() {
+    let stack = json!({ "base": { "ref": "main", "sha": commit('c') } });
+    for (base, stack, below) in [("lower", &stack, Some("lower")), ("main", &stack, None), ("main", &Value::Null, None)]
+    {
+        let mut pull = changed(pull_request(), &[("/base/ref", json!(base))]);
+        pull["stack"] = stack.clone();
+        let (github, _server) = github(vec![answer("GET /repos/acme/shop/pulls/42", 200, pull)]);
+        let expected = PullRequestFacts { stacked_on: below.map(str::to_owned), ..facts() };
+        assert_eq!(github.pull_request(42).await, Ok(Some(expected)), "{base} {stack}");
+    }
 }
 
 #[tokio::test]

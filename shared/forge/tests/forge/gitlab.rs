@@ -72,6 +72,8 @@ fn facts() -> PullRequestFacts {
         is_draft: false,
         address: None,
         merged_as: None,
+        is_merge_unknown: false,
+        stacked_on: None,
         head: commit('a'),
         branch: "bigger".to_owned(),
         target_branch: "main".to_owned(),
@@ -79,6 +81,73 @@ fn facts() -> PullRequestFacts {
         author: account(1, "ana"),
         merged_by: None,
         pipeline: Some(Pipeline { id: 500, commit: commit('a') }),
+    }
+}
+
+fn tip(digit: char) -> Answer {
+    answer(&at("GET", "/repository/branches/main"), 200, json!({ "commit": { "id": commit(digit) } }))
+}
+
+fn merge_base(one: char, other: char, base: char) -> Answer {
+    let path = format!("/repository/merge_base?refs%5B%5D={}&refs%5B%5D={}", commit(one), commit(other));
+    answer(&at("GET", &path), 200, json!({ "id": commit(base) }))
+}
+
+#[tokio::test]
+async fn a_merge_with_an_automatic_rebase_is_found_on_the_target_or_unknown() {
+    let mut merged = merge_request();
+    (merged["state"], merged["merged_at"]) = (json!("merged"), json!("2026-11-30T05:00:00.500Z"));
+    let search = "/repository/commits?ref_name=main&first_parent=true&until=2026-11-30T05%3A01%3A00Z&per_page=10";
+    let related = |digit, number: u64| {
+        let path = format!("/repository/commits/{}/merge_requests?per_page=100&page=1", commit(digit));
+        answer(&at("GET", &path), 200, json!([{ "iid": number }]))
+    };
+    for (number, expected) in [(7, (commit('8'), false)), (6, (commit('a'), true))] {
+        let (gitlab, _server) = gitlab(vec![
+            answer(&at("GET", "/merge_requests/7"), 200, merged.clone()),
+            tip('9'),
+            merge_base('a', '9', '0'),
+            answer(&at("GET", search), 200, json!([{ "id": commit('9') }, { "id": commit('8') }])),
+            related('9', 8),
+            related('8', number),
+        ]);
+        let facts = gitlab.pull_request(7).await.unwrap().unwrap();
+        assert_eq!((facts.merged_as.unwrap(), facts.is_merge_unknown), expected);
+    }
+}
+
+#[tokio::test]
+async fn after_the_merge_the_newest_status_of_each_name_counts_and_no_schedule() {
+    let failed = |name: &str| Checks::Failed(vec![name.to_owned()]);
+    // Each pipeline has one job. After a fast-forward merge as `a`, pipeline 500 has the merged commit too.
+    for (merged_as, pipelines, expected) in [
+        ('e', vec![("push", "test", "success"), ("schedule", "nightly", "failed")], Checks::Passed),
+        ('e', vec![("push", "test", "failed"), ("web", "test", "success")], Checks::Passed),
+        ('e', vec![("push", "test", "success"), ("web", "test", "failed")], failed("test")),
+        ('e', vec![("push", "test", "failed"), ("schedule", "test", "success")], failed("test")),
+        ('e', vec![("push", "test", "success"), ("external", "scan", "failed")], failed("scan")),
+        ('a', vec![("push", "test", "success")], failed("lint")),
+    ] {
+        let job = |pipeline: u64, name, status| {
+            let path = format!("/repository/commits/{}/statuses?pipeline_id={pipeline}", commit(merged_as));
+            let job = json!({ "id": pipeline, "name": name, "status": status, "allow_failure": false });
+            answer(&at("GET", &format!("{path}&per_page=100&page=1")), 200, json!([job]))
+        };
+        let numbered = (501..).zip(&pipelines);
+        let mut listed =
+            Vec::from_iter(numbered.clone().map(|(id, (source, ..))| json!({ "id": id, "source": source })));
+        listed.reverse();
+        let path = format!("/pipelines?sha={}&ref=main&per_page=100&page=1", commit(merged_as));
+        let mut answers = vec![
+            answer(&at("GET", "/merge_requests/7/approvals"), 200, json!({ "approved_by": [] })),
+            answer(&at("GET", "/merge_requests/7/reviewers"), 200, json!([])),
+            answer(&at("GET", &path), 200, json!(listed)),
+            job(500, "lint", "failed"),
+        ];
+        answers.extend(numbered.map(|(id, (_, name, status))| job(id, name, status)));
+        let (gitlab, _server) = gitlab(answers);
+        let merged = PullRequestFacts { is_open: false, merged_as: Some(commit(merged_as)), ..facts() };
+        assert_eq!(gitlab.readiness(&merged).await.unwrap().checks, expected, "{pipelines:?}");
     }
 }
 
@@ -116,7 +185,9 @@ async fn the_facts_about_a_merge_request() {
             answer(&at("GET", &format!("/repository/commits/{}", commit(digit))), 200, parents)
         };
         let read = answer(&at("GET", "/merge_requests/7"), 200, body);
-        let (gitlab, _server) = gitlab(vec![read, commit_of('c', 'a'), commit_of('d', 'b')]);
+        let mut answers = vec![read, commit_of('c', 'a'), commit_of('d', 'b')];
+        answers.extend([tip('9'), merge_base('a', '9', 'a'), merge_base('f', '9', 'f')]);
+        let (gitlab, _server) = gitlab(answers);
         assert_eq!(gitlab.pull_request(7).await, Ok(Some(expected)), "{changes:?}");
     }
 }

@@ -289,6 +289,8 @@ async fn a_pull_request_that_is_merged_while_its_apply_waits_reserves_nothing() 
 async fn a_workspace_can_name_another_branch_than_the_default_one() {
     let mut team = two(json!({ "apply": "before-merge", "branch": "release" })).await;
     team.host.get().pull(2).facts.target_branch = "release".to_owned();
+    team.pushes(2, BOB).await;
+    team.reviews(2, DAN).await;
     team.says(1, ANA, "apply").await;
     team.says(2, BOB, "apply").await;
     assert_eq!(Vec::from_iter(team.world.applies().iter().map(|run| run.short_name())), ["#2"]);

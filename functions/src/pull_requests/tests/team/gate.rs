@@ -265,7 +265,8 @@ impl Team {
             after: Vec::new(),
         }];
         let pull_request = number.map(|number| PullRequestId { number, ..id() });
-        let report = PullRequestReport { pull_request, push, commit, workspaces, unknown_folders: Vec::new() };
+        let target = number.map(|number| self.host.get().pull(number).facts.target_branch.clone());
+        let report = PullRequestReport { pull_request, push, commit, target, workspaces, unknown_folders: Vec::new() };
         put_report(&world.context(), &world.pipeline().await, &report).await.unwrap();
         self.settle().await;
     }

@@ -100,6 +100,8 @@ impl Repository {
             is_draft: false,
             address: Some(format!("https://github.com/acme/shop/pull/{number}")),
             merged_as: None,
+            is_merge_unknown: false,
+            stacked_on: None,
             head: self.tip(),
             branch: format!("change-{number}"),
             target_branch: "main".to_owned(),
@@ -177,6 +179,7 @@ impl Forge for Host {
                 .collect(),
             changes_requested: pull.changes_requested,
             review_required: pull.review_required,
+            reviewers_unknown: false,
             is_behind: facts.is_open && !repository.commits[&facts.head].0.contains(&repository.tip()),
             checks: Checks::Passed,
         })
