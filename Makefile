@@ -57,8 +57,13 @@ as-alice as-bob as-administrator as-auditor: ## print the environment of this pe
 # `make test` has made these already. Here, they would wait for the compiler of the Rust tests.
 READY := -o setup -o build -o provider
 
+# What tests/judges holds the stand-in for GitHub against. A single test installs them itself.
+.PHONY: descriptions
+descriptions: setup
+	@$(PYTHON) -m local.tools descriptions
+
 .PHONY: test
-test: setup build provider ## run all Rust tests, the Python tests without a stack, and a story for each feature; list failures and times at the end
+test: setup build provider descriptions ## run all Rust tests, the Python tests without a stack, and a story for each feature; list failures and times at the end
 	@$(PYTHON) -m tests.every_part "$(MAKE) --no-print-directory $(READY) test-rust" "$(MAKE) --no-print-directory $(READY) test-stack"
 
 .PHONY: test-rust
@@ -78,11 +83,11 @@ REAL_TESTS := tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.p
 PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests $(addprefix --ignore ,$(REAL_TESTS) tests/upgrade)
 
 .PHONY: test-stack
-test-stack: setup build provider
+test-stack: setup build provider descriptions
 	@$(PYTEST) -m "(story or not stack) and not deep"
 
 .PHONY: test-rare
-test-rare: setup build provider ## run the other tests on the stack: permissions, attacks, deployments, races, repairs. Each change has to pass them, too
+test-rare: setup build provider descriptions ## run the other tests on the stack: permissions, attacks, deployments, races, repairs. Each change has to pass them, too
 	@$(PYTEST) -m "stack and not story and not deep"
 
 # Where the machine allows it, the tests get a network that has only the loopback interface.
@@ -100,7 +105,7 @@ real-tools: setup
 	@$(if $(PLANGATE_PROVIDER_MIRROR),,$(PYTHON) -m local.tools providers)
 
 .PHONY: test-real
-test-real: setup build real-tools ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
+test-real: setup build real-tools descriptions ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
 	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile $(REAL_TESTS)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))

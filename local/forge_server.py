@@ -57,6 +57,7 @@ class ForgeServer:
     """An HTTP server that asks `answer` for each request. `requests` has all of them, and `refusals` those that were refused."""
 
     def __init__(self, answer: Callable[[Request], Answer], error: Callable[[object], object]) -> None:
+        self.answered: Callable[[Request, Answer], None] = lambda request, answer: None
         self.requests: list[Request] = []
         self.refusals: list[tuple[str, str, int, object]] = []
         self.lock = threading.Condition(threading.RLock())
@@ -100,12 +101,14 @@ class ForgeServer:
                     raise Refused(503, "upstream connect error")
                 if kind == "limited":
                     raise Refused(429, "too many requests", {"Retry-After": str(seconds)})
-                return self._answer(request)
+                answer = self._answer(request)
             except Refused as refused:
                 self.refusals.append((request.method, request.path, refused.status, refused.message))
-                return Answer(refused.status, self._error(refused.message), refused.headers)
+                answer = Answer(refused.status, self._error(refused.message), refused.headers)
             finally:
                 self.lock.notify_all()
+            self.answered(request, answer)
+            return answer
 
     def wait(self, look: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
         """Waits until `look()` gives something true, and gives that."""

@@ -17,6 +17,8 @@ import secrets
 import uuid
 from collections.abc import Mapping
 
+from . import github_forms as forms
+from . import traffic
 from .git_repository import MAIN, GitRepository, MergeConflict
 from .github_api import GitHubApi
 from .github_data import JSON, Account, CheckRun, Comment, PullRequest, Repository, Review, now
@@ -71,13 +73,15 @@ class GitHub(GitHubApi):
             commit = repository.git.commit(f"refs/heads/{branch}", files, message, by, repository.git.resolve(MAIN))
             for pull in repository.pulls.values():
                 if pull.state == "open" and not pull.fork and pull.branch == branch:
+                    before = pull.head
                     self._follow(pull, commit, by)
-                    self._told(pull, "synchronize", self.account(by))
+                    self._told(pull, "synchronize", self.account(by), before=before, after=commit)
                 elif pull.state == "open" and branch == pull.base:
                     self._try_merge(pull)
             return commit
 
-    def open(self, repository: Repository, by: str, branch: str, files: Mapping[str, str | None], title: str = "", fork: str | None = None) -> PullRequest:
+    def open(self, repository: Repository, by: str, branch: str, files: Mapping[str, str | None], title: str = "", fork: str | None = None,
+             base: str = MAIN) -> PullRequest:
         """Commits changes to a new branch and opens a pull request for it. With `fork`, the branch is in that repository."""
         with self.server.lock:
             if not fork and repository.permission(by) not in ("write", "admin"):
@@ -86,11 +90,18 @@ class GitHub(GitHubApi):
             title = title or f"Change {branch}"
             place = f"refs/forks/{fork}/{branch}" if fork else f"refs/heads/{branch}"
             commit = repository.git.commit(place, files, title, by, repository.git.resolve(MAIN))
-            pull = PullRequest(repository, number, title, self.account(by), branch, fork)
+            pull = PullRequest(repository, number, title, self.account(by), branch, fork, base)
             repository.pulls[number] = pull
             self._follow(pull, commit, by)
             self._told(pull, "opened", pull.author)
             return pull
+
+    def retarget(self, pull: PullRequest, by: str, base: str) -> None:
+        """Changes the target branch. The merge on trial stays until the next push: https://github.com/actions/checkout/issues/919."""
+        with self.server.lock:
+            former = {"ref": {"from": pull.base}, "sha": {"from": pull.repository.git.resolve(pull.base)}}
+            pull.base = base
+            self._told(pull, "edited", self.account(by), changes={"base": former})
 
     def comment(self, pull: PullRequest, by: str, text: str) -> Comment:
         """Writes a comment."""
@@ -117,7 +128,7 @@ class GitHub(GitHubApi):
             review = Review(self.account(by), state, pull.head)
             pull.reviews.append(review)
             submitted = {**review.json, "state": state.lower()}  # a webhook has small letters
-            self._send("pull_request_review", "submitted", pull.repository, review.author, {"review": submitted, "pull_request": pull.json})
+            self._send("pull_request_review", "submitted", pull.repository, review.author, {"review": submitted, "pull_request": pull.simple})
             return review
 
     def press(self, pull: PullRequest, by: str, check: str, button: str, commit: str | None = None) -> Delivery:
@@ -136,7 +147,9 @@ class GitHub(GitHubApi):
         with self.server.lock:
             git = pull.repository.git
             pull.queued_as = git.merge(pull.base, pull.ref, pull.title, by)
-            group = {"head_sha": pull.queued_as, "head_ref": f"refs/heads/gh-readonly-queue/{pull.base}/pr-{pull.number}-{git.resolve(pull.base)}"}
+            commit = {"id": pull.queued_as, "tree_id": pull.queued_as, "message": pull.title, "timestamp": now(), "author": None, "committer": None}
+            group = {"head_sha": pull.queued_as, "head_ref": pull.queue_ref, "head_commit": commit, "base_sha": git.resolve(pull.base),
+                     "base_ref": f"refs/heads/{pull.base}"}
             self._send("merge_group", "checks_requested", pull.repository, self.account(by), {"merge_group": group})
             return pull.queued_as
 
@@ -149,7 +162,7 @@ class GitHub(GitHubApi):
             message = pull.title if squash else f"Merge pull request #{pull.number} from {pull.author.login}/{pull.branch}\n\n{pull.title}"
             commit = git.merge(pull.base, pull.ref, message, by, squash)
             git.move(f"refs/heads/{pull.base}", commit)
-            pull.merge_commit, pull.merged_by, pull.state = commit, self.account(by), "closed"
+            pull.merge_commit, pull.merged_by, pull.merged_at, pull.state = commit, self.account(by), now(), "closed"
             for other in pull.repository.pulls.values():
                 if other.state == "open":
                     self._try_merge(other)
@@ -211,24 +224,25 @@ class GitHub(GitHubApi):
         except MergeConflict:
             git.remove(place)
 
-    def _told(self, pull: PullRequest, action: str, by: Account) -> None:
-        self._send("pull_request", action, pull.repository, by, {"number": pull.number, "pull_request": pull.json})
+    def _told(self, pull: PullRequest, action: str, by: Account, **more: object) -> None:
+        self._send("pull_request", action, pull.repository, by, {"number": pull.number, "pull_request": pull.json, **more})
 
     def commented(self, pull: PullRequest, comment: Comment, action: str, by: Account) -> None:
         """Somebody, or an App, has written a comment."""
-        issue = {"number": pull.number, "title": pull.title, "user": pull.author.json, "state": pull.state,
-                 "pull_request": {"html_url": pull.url, "merged_at": None}}
-        self._send("issue_comment", action, pull.repository, by, {"issue": issue, "comment": comment.json})
+        changes = {"changes": {"body": {"from": comment.versions[-2]}}} if action == "edited" else {}
+        self._send("issue_comment", action, pull.repository, by, {"issue": pull.issue, "comment": comment.json, **changes})
 
     def checked(self, repository: Repository, run: CheckRun, action: str) -> None:
         """An App has written a check run. All Apps that may read checks are told of it."""
         self._send("check_run", action, repository, run.app.user, {"check_run": run.json})
 
     def _send(self, event: str, action: str, repository: Repository, by: Account, body: JSON) -> Delivery:
-        payload = {"action": action, **body, "repository": {**repository.json, "owner": self.account(repository.owner).json},
-                   "sender": by.json, "installation": {"id": self.installation, "node_id": ""}}
+        payload = {"action": action, **body, "repository": repository.json, "sender": by.json,
+                   "installation": {"id": self.installation, **forms.node("I", self.installation)}}
         content = json.dumps(payload).encode()
-        return self.webhooks.send(f"{event}.{action}", content, self.sign(event, content))
+        headers = self.sign(event, content)
+        traffic.tell(traffic.GitHubWebhook(headers, content))
+        return self.webhooks.send(f"{event}.{action}", content, headers)
 
     def sign(self, event: str, body: bytes, secret: str | None = None) -> dict[str, str]:
         """The headers with which GitHub sends these bytes."""

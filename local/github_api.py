@@ -21,6 +21,8 @@ from cryptography.hazmat.primitives.asymmetric import padding, rsa
 
 from deploy.github_app import PERMISSIONS
 
+from . import github_forms as forms
+from . import traffic
 from .forge_server import Answer, ForgeServer, Refused, Request, links, page
 from .github_data import ACTIONS, ACTIONS_USER, JSON, Account, App, CheckRun, Comment, PullRequest, Repository, now, numbers
 
@@ -71,6 +73,8 @@ class GitHubApi:
         self._created: list[float] = []
         self.tokens: dict[str, Token] = {}
         self.server = ForgeServer(self._answer, lambda message: {"message": message, "documentation_url": "https://docs.github.com/rest"})
+        self.server.answered = lambda request, answer: traffic.tell(
+            traffic.GitHubCall(request.method, request.path, request.query, request.body, answer.status, answer.content))
 
     @property
     def app(self) -> int:
@@ -190,10 +194,10 @@ class GitHubApi:
             ("POST", r"/app/installations/(\d+)/access_tokens", None, self._access_token),
             ("GET", rf"{at}/pulls/(\d+)", {"pull_requests": "read"}, self._pull),
             ("GET", rf"{at}/pulls/(\d+)/reviews", {"pull_requests": "read"}, self._reviews),
-            ("GET", at, {"metadata": "read"}, lambda _, repository: Answer(200, repository.json)),
+            ("GET", at, {"metadata": "read"}, lambda _, repository: Answer(200, {**repository.json, "network_count": 0, "subscribers_count": 0})),
             ("GET", rf"{at}/pulls/(\d+)/commits", {"pull_requests": "read"}, self._commits),
             ("GET", f"{at}/activity", {"contents": "read"}, self._activity),
-            ("GET", f"{at}/rules/branches/.+", {"metadata": "read"}, lambda *_: Answer(200, [])),
+            ("GET", f"{at}/rules/branches/.+", {"metadata": "read"}, lambda request, repository: Answer(200, page(repository.rules, request, PAGE))),
             ("GET", f"{at}/actions/runs", {"actions": "read"}, self._workflow_runs),
             ("GET", rf"{at}/git/matching-refs/heads/gh-readonly-queue/.+/pr-(\d+)-", {"contents": "read"}, self._merge_groups),
             ("GET", rf"{at}/git/ref/heads/(.+)", {"contents": "read"}, self._branch),
@@ -211,8 +215,12 @@ class GitHubApi:
         ]
 
     def _installation(self, request: Request, place: str) -> Answer:
-        self._repository(place, request)
-        return Answer(200, {"id": self.installation, "app_id": self.plangate.id, "app_slug": self.plangate.slug, "permissions": self.granted})
+        owner = self._repository(place, request).json["owner"]
+        addresses = {f"{name}_url": f"{forms.API}/app/installations/{self.installation}/{name}" for name in ("access_tokens", "html", "repositories")}
+        # The description wants an `account` that is a user and an enterprise at once, or none.
+        return Answer(200, {"id": self.installation, "app_id": self.plangate.id, "app_slug": self.plangate.slug, "permissions": self.granted,
+                            **addresses, **forms.TIMES, "target_id": owner["id"], "target_type": owner["type"], "events": [],
+                            "repository_selection": "all", **dict.fromkeys(("account", "single_file_name", "suspended_at", "suspended_by"))})
 
     def _access_token(self, request: Request, installation: str) -> Answer:
         if int(installation) != self.installation:
@@ -254,39 +262,49 @@ class GitHubApi:
     def _commits(self, request: Request, repository: Repository, number: str) -> Answer:
         """All commits name the author of the pull request, as anybody who pushes can have it."""
         pull = self._find(repository, number)
-        return Answer(200, page([{"sha": commit, "author": pull.author.json} for commit, _ in pull.pushes], request, PAGE))
+        return Answer(200, page([{**forms.commit(repository.full_name, commit), "author": pull.author.json} for commit, _ in pull.pushes], request, PAGE))
 
     def _activity(self, request: Request, repository: Repository) -> Answer:
         pushes = [push for pull in repository.pulls.values() if f"refs/heads/{pull.branch}" == request.query["ref"] for push in pull.pushes]
-        told = [{"after": commit, "actor": by.json, "activity_type": "push" if at else "branch_creation"} for at, (commit, by) in enumerate(pushes)]
+        told = [{"id": at, **forms.node("PSH", at), "ref": request.query["ref"], "before": pushes[at - 1][0] if at else "0" * 40, "after": commit,
+                 "timestamp": forms.LONG_AGO, "actor": by.json, "activity_type": "push" if at else "branch_creation"} for at, (commit, by) in enumerate(pushes)]
         return Answer(200, page(told[::-1], request, PAGE))
 
     def _workflow_runs(self, request: Request, repository: Repository) -> Answer:
         jobs = [each for each in repository.latest(request.query["head_sha"]) if each.workflow]
-        runs = [{"workflow_id": each.workflow, "event": "pull_request", "check_suite_id": each.suite} for each in jobs]
+        links = ("artifacts", "cancel", "check_suite", "jobs", "logs", "rerun", "workflow")
+        runs = [{"workflow_id": each.workflow, "event": "pull_request", "check_suite_id": each.suite, "head_sha": each.head_sha, "id": each.id,
+                 "status": each.fields["status"], "conclusion": each.fields.get("conclusion"), "pull_requests": each.pull_requests,
+                 **forms.node("WFR", each.id), **forms.place(f"repos/{repository.full_name}/actions/runs/{each.id}", *links), **forms.TIMES,
+                 "path": f".github/workflows/{each.workflow}.yml", "display_title": each.name, "run_number": 1, "head_branch": None, "head_commit": None,
+                 "repository": repository.json, "head_repository": repository.json} for each in jobs]
         return Answer(200, {"total_count": len(runs), "workflow_runs": page(runs, request, PAGE)})
 
     def _merge_groups(self, _: Request, repository: Repository, number: str) -> Answer:
-        commit = self._find(repository, number).queued_as
-        return Answer(200, [{"object": {"type": "commit", "sha": commit}}] if commit else [])
+        pull = self._find(repository, number)
+        return Answer(200, [forms.reference(repository.full_name, pull.queue_ref, pull.queued_as)] if pull.queued_as else [])
 
     def _branch(self, _: Request, repository: Repository, name: str) -> Answer:
         commit = repository.git.find(f"refs/heads/{name}")
         if commit is None:
             raise Refused(404, "Not Found")
-        return Answer(200, {"ref": f"refs/heads/{name}", "object": {"type": "commit", "sha": commit}})
+        return Answer(200, forms.reference(repository.full_name, f"refs/heads/{name}", commit))
 
     def _permission(self, _: Request, repository: Repository, login: str) -> Answer:
         permission = repository.permission(login)
-        return Answer(200, {"permission": permission, "role_name": permission, "user": self.account(login).json})
+        return Answer(200, {"permission": permission, "role_name": permission, "user": {**self.account(login).json, "role_name": permission}})
 
     def _compare(self, request: Request, repository: Repository, base: str, head: str) -> Answer:
         git = repository.git
-        if git.find(base) is None or git.find(head) is None:
+        one, other = git.find(base), git.find(head)
+        if one is None or other is None:
             raise Refused(404, "Not Found")
-        ahead, behind = git.distance(git.resolve(base), git.resolve(head))
+        ahead, behind = git.distance(one, other)
         status = "diverged" if ahead and behind else "ahead" if ahead else "behind" if behind else "identical"
-        return Answer(200, {"status": status, "ahead_by": ahead, "behind_by": behind, "total_commits": ahead, "commits": page([], request, PAGE)})
+        return Answer(200, {"status": status, "ahead_by": ahead, "behind_by": behind, "total_commits": ahead, "commits": page([], request, PAGE),
+                            **forms.place(f"repos/{repository.full_name}/compare/{one}...{other}", "diff", "patch", "permalink"),
+                            "base_commit": forms.commit(repository.full_name, one),
+                            "merge_base_commit": forms.commit(repository.full_name, git.base(one, other))})
 
     def _contents(self, request: Request, repository: Repository, path: str) -> Answer:
         commit = repository.git.find(request.query.get("ref", "main"))
@@ -297,10 +315,10 @@ class GitHubApi:
             below = [each for each in repository.git.files(commit) if each.startswith(f"{path}/")]
             if not below:
                 raise Refused(404, "Not Found")
-            return Answer(200, [{"type": "file", "path": each} for each in below])
+            return Answer(200, [forms.file(repository.full_name, each, repository.git.file(each, commit) or b"") for each in below])
         # The content has line ends. That of a file above one megabyte is left out.
         is_small = len(content) <= 1024 * 1024
-        return Answer(200, {"type": "file", "path": path, "name": path.rpartition("/")[2], "size": len(content),
+        return Answer(200, {**forms.file(repository.full_name, path, content),
                             "encoding": "base64" if is_small else "none", "content": base64.encodebytes(content).decode() if is_small else ""})
 
     def _comments(self, request: Request, repository: Repository, number: str) -> Answer:
@@ -357,7 +375,7 @@ class GitHubApi:
         known = (user.login, content) in comment.reactions
         if not known:
             comment.reactions.append((user.login, content))
-        return Answer(200 if known else 201, {"id": comment.id, "content": content, "user": user.json})
+        return Answer(200 if known else 201, {"id": comment.id, **forms.node("REA", comment.id), "content": content, "user": user.json, "created_at": now()})
 
     def _check_runs(self, request: Request, repository: Repository, ref: str) -> Answer:
         commit, query = self._commit(repository, ref), request.query
@@ -373,8 +391,11 @@ class GitHubApi:
         newest = {context: state for sha, context, state in repository.statuses if sha == commit}
         states = set(newest.values())
         state = "failure" if states & {"failure", "error"} else "pending" if not states or "pending" in states else "success"
-        statuses = [{"context": context, "state": each} for context, each in newest.items()]
-        return Answer(200, {"sha": commit, "state": state, "total_count": len(newest), "statuses": page(statuses, request, PAGE)})
+        url = f"{forms.API}/repos/{repository.full_name}/commits/{commit}"
+        statuses = [{"context": context, "state": each, "id": at, **forms.node("SC", at), **forms.TIMES, "url": url,
+                     **dict.fromkeys(("avatar_url", "description", "target_url"))} for at, (context, each) in enumerate(newest.items())]
+        return Answer(200, {"sha": commit, "state": state, "total_count": len(newest), "statuses": page(statuses, request, PAGE),
+                            "repository": repository.json, "commit_url": url, "url": f"{url}/status"})
 
     def _commit(self, repository: Repository, ref: str) -> str:
         commit = repository.git.find(ref)

@@ -6,11 +6,14 @@ import time
 from dataclasses import dataclass, field
 from typing import Any
 
+from . import github_forms as forms
 from .git_repository import MAIN, GitRepository
 
 JSON = dict[str, Any]
 # The numbers of GitHub's own App for jobs, and of its user.
 ACTIONS, ACTIONS_USER = 15368, 41898282
+# The number of the account that owns the repositories.
+OWNER = 9919
 numbers = itertools.count(2_000_000_001)
 
 
@@ -29,7 +32,7 @@ class Account:
     @property
     def json(self) -> JSON:
         """As GitHub tells it."""
-        return {"login": self.login, "id": self.id, "type": "Bot" if self.login.endswith("[bot]") else "User", "site_admin": False}
+        return {**forms.user(self.id, self.login), "login": self.login, "id": self.id, "type": "Bot" if self.login.endswith("[bot]") else "User"}
 
 
 @dataclass
@@ -43,7 +46,7 @@ class App:
     @property
     def json(self) -> JSON:
         """As GitHub tells it."""
-        return {"id": self.id, "slug": self.slug, "name": self.slug}
+        return {**forms.app(self.id, self.slug), "id": self.id, "slug": self.slug, "name": self.slug, "owner": self.user.json}
 
 
 @dataclass
@@ -71,7 +74,9 @@ class Comment:
     @property
     def json(self) -> JSON:
         """As GitHub tells it."""
-        return {"id": self.id, "node_id": self.node, "user": self.author.json, "body": self.body, "created_at": self.created_at,
+        addresses = forms.place(f"issues/comments/{self.id}", "issue")
+        return {**addresses, "author_association": "MEMBER", "reactions": forms.reactions(addresses["url"]),
+                "id": self.id, "node_id": self.node, "user": self.author.json, "body": self.body, "created_at": self.created_at,
                 "updated_at": self.updated_at or self.created_at, "performed_via_github_app": self.app.json if self.app else None}
 
 
@@ -88,7 +93,10 @@ class Review:
     @property
     def json(self) -> JSON:
         """As GitHub tells it."""
-        return {"id": self.id, "user": self.author.json, "body": "", "state": self.state, "commit_id": self.commit_id, "submitted_at": self.submitted_at}
+        page = f"{forms.WEB}/reviews/{self.id}"
+        return {**forms.node("PRR", self.id), "html_url": page, "pull_request_url": page, "author_association": "MEMBER",
+                "_links": {"html": {"href": page}, "pull_request": {"href": page}},
+                "id": self.id, "user": self.author.json, "body": "", "state": self.state, "commit_id": self.commit_id, "submitted_at": self.submitted_at}
 
 
 @dataclass
@@ -121,8 +129,10 @@ class CheckRun:
     @property
     def json(self) -> JSON:
         """As GitHub tells it. The buttons are not told."""
-        output = {"title": None, "summary": None, "text": None, **self.fields.get("output", {})}
-        told = {"external_id": "", "details_url": f"https://github.com/apps/{self.app.slug}", "conclusion": None, "started_at": self.created_at,
+        addresses = forms.place(f"check-runs/{self.id}")
+        output = {"title": None, "summary": None, "text": None, "annotations_count": 0, "annotations_url": addresses["url"], **self.fields.get("output", {})}
+        told = {**addresses, **forms.node("CR", self.id),
+                "external_id": "", "details_url": f"https://github.com/apps/{self.app.slug}", "conclusion": None, "started_at": self.created_at,
                 "completed_at": None, **self.fields}
         told.pop("actions", None)
         return {**told, "id": self.id, "head_sha": self.head_sha, "output": output, "app": self.app.json, "check_suite": {"id": self.suite},
@@ -143,6 +153,7 @@ class PullRequest:
     state: str = "open"
     merge_commit: str | None = None
     merged_by: Account | None = None
+    merged_at: str | None = None
     comments: list[Comment] = field(default_factory=list)
     reviews: list[Review] = field(default_factory=list)
     pushes: list[tuple[str, Account]] = field(default_factory=list)
@@ -153,6 +164,11 @@ class PullRequest:
     def ref(self) -> str:
         """Where its newest commit is."""
         return f"refs/pull/{self.number}/head"
+
+    @property
+    def queue_ref(self) -> str:
+        """Where its commit in the merge queue is."""
+        return f"refs/heads/gh-readonly-queue/{self.base}/pr-{self.number}-{self.repository.git.resolve(self.base)}"
 
     @property
     def head(self) -> str:
@@ -167,23 +183,40 @@ class PullRequest:
     @property
     def minimal(self) -> JSON:
         """As a check run names it."""
-        repository = {"id": self.repository.id, "name": self.repository.name, "url": ""}
-        return {"id": self.number, "number": self.number, "url": "", "head": {"ref": self.branch, "sha": self.head, "repo": repository},
+        repository = {"id": self.repository.id, "name": self.repository.name, "url": self.repository.url}
+        return {"id": self.number, "number": self.number, "url": self.url, "head": {"ref": self.branch, "sha": self.head, "repo": repository},
                 "base": {"ref": self.base, "sha": self.repository.git.resolve(self.base), "repo": repository}}
 
     @property
-    def json(self) -> JSON:
-        """As GitHub tells it. Before a merge, `merge_commit_sha` is that of a merge on trial."""
+    def simple(self) -> JSON:
+        """As the webhook of a review names it. Before a merge, `merge_commit_sha` is that of a merge on trial."""
         repository = self.repository
-        head = {"id": repository.id + 1, "full_name": self.fork, "fork": True} if self.fork else repository.json
+        head = {**repository.json, "id": repository.id + 1, "full_name": self.fork, "fork": True} if self.fork else repository.json
         trial = repository.git.find(f"refs/pull/{self.number}/merge")
         return {
+            **forms.pull_request(repository.full_name, self.number),
             "id": self.number, "number": self.number, "html_url": self.url, "state": self.state, "title": self.title, "user": self.author.json,
-            "draft": self.draft,
-            "merged": self.merge_commit is not None, "merge_commit_sha": self.merge_commit or trial, "mergeable": trial is not None,
-            "mergeable_state": "clean" if trial else "dirty", "merged_by": self.merged_by.json if self.merged_by else None,
+            "draft": self.draft, "merge_commit_sha": self.merge_commit or trial, "merged_at": self.merged_at,
             "head": {"ref": self.branch, "sha": self.head, "label": f"{self.author.login}:{self.branch}", "user": self.author.json, "repo": head},
-            "base": {"ref": self.base, "sha": repository.git.resolve(self.base), "label": f"{repository.owner}:{self.base}", "repo": repository.json}}
+            "base": {"ref": self.base, "sha": repository.git.resolve(self.base), "label": f"{repository.owner}:{self.base}", "repo": repository.json,
+                     "user": repository.json["owner"]}}
+
+    @property
+    def json(self) -> JSON:
+        """As GitHub tells it."""
+        told = self.simple
+        merges = told["merge_commit_sha"] is not None
+        return {**told, "merged": self.merge_commit is not None, "mergeable": merges, "mergeable_state": "clean" if merges else "dirty",
+                "merged_by": self.merged_by.json if self.merged_by else None, "commits": len(self.pushes), "comments": len(self.comments),
+                "maintainer_can_modify": False, **dict.fromkeys(("additions", "deletions", "changed_files", "review_comments"), 0)}
+
+    @property
+    def issue(self) -> JSON:
+        """As the webhook of a comment names it."""
+        told = forms.issue(self.repository.full_name, self.number)
+        return {**told, **{f"{name}_url": told["url"] for name in ("events", "labels", "repository")}, "reactions": forms.reactions(told["url"]),
+                "id": self.number, "number": self.number, "title": self.title, "user": self.author.json, "state": self.state, "comments": len(self.comments),
+                "pull_request": {"html_url": self.url, "merged_at": self.merged_at}}
 
 
 @dataclass
@@ -200,6 +233,7 @@ class Repository:
     statuses: list[tuple[str, str, str]] = field(default_factory=list)  # commit, context, state
     permissions: dict[str, str] = field(default_factory=dict)  # of people who may not write
     code_owners: set[str] = field(default_factory=set)  # one of them has to approve
+    rules: list[JSON] = field(default_factory=list)  # of rulesets, for all branches
 
     @property
     def full_name(self) -> str:
@@ -214,8 +248,8 @@ class Repository:
     @property
     def json(self) -> JSON:
         """As GitHub tells it."""
-        return {"id": self.id, "name": self.name, "full_name": self.full_name, "html_url": self.url, "private": True, "fork": False,
-                "default_branch": MAIN}
+        return {**forms.repository(self.id, self.full_name), "id": self.id, "name": self.name, "full_name": self.full_name, "html_url": self.url,
+                "private": True, "fork": False, "default_branch": MAIN, "owner": Account(OWNER, self.owner).json}
 
     def permission(self, login: str) -> str:
         """What a person may do in it."""

@@ -26,7 +26,7 @@ import threading
 import time
 import urllib.parse
 
-from . import slack_blocks
+from . import slack_blocks, traffic
 from .stack import PATIENCE, Stack, StackError
 
 TEAM, CHANNEL = "T0LOCALTEAM", "C0CHANGES"
@@ -91,6 +91,7 @@ class Slack:
         self.answered = lambda answer: None  # for who wants to see each of the gate's answers
         self.messages, self.told, self.views, self.calls, self.refusals = [], [], {}, [], []
         self.private, self.takes_private = [], True  # direct messages, and the tab of the app that they need
+        self.profiles = {}  # what differs from an ordinary member of the team, by name
         self._lock, self._count, self._trouble = threading.Condition(), 0, None
         # The triggers of modals, with the seconds by which trouble has delayed them. What the machine takes for the work does not count: it may be busy.
         self._triggers = {}
@@ -150,6 +151,7 @@ class Slack:
             with self._lock:
                 answer = {"chat.postMessage": self._post, "chat.update": self._update, "chat.postEphemeral": self._tell,
                           "views.open": self._open, "auth.test": lambda _: {"team_id": TEAM}, "users.lookupByEmail": self._look_up}.get(method, self._unknown)(request)
+                traffic.tell(traffic.SlackCall(method, request))
                 self._lock.notify_all()
             return 200, {}, json.dumps({"ok": True, **answer}).encode()
         except Refused as refused:
@@ -166,7 +168,7 @@ class Slack:
         name, _, domain = request["email"].partition("@")
         if domain != "example.com":
             raise Refused("users_not_found")
-        return {"user": {"id": self.user(name), "team_id": TEAM}}
+        return {"user": {"id": self.user(name), "team_id": TEAM, "is_email_confirmed": True, "deleted": False, "is_bot": False, **self.profiles.get(name, {})}}
 
     def _channel(self, request):
         if request.get("channel") not in self.channels:

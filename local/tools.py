@@ -3,12 +3,15 @@
     python3 -m local.tools engine       OpenTofu, as target/tools/bin/tofu
     python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
+    python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, in target/tools/github
 
-They come from conda-forge if micromamba is installed, and otherwise, except for Terragrunt, from their makers.
+The programs come from conda-forge if micromamba is installed, and otherwise, except for Terragrunt, from their makers.
+The descriptions are npm packages of GitHub. npm fetches them if it is installed, so that its settings count.
 """
 
 import argparse
 import contextlib
+import fcntl
 import hashlib
 import json
 import os
@@ -17,6 +20,7 @@ import platform
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 import urllib.request
 import zipfile
@@ -45,6 +49,14 @@ PROVIDERS = {
 }
 # The same for Terragrunt.
 TERRAGRUNT_BUILD = ("1.0.6", "ha8f183a_0", "0cce1ec2f4041c776642fe7aa273541627a949e24465e97de4a7a924d9b8f05d")
+
+DESCRIPTIONS, NPM = FOLDER / "github", "https://registry.npmjs.org"
+# By package of @octokit: its version, the SHA-256 of its archive, and the file in it.
+OCTOKIT = {
+    "openapi": ("24.0.0", "947ca03fcac48ad091aced18dae7a94ad1a75ebcdfa5d6f82dd80b3711e37c8a", "generated/api.github.com.json"),
+    "openapi-webhooks": ("12.1.0", "112b87c7dcda464640248dcf5965bcd69027c65bb45c26ae78fbf3f0d1eaa740", "generated/api.github.com.json"),
+    "graphql-schema": ("16.0.0", "218f15efa0d9fce67c64482edc03380e9f60ff000cec9297a5de9b4acab3f285", "schema.json"),
+}
 
 
 class ToolError(Exception):
@@ -108,6 +120,35 @@ def install_terragrunt() -> None:
         shutil.copy(_verified(program, digest), new / TERRAGRUNT.name)
 
 
+def install_descriptions() -> None:
+    """Fills DESCRIPTIONS with PACKAGE.json for each package, unless that is done."""
+    pins = json.dumps(OCTOKIT)
+    DESCRIPTIONS.parent.mkdir(parents=True, exist_ok=True)
+    # Several processes of pytest can ask at once.
+    with open(DESCRIPTIONS.with_suffix(".lock"), "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if _has(DESCRIPTIONS, pins):
+            return
+        print(f"installing GitHub's descriptions into {DESCRIPTIONS}", file=sys.stderr)
+        with _replacing(DESCRIPTIONS, pins) as (work, new):
+            for name, (version, digest, member) in OCTOKIT.items():
+                with tarfile.open(_verified(_from_npm(work, name, version), digest)) as archive:
+                    file = archive.extractfile(f"package/{member}")
+                    if file is None:
+                        raise ToolError(f"{member} of @octokit/{name} is no file")
+                    (new / f"{name}.json").write_bytes(file.read())
+
+
+def _from_npm(work: pathlib.Path, name: str, version: str) -> pathlib.Path:
+    archive = work / f"octokit-{name}-{version}.tgz"
+    if shutil.which("npm"):
+        subprocess.run(["npm", "pack", "--loglevel=error", f"@octokit/{name}@{version}"], cwd=work, stdout=subprocess.DEVNULL, check=True)
+    else:
+        with urllib.request.urlopen(f"{NPM}/@octokit/{name}/-/{name}-{version}.tgz", timeout=60) as answer:
+            archive.write_bytes(answer.read())
+    return archive
+
+
 def _has(folder: pathlib.Path, pins: str) -> bool:
     return (folder / ".pins").is_file() and (folder / ".pins").read_text() == pins
 
@@ -151,6 +192,7 @@ def main() -> None:
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
+        "descriptions": (install_descriptions, "Install npm, and give it a registry that this machine reaches"),
     }
     parser = argparse.ArgumentParser(prog="python3 -m local.tools", description=__doc__.splitlines()[0])
     parser.add_argument("what", choices=commands)

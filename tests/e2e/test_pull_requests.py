@@ -206,6 +206,22 @@ def test_a_merge_request_on_gitlab_is_planned_applied_and_merged(world, team):
 # -- who and what counts -------------------------------------------------------------------------------------------
 
 
+def test_the_plan_for_another_target_is_not_applied(world, production):
+    shop, github = production, world.github
+    github.push(shop.repository, AUTHOR, {"environments/production/hidden.tf": 'resource "terraform_data" "hidden" {}\n'}, "wip")
+    change = shop.opens(AUTHOR, "larger", larger(2), base="wip")
+    shop.comment(change, "terraform_data.hidden")
+    github.retarget(change, AUTHOR, "main")
+    shop.refuses(github.comment(change, AUTHOR, "/plangate apply"))
+    shop.comment(change, "made for `wip`, and the target is `main`")
+    # GitHub still offers the merge with `wip`.
+    shop.pipeline.plans(change, expect=2)
+    shop.pushes(AUTHOR, change, larger(3))
+    plan = shop.newest("production", 2)
+    shop.shows(change, plan)
+    assert "terraform_data.hidden" not in shop.comment(change, plan.id)
+
+
 @pytest.mark.story
 def test_the_buttons_of_a_check_do_what_the_commands_do(world, production):
     github, change = world.github, production.opens(AUTHOR, "larger", larger(2))
