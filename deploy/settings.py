@@ -13,7 +13,7 @@ LIMIT = 4 * 1024 * 1024
 OWN = ("GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefinitions", "RunnerEngines", "RecordFormat")
 _FIELDS = {"region": str, "stack": str, "parameters": dict, "tags": dict, "image": dict, "workspaces": dict,
            "people": dict, "profiles": dict, "slack": dict, "release": str, "trial": bool}
-_PERSON = {"role": str, "session": str, "slack": str, "actions": list}
+_PERSON = {"role": str, "session": str, "slack": str, "slack_team": str, "actions": list}
 ACTIONS = ["read", "read-logs", "read-outputs", "propose", "destroy", "urgent", "approve", "administer"]
 _TYPES = {str: "a text", dict: "an object", list: "a list", int: "a number", bool: "true or false"}
 NAME = "[a-z][a-z0-9-]{0,39}"

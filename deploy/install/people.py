@@ -56,7 +56,7 @@ def _write(account: Account, settings: Settings, administrator: Administrator, n
         return all(administrator.change(f"the deletion of the {kind} `{identity}`", kind, "delete", identity, "--yes")
                    for kind, identity in (("grant", grant), ("principal", name)) if administrator.ask(kind, "get", identity, missing=True))
     iam = [{"account": account.number, **{field: person[field] for field in ("role", "session") if field in person}}] if "role" in person else []
-    slack = [{"team": settings.slack["team"], "user": person["slack"]}] if "slack" in person and settings.slack else []
+    slack = [{"team": person.get("slack_team", settings.slack["team"]), "user": person["slack"]}] if "slack" in person and settings.slack else []
     if iam:
         _check_role(account, person["role"], api)
     return (_put(administrator, "principal", name, {"person": name, "iam": iam, "slack": slack})

@@ -42,6 +42,17 @@ def _call(settings: Settings, token: str, method: str, **arguments: str) -> Any:
     return answer
 
 
+def _user(settings: Settings, token: str, address: str) -> Any:
+    """The user with an address. Anybody can enter another person's address, so it counts only if it is confirmed."""
+    user = _call(settings, token, "users.lookupByEmail", email=address)["user"]
+    doubts = {"has not confirmed this address": user.get("is_email_confirmed") is False, "is deactivated": user.get("deleted"), "is a bot": user.get("is_bot")}
+    for doubt, holds in doubts.items():
+        if holds:
+            raise DeployError(f"The Slack user of {address} {doubt}. Write the person's member id into `people` of the settings. "
+                              "Then repeat the command: it continues")
+    return user
+
+
 def _addresses(settings: Settings) -> list[dict[str, Any]]:
     return [person for person in settings.people.values() if "@" in person.get("slack", "")]
 
@@ -95,7 +106,13 @@ def connect(account: Account, settings: Settings, administrator: Administrator, 
         token = stored(settings.parameters[TOKEN])
         settings.slack["team"] = _call(settings, token, "auth.test")["team_id"]
         for person in _addresses(settings):
-            person["slack"] = _call(settings, token, "users.lookupByEmail", email=person["slack"])["user"]["id"]
+            user = _user(settings, token, person["slack"])
+            person["slack"] = user["id"]
+            # In an Enterprise Grid, a person can belong to another team than the app.
+            if user["team_id"] != settings.slack["team"]:
+                person["slack_team"] = user["team_id"]
+            else:
+                person.pop("slack_team", None)
         if not _has_channel(settings):
             greeting = _call(settings, token, "chat.postMessage", channel=settings.slack["channel"], text="plangate will ask for approvals here.")
             settings.slack["channel"] = greeting["channel"]

@@ -1,0 +1,39 @@
+"""`make install` finds the Slack users of the people in the settings."""
+
+from unittest import mock
+
+import pytest
+
+from deploy import DeployError, settings
+from deploy.install import people, slack
+from local.slack import CHANNEL, TEAM, Slack
+
+
+def connected(**profile):
+    """The settings after bob's address was looked up."""
+    with Slack() as chat:
+        chat.profiles["bob"] = profile
+        found = settings.Settings("eu-central-1", "plangate", {"SlackApiUrl": chat.api}, {}, {}, {}, slack={"channel": CHANNEL},
+                                  people={"bob": {"slack": "bob@example.com", "actions": ["approve"]}})
+        slack.name_secrets(found)
+        account = mock.Mock()
+        stored = [{"Name": found.parameters[name], "KeyId": "key"} for name in (slack.SIGNING, slack.TOKEN)]
+        account.client().get_paginator().paginate.return_value = [{"Parameters": stored}]
+        account.client().get_parameter.return_value = {"Parameter": {"Value": chat.token}}
+        slack.connect(account, found, mock.Mock(), "key")
+        return found
+
+
+@pytest.mark.parametrize(("profile", "reason"), [
+    ({"is_email_confirmed": False}, "not confirmed"), ({"deleted": True}, "deactivated"), ({"is_bot": True}, "bot")])
+def test_a_user_who_may_be_somebody_else_is_refused(profile, reason):
+    with pytest.raises(DeployError, match=f"bob@example.com .*{reason}.*member id"):
+        connected(**profile)
+
+
+@pytest.mark.parametrize("team", [TEAM, "T0OTHERTEAM"])
+def test_a_principal_has_the_team_of_its_user(team, tmp_path):
+    settings.save(connected(team_id=team), tmp_path / "deploy.json")
+    with mock.patch.object(people, "_put") as put:
+        people._write(mock.Mock(), settings.load(tmp_path / "deploy.json"), mock.Mock(), "bob", "api")
+    assert put.call_args_list[0].args[3]["slack"] == [{"team": team, "user": Slack.user("bob")}]
