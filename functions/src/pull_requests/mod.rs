@@ -34,6 +34,7 @@ mod reverts;
 mod situation;
 mod stops;
 mod survey;
+mod targets;
 #[cfg(test)]
 mod tests;
 mod wakes;

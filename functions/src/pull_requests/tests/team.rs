@@ -7,4 +7,5 @@ mod next_steps;
 mod repository;
 mod simulation;
 mod stops;
+mod unknown_merges;
 mod ways_out;
