@@ -1973,6 +1973,10 @@ Resources:
             - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant", "DOCS#principal"]}
               "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
+          - Sid: StartRenewals
+            Effect: Allow
+            Action: states:StartExecution
+            Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           - Sid: AnyTaskToken
             Effect: Allow
             Action: states:SendTaskSuccess
@@ -2021,6 +2025,7 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_SLACK_SIGNING_SECRET: !Ref SlackSigningSecretParameter
           PLANGATE_SLACK_PREVIOUS_SECRET: !Ref SlackPreviousSecretParameter
           PLANGATE_SLACK_BOT_TOKEN: !Ref SlackBotTokenParameter
@@ -2137,6 +2142,22 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"
+          - Sid: ReadRights # of people who have approved a run that still waits
+            Effect: Allow
+            Action: dynamodb:Query
+            Resource: !GetAtt MainTable.Arn
+            Condition:
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["GRANTED#*"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
+          - Sid: ListApprovers # a run that nobody can approve ends
+            Effect: Allow
+            Action: dynamodb:Query
+            Resource: !Sub "${MainTable.Arn}/index/lists"
+            Condition: !If
+            - ChecksIndexKeys
+            - ForAllValues:StringEquals: {dynamodb:LeadingKeys: ["DOCS#grant", "DOCS#principal"]}
+              "Null": {dynamodb:LeadingKeys: "false"}
+            - !Ref AWS::NoValue
   SweepFunction:
     Type: AWS::Lambda::Function
     Properties:

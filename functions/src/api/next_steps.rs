@@ -4,7 +4,6 @@ use plangate_control::access::Caller;
 use plangate_control::advice::{adviser, next_steps};
 use plangate_control::documents::find_workspace;
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::api::context::RequestContext;
@@ -12,8 +11,7 @@ use crate::api::context::RequestContext;
 /// Adds the next steps, and the name of the workspace if the record lacks it.
 pub(crate) async fn add_to(context: &RequestContext<'_>, caller: &Caller, view: &mut RunView) {
     let run = &view.run;
-    let may_have_steps =
-        matches!(run.status, Status::Failed | Status::Expired | Status::Canceled) || run.drift.is_some();
+    let may_have_steps = run.has_ended_unwanted() || run.drift.is_some();
     if run.pinned.is_some() && !may_have_steps {
         return;
     }

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_base::ids::{Person, WorkspaceId};
+use plangate_base::ids::WorkspaceId;
 use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
 use plangate_records::advice::{Adviser, NextStep};
-use plangate_records::pull_request::requirements::{Stage, wrong_time};
+use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::pull_request::{PullRequestId, Unapplied};
 
 use crate::pull_requests::situation::Situation;
@@ -31,13 +31,10 @@ pub(crate) async fn follow_renewals(
 impl Situation {
     /// The step that the comment offers in each workspace that can be applied now.
     pub(crate) fn next_steps(&self, id: &PullRequestId) -> BTreeMap<&WorkspaceId, NextStep> {
-        let order = self.order(std::iter::empty()).unwrap_or_default();
-        let later: BTreeSet<&WorkspaceId> =
-            order.iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect();
+        let later = self.later_workspaces();
         let mut steps = BTreeMap::new();
         for (workspace, spec) in &self.workspaces {
-            let is_time = self.rules(workspace).is_some_and(|rules| wrong_time(rules.apply, self.stage()).is_none());
-            if !is_time || !self.is_unapplied(workspace) {
+            if !self.is_time_for(workspace) || !self.is_unapplied(workspace) {
                 continue;
             }
             let adviser = Adviser::of(workspace, spec);
@@ -47,37 +44,50 @@ impl Situation {
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
             let step = match can_renew {
                 true => Some(adviser.renewable_in(id)),
-                false => adviser.unapplied(id, is_alone, self.last_approver(workspace)).pop(),
+                false => adviser.unapplied(id, is_alone, self.survey.last_approver.get(workspace)).pop(),
             };
             steps.extend(step.map(|step| (workspace, step)));
         }
         steps
     }
 
-    /// The workspaces that lack the change of the merge.
+    /// The workspaces that lack the change, and in which it is time to apply it.
     pub(crate) fn unapplied(&self) -> BTreeMap<WorkspaceId, Unapplied> {
-        let mut found = BTreeMap::new();
-        for workspace in self.newest.keys().filter(|_| self.stage() == Stage::Merged) {
+        let (later, mut found) = (self.later_workspaces(), BTreeMap::new());
+        let is_held_back = |workspace| self.is_unapplied(workspace) && !self.obstacles(workspace).is_empty();
+        let is_any_held_back = self.newest.keys().any(is_held_back);
+        for workspace in self.newest.keys().filter(|workspace| self.is_time_for(workspace)) {
             let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
             let why = match self.survey.behind.get(workspace) {
                 _ if self.pending_apply(workspace).is_some() => Unapplied::InProgress {},
                 // A merge into another branch is not meant for the workspace.
                 _ if !self.is_unapplied(workspace) || self.other_target(workspace).is_some() => continue,
                 Some(number) => Unapplied::Behind { number: *number },
-                None if has_no_approver || !self.obstacles(workspace).is_empty() => Unapplied::HeldBack {},
-                None => Unapplied::Ready { last_approver: self.last_approver(workspace).cloned() },
+                None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
+                None if has_no_approver || is_held_back(workspace) => Unapplied::HeldBack {},
+                // The command for a later workspace is that for all.
+                None if later.contains(workspace) && is_any_held_back => Unapplied::HeldBack {},
+                None => Unapplied::Ready {
+                    is_later: later.contains(workspace),
+                    last_approver: self.survey.last_approver.get(workspace).cloned(),
+                },
             };
             found.insert(workspace.clone(), why);
         }
         found
     }
 
-    pub(crate) fn is_renewable(&self, workspace: &WorkspaceId) -> bool {
-        self.newest.get(workspace).is_some_and(|run| self.survey.renewable.contains(run))
+    /// The workspaces that come after one with something left to do.
+    fn later_workspaces(&self) -> BTreeSet<WorkspaceId> {
+        let order = self.order(std::iter::empty()).unwrap_or_default();
+        order.into_iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect()
     }
 
-    /// The only person who could approve an apply.
-    fn last_approver(&self, workspace: &WorkspaceId) -> Option<&Person> {
-        self.survey.approvers.get(workspace).filter(|people| people.len() == 1)?.first()
+    fn is_time_for(&self, workspace: &WorkspaceId) -> bool {
+        self.rules(workspace).is_some_and(|rules| wrong_time(rules.apply, self.stage()).is_none())
+    }
+
+    fn is_renewable(&self, workspace: &WorkspaceId) -> bool {
+        self.newest.get(workspace).is_some_and(|run| self.survey.renewable.contains(run))
     }
 }

@@ -213,6 +213,7 @@ impl Worker<'_> {
         Box::pin(reconciler.publish()).await?;
         let record = &mut reconciler.leased.record;
         if self.format.allows(Feature::WaysOut) {
+            record.merged = reconciler.situation.stage() == Stage::Merged;
             record.unapplied = reconciler.situation.unapplied();
         }
         record.next = requeue_at(&reconciler.situation, record);

@@ -7,6 +7,7 @@ use plangate_control::pull_requests::proposals::note_partial_revert;
 use plangate_control::pull_requests::records::{PullRequestRecord, followed};
 use plangate_control::pull_requests::reports::find_push_report;
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::stops::{Revert, revert};
 use plangate_control::{Error, StepContext};
 use plangate_forge::{CallError, Forge};
@@ -41,6 +42,15 @@ pub(crate) async fn notice_reverts(
     for (workspace, later) in reported_runs(report.as_ref()).filter(|(workspace, _)| left.contains(workspace)) {
         let later = RunRow::load(context.store, later).await?.run;
         let Some(found) = compare(context, situation, workspace, &later).await else { continue };
+        // Otherwise the merge is only older than an apply, and its plan would undo that.
+        let latest = situation.survey.histories.get(workspace).and_then(ApplyHistory::latest);
+        if let Some(latest) = latest
+            && let Some(applied) = RunRow::load(context.store, latest).await?.run.commit()
+            && applied != situation.commit()
+            && forge.contains(applied, situation.commit()).await?
+        {
+            continue;
+        }
         let name = name_of(context, &record.id, &head).await?;
         if found == Revert::Whole {
             record.reverted.insert(workspace.clone(), name);

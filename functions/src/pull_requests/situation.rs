@@ -62,6 +62,8 @@ pub(crate) struct Survey {
     pub(crate) reverted: BTreeMap<WorkspaceId, String>,
     /// The numbers of earlier merges that are not applied, and whose authors are the only approvers of this one.
     pub(crate) behind: BTreeMap<WorkspaceId, u64>,
+    /// The only person who could approve an apply together with the earlier merges, if there is just one.
+    pub(crate) last_approver: BTreeMap<WorkspaceId, Person>,
     /// The runs that can be renewed.
     pub(crate) renewable: BTreeSet<RunId>,
     pub(crate) default_branch: Option<String>,

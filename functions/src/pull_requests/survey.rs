@@ -16,8 +16,8 @@ use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::stops::StoppedMerge;
 use plangate_forge::{CallError, Forge, PullRequestFacts, Readiness};
-use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::{PullRequestId, Unapplied};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
@@ -135,33 +135,39 @@ impl<'a> Surveyor<'a> {
         }
         let excluded = self.own_people(&situation.facts).await?;
         let mut merges: Vec<PullRequestRecord> = followed(self.store).await?.into_iter().map(|(one, _)| one).collect();
-        merges.retain(|one| one.id.repository.is_same(&self.id.repository) && one.id.number != self.id.number);
+        merges.retain(|one| {
+            one.merged && one.id.repository.is_same(&self.id.repository) && one.id.number != self.id.number
+        });
         merges.sort_by_key(|one| one.newest.as_ref().map(|newest| newest.since));
         for workspace in ids {
             let mut people = self.candidates(situation, &workspace).await?;
             people.retain(|person| !excluded.contains(&Some(person.clone())));
-            if let Some(number) = self.behind(situation, &workspace, &merges, people.clone()).await? {
-                situation.survey.behind.insert(workspace.clone(), number);
+            let mut left = people.clone();
+            let first = self.exclude_authors(situation, &workspace, &merges, &mut left).await?;
+            situation.survey.behind.extend(first.filter(|_| left.is_empty()).map(|number| (workspace.clone(), number)));
+            if let (Some(last), true) = (left.pop_first(), left.is_empty()) {
+                situation.survey.last_approver.insert(workspace.clone(), last);
             }
             situation.survey.approvers.insert(workspace, people);
         }
         Ok(())
     }
 
-    /// The first merge that has to be applied before this pull request, because until then all `approvers` count as its proposers.
-    async fn behind(
+    /// Removes the authors of earlier merges that are not applied from `approvers`. Returns the first merge that had one of them.
+    async fn exclude_authors(
         &mut self,
         situation: &Situation,
         workspace: &WorkspaceId,
         merges: &[PullRequestRecord],
-        mut approvers: BTreeSet<Person>,
+        approvers: &mut BTreeSet<Person>,
     ) -> Result<Option<u64>, Interruption> {
         let mut first = None;
         for record in merges.iter().filter(|record| record.unapplied.contains_key(workspace)) {
             let Some(other) = self.other(record.id.number).await? else { continue };
             // Its record can lag behind the end of its apply.
+            let was_open = record.unapplied.get(workspace) == Some(&Unapplied::InProgress {});
             let is_applied =
-                self.run(record.runs.get(workspace)).await?.is_some_and(|run| run.status == Status::Applied);
+                was_open && self.run(record.runs.get(workspace)).await?.is_some_and(|run| run.has_succeeded());
             let is_earlier = situation.stage() == Stage::Open && other.target_branch == situation.facts.target_branch
                 || self.contains(situation.commit(), other.newest_commit()).await?;
             if is_applied || !is_earlier {
@@ -174,7 +180,7 @@ impl<'a> Surveyor<'a> {
                 }
             }
         }
-        Ok(first.filter(|_| approvers.is_empty()))
+        Ok(first)
     }
 
     async fn candidates(&mut self, situation: &Situation, workspace: &WorkspaceId) -> Result<BTreeSet<Person>, Error> {
@@ -191,7 +197,15 @@ impl<'a> Surveyor<'a> {
         let is_affected = own.is_some() || situation.survey.reviewed.contains_key(workspace);
         let Some(history) = situation.survey.histories.get(workspace).filter(|_| is_affected) else { return Ok(()) };
         // After everything was destroyed, nothing is current.
-        let Some(current) = self.run(history.current.as_ref().or(history.latest())).await? else { return Ok(()) };
+        let Some(mut current) = self.run(history.current.as_ref().or(history.latest())).await? else { return Ok(()) };
+        // A run without a commit is taken to build on the one before it, so it does not bring back what that has undone.
+        let mut earlier = own.map(|own| history.applied_after(&own.id)).unwrap_or_default();
+        while own.is_some_and(|own| own.status == Status::Applied) && !has_known_content(&current) {
+            let Some(run) = self.run(earlier.pop()).await? else { break };
+            if run.status == Status::Applied {
+                current = run;
+            }
+        }
         if current.status != Status::Applied || self.is_own(&current) {
             return Ok(());
         }
@@ -203,7 +217,7 @@ impl<'a> Surveyor<'a> {
                 self.contains(commit, facts.newest_commit()).await? || self.contains(commit, &facts.head).await?;
         }
         if applied.is_some() {
-            if !is_included && (commit.is_some() || current.is_rollback() || current.options.destroy) {
+            if !is_included && has_known_content(&current) {
                 situation.survey.undone_by.insert(workspace.clone(), current);
             }
         } else if is_included {
@@ -245,10 +259,12 @@ impl<'a> Surveyor<'a> {
         {
             contents.people.extend(self.candidates(situation, workspace).await?.take(&plan.proposer.person).map(Some));
         }
-        if let Some(latest) = self.run(history.latest()).await?
-            && self.includes(commit, &latest).await?
-        {
-            contents.includes.push(latest.id);
+        for id in BTreeSet::from_iter(history.latest().into_iter().chain(&history.current)) {
+            if let Some(applied) = self.run(Some(id)).await?
+                && self.includes(commit, &applied).await?
+            {
+                contents.includes.push(applied.id);
+            }
         }
         let current = self.run(history.current.as_ref()).await?;
         for (record, _) in followed(self.store).await? {
@@ -430,6 +446,11 @@ impl<'a> Surveyor<'a> {
 fn applied_commit(run: &Run) -> Option<&CommitId> {
     let is_committed = run.is_from_forge() || run.purpose.as_ref().is_none_or(|purpose| !purpose.uncommitted);
     run.commit().filter(|_| is_committed && !run.options.destroy)
+}
+
+/// Whether it is known which merges a run has applied.
+fn has_known_content(run: &Run) -> bool {
+    applied_commit(run).is_some() || run.is_rollback() || run.options.destroy
 }
 
 /// Whether `plan` has found no changes in a state that `applied` has replaced since.

@@ -62,7 +62,7 @@ pub(crate) async fn concerned<'a>(
         for (record, is_leased) in followed(store).await? {
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
-                || has_branch_plan && !record.unapplied.is_empty()
+                || has_branch_plan && record.merged && !record.unapplied.is_empty()
                 || record.newest.is_some_and(|newest| commits.contains_key(&newest.commit))
                 || record
                     .runs

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_records::advice::{Adviser, NextStep, Possible};
+use plangate_base::types::Kind;
+use plangate_records::advice::{Adviser, Circumstances, NextStep};
 use plangate_records::config::workspace::WorkspaceSpec;
-use plangate_records::failure::FailureReason;
 use plangate_records::pull_request::Unapplied;
 use plangate_records::run::Run;
 use plangate_records::run::drift::DriftStatus;
@@ -17,7 +17,7 @@ use plangate_wire::{UnappliedMerge, WorkspaceStatus};
 use crate::access::Caller;
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::pull_requests::records::followed;
+use crate::pull_requests::records::{self, followed};
 use crate::renewals;
 use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
@@ -54,12 +54,33 @@ pub async fn next_steps(
         let checked = current.filter(|current| run.derived_from.as_ref() == Some(&current.id));
         return Ok(checked.map(|current| adviser.drift_found(run, &current)).unwrap_or_default());
     }
-    let mut possible = Possible { renewal: renewals::is_possible(store, run, now).await?, rollback: false };
-    if run.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::ApplyErrored) {
-        let is_latest = ApplyHistory::load(store, &run.workspace).await?.latest() == Some(&run.id);
-        possible.rollback = is_latest && can_roll_back(run, last_applied(store, &run.workspace).await?.as_ref());
+    if !run.has_ended_unwanted() || run.looks_for_drift() {
+        return Ok(Vec::new());
     }
-    Ok(adviser.after(run, possible))
+    if run.kind == Kind::PlanOnly {
+        return Ok(adviser.after(run, Circumstances::default()));
+    }
+    let workspace = &run.workspace;
+    let history = ApplyHistory::load(store, workspace).await?;
+    let last = last_applicable(&mut ChainRow::of_workspace(store, workspace).await?);
+    // Only since the ledger names the last run do the records of pull requests have their state.
+    let is_held_back = match run.pull_request().filter(|_| last.is_some()) {
+        Some(source) => !matches!(
+            records::find(store, &source.id).await?.unapplied.get(workspace),
+            Some(Unapplied::Ready { .. } | Unapplied::InProgress {})
+        ),
+        None => false,
+    };
+    let is_latest = history.latest() == Some(&run.id);
+    let circumstances = Circumstances {
+        can_renew: renewals::is_possible(store, run, now).await?,
+        can_roll_back: is_latest && can_roll_back(run, last_applied(store, workspace).await?.as_ref()),
+        successor: last.as_ref().filter(|last| **last != run.id),
+        is_quarantined: matches!(LockRow::load(store, workspace).await?.lock.lock, LockState::Quarantined { .. }),
+        is_held_back,
+        reserved_for: history.holder(),
+    };
+    Ok(adviser.after(run, circumstances))
 }
 
 /// The status of each workspace. One whose lock cannot be read is left out.
@@ -72,9 +93,9 @@ pub async fn statuses(
     workspaces: &[WorkspaceId],
 ) -> Result<BTreeMap<WorkspaceId, WorkspaceStatus>, Error> {
     let mut statuses = workspace_overview::statuses(store, caller, workspaces).await?;
-    let mut records = followed(store).await?;
-    records.sort_by_key(|(record, _)| record.newest.as_ref().map(|newest| newest.since));
-    for (record, _) in records {
+    let mut all = followed(store).await?;
+    all.sort_by_key(|(record, _)| record.newest.as_ref().map(|newest| newest.since));
+    for (record, _) in all.into_iter().filter(|(record, _)| record.merged) {
         for (workspace, why) in record.unapplied.iter().filter(|(_, why)| **why != Unapplied::InProgress {}) {
             if let (Some(status), Some(run)) = (statuses.get_mut(workspace), record.runs.get(workspace)) {
                 let merge = UnappliedMerge { pull_request: record.id.clone(), run: run.clone(), why: why.clone() };
@@ -87,6 +108,9 @@ pub async fn statuses(
             && is_made_good(store, workspace, failed).await?
         {
             status.failed_apply = None;
+        }
+        if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
+            last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
         }
         let expired = status.last_run.iter().filter(|last| last.status == Status::Expired).map(|last| &last.id);
         for id in expired.chain(status.unapplied.iter().map(|merge| &merge.run)) {
@@ -107,4 +131,15 @@ async fn is_made_good(store: &dyn Store, workspace: &WorkspaceId, failed: &RunId
     let Some(last) = last.filter(|last| last > failed) else { return Ok(false) };
     let run = RunRow::load(store, &last).await?.run;
     Ok(run.status == Status::NoChanges && run.options.is_default())
+}
+
+/// Whether the pull request of the last run has nothing left to do in the workspace.
+async fn is_obsolete(store: &dyn Store, workspace: &WorkspaceId, run: &RunId) -> Result<bool, Error> {
+    if last_applicable(&mut ChainRow::of_workspace(store, workspace).await?).as_ref() != Some(run) {
+        return Ok(false);
+    }
+    match RunRow::load(store, run).await?.run.pull_request() {
+        Some(source) => Ok(!records::find(store, &source.id).await?.unapplied.contains_key(workspace)),
+        None => Ok(false),
+    }
 }

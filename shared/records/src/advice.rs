@@ -117,13 +117,21 @@ pub fn either(steps: &[NextStep]) -> Option<String> {
     Some([first.to_string()].into_iter().chain(others).collect())
 }
 
-/// What is possible after the end of a run, as far as its record does not show it.
+/// What matters after the end of a run, as far as its record does not show it.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Possible {
+pub struct Circumstances<'a> {
     /// Whether the run can be renewed.
-    pub renewal: bool,
+    pub can_renew: bool,
     /// Whether `plangate rollback` finds a configuration to go back to.
-    pub rollback: bool,
+    pub can_roll_back: bool,
+    /// The last applicable run of the workspace, if it is a newer one.
+    pub successor: Option<&'a RunId>,
+    /// Whether the workspace is quarantined now.
+    pub is_quarantined: bool,
+    /// Whether the pull request of the run cannot be applied now. Its comment has the reason.
+    pub is_held_back: bool,
+    /// The pull request for which the workspace is reserved now.
+    pub reserved_for: Option<&'a PullRequestId>,
 }
 
 /// The actions that steps need.
@@ -290,22 +298,24 @@ impl<'a> Adviser<'a> {
         NextStep { command: None, ..self.step(StepKind::OpenPullRequest, None, String::new()) }
     }
 
-    /// After the end of a run. The reader chooses one step.
+    /// After an [unwanted end](Run::has_ended_unwanted) of a run. The reader chooses one step.
     #[must_use]
-    pub fn after(&self, run: &Run, possible: Possible) -> Vec<NextStep> {
+    pub fn after(&self, run: &Run, now: Circumstances<'_>) -> Vec<NextStep> {
         use FailureReason as Reason;
-        if let Some(renewal) = &run.renewed_as {
-            return vec![self.show(renewal)];
+        if now.is_quarantined && run.failure.as_ref().is_some_and(|one| one.reason == Reason::ApplyOutcomeUnknown) {
+            return vec![self.inspect()];
         }
-        if possible.renewal {
+        if now.can_renew {
             return self.renewable(&run.id);
         }
+        // The steps for an older run could undo what has happened since.
+        if let Some(later) = run.renewed_as.as_ref().or(now.successor) {
+            return vec![self.show(later)];
+        }
+        let again = || if now.is_held_back { Vec::new() } else { self.again(run) };
         match run.failure.as_ref().map(|failure| failure.reason) {
-            _ if run.looks_for_drift() => Vec::new(),
-            None if run.status == Status::Expired || run.has_made_way() => self.again(run),
             // The same bundle or the same proposer would fail again.
-            None
-            | Some(
+            Some(
                 Reason::BundleInvalid
                 | Reason::BundleRefused
                 | Reason::LockFileInvalid
@@ -313,17 +323,17 @@ impl<'a> Adviser<'a> {
                 | Reason::BackendMismatch
                 | Reason::DestroyNotPermitted,
             ) => Vec::new(),
-            Some(Reason::ApplyOutcomeUnknown | Reason::WorkspaceReserved) => vec![self.inspect()],
+            Some(Reason::WorkspaceReserved) => now.reserved_for.map_or_else(again, |id| self.reserved(id)),
             Some(Reason::NoApprover) => Vec::from_iter(self.rollback_by_first_proposer(run)),
             Some(Reason::EarlierRunFailed) if run.pull_request().is_none() => {
                 run.after.iter().map(|earlier| self.show(&earlier.run)).collect()
             }
-            Some(Reason::ApplyErrored) => {
-                let mut steps = [self.again(run), self.failed_apply(possible.rollback)].concat();
+            Some(Reason::ApplyErrored | Reason::ApplyOutcomeUnknown) => {
+                let mut steps = [again(), self.failed_apply(now.can_roll_back)].concat();
                 steps.dedup();
                 steps
             }
-            Some(_) => self.again(run),
+            _ => again(),
         }
     }
 

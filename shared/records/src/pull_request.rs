@@ -64,7 +64,7 @@ mod tests {
     }
 }
 
-/// Why a merge is not applied in a workspace.
+/// Why a pull request is not applied in a workspace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(tag = "state", rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Unapplied {
@@ -72,6 +72,8 @@ pub enum Unapplied {
     InProgress {},
     /// `/plangate apply` proposes it.
     Ready {
+        /// Whether another workspace has to apply it first.
+        is_later: bool,
         /// The only person who could approve it, if there is just one.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         last_approver: Option<plangate_base::ids::Person>,
@@ -81,6 +83,8 @@ pub enum Unapplied {
         /// The number of that pull request.
         number: u64,
     },
-    /// It misses a requirement, or nobody could approve it. Its comment has the reason.
+    /// It misses a review or a check. The apply of a later merge includes it.
+    MissesRequirement {},
+    /// Something else is in the way, such as a reservation. Its comment has the reason.
     HeldBack {},
 }

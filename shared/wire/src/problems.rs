@@ -94,7 +94,11 @@ impl WorkspaceStatus {
             found.push(Problem::of_run("apply-failed", run, &text, adviser, steps));
         }
         let is_merge = |run: &RunId| self.unapplied.iter().any(|merge| merge.run == *run);
-        let failed = self.last_run.as_ref().filter(|last| last.status == Status::Failed).map(|last| &last.id);
+        let failed = self
+            .last_run
+            .as_ref()
+            .filter(|last| last.status == Status::Failed && !last.is_obsolete)
+            .map(|last| &last.id);
         if let Some(run) = failed.filter(|run| self.failed_apply.as_ref() != Some(*run) && !is_merge(run)) {
             found.push(Problem::of_run("failed", run, "the last run has failed", adviser, Vec::new()));
         }
@@ -127,12 +131,16 @@ impl WorkspaceStatus {
     fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
         let UnappliedMerge { pull_request, run, why } = merge;
         let (remark, steps) = match why {
-            Unapplied::HeldBack {} => ("; its comment has the reason".to_owned(), vec![adviser.open_pull_request()]),
+            Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| last.why != *why) {
+                Some(last) => (format!("; the apply of #{} includes it", last.pull_request.number), Vec::new()),
+                None => (", because it misses a review or a check".to_owned(), vec![adviser.open_pull_request()]),
+            },
+            Unapplied::HeldBack {} => ("; its comment has the reason".to_owned(), Vec::new()),
             _ if self.renewable.as_ref() == Some(run) => {
                 (", because a plan has expired".to_owned(), adviser.renewable(run))
             }
-            Unapplied::Ready { last_approver } => {
-                (String::new(), adviser.unapplied(pull_request, false, last_approver.as_ref()))
+            Unapplied::Ready { is_later, last_approver } => {
+                (String::new(), adviser.unapplied(pull_request, !is_later, last_approver.as_ref()))
             }
             Unapplied::Behind { number } => (format!("; #{number} has to be applied first"), Vec::new()),
             Unapplied::InProgress {} => (String::new(), Vec::new()),

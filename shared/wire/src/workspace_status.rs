@@ -81,4 +81,7 @@ pub struct LastRun {
     pub status: Status,
     /// When it was proposed.
     pub proposed_at: Timestamp,
+    /// Whether its failure no longer matters, because its pull request is closed, reverted or applied with another one.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub is_obsolete: bool,
 }

@@ -37,7 +37,10 @@ pub struct PullRequestRecord {
     /// The workspaces in which the merge has asked for an apply. Only record format 3 has the setting for that.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub proposed: BTreeSet<WorkspaceId>,
-    /// After the merge: the workspaces that lack its change. This needs record format 4.
+    /// Whether it is merged. This needs record format 4.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub merged: bool,
+    /// The workspaces that lack its change, and in which it is time to apply it. This needs record format 4.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub unapplied: BTreeMap<WorkspaceId, Unapplied>,
     /// The workspaces in which a later merge or commit, such as `#43`, has taken the change back. This needs record format 4.
@@ -97,6 +100,7 @@ impl StoredPullRequest {
             newest: None,
             runs: BTreeMap::new(),
             proposed: BTreeSet::new(),
+            merged: false,
             unapplied: BTreeMap::new(),
             reverted: BTreeMap::new(),
             seen_comment: 0,

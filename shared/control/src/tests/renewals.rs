@@ -148,7 +148,7 @@ async fn a_newer_proposal_ends_the_time_for_a_renewal_and_a_plan_only_run_does_n
     assert_eq!(steps(&world, &first).await, [format!("plangate renew {first}")]);
     let newer = world.propose(Kind::Applicable, 3).await;
     assert_eq!(refusal(&world, &first).await, format!("{newer} was proposed after {first}"));
-    assert_eq!(steps(&world, &first).await, [format!("plangate propose --again {first}")]);
+    assert_eq!(steps(&world, &first).await, [format!("plangate show {newer}")]);
 }
 
 #[tokio::test]

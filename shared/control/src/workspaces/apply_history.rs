@@ -88,6 +88,12 @@ impl ApplyHistory {
         applies.last().map(|last| &last.run).max(unlisted)
     }
 
+    /// The applies that are known to have come after that of `run`, the oldest first.
+    #[must_use]
+    pub fn applied_after(&self, run: &RunId) -> Vec<&RunId> {
+        self.stored.applies.iter().map(|one| &one.run).skip_while(|one| *one != run).skip(1).collect()
+    }
+
     /// The pull request that was applied and is neither merged nor unlocked.
     #[must_use]
     pub fn reserved_for(&self, spec: &WorkspaceSpec) -> Option<&PullRequestId> {
@@ -135,14 +141,19 @@ impl ApplyHistory {
         let finding = |reason, path| Finding { reason, address: None, path };
         let mut findings = Vec::from_iter(run.makes_current().then(|| finding(Reason::MadeCurrent, None)));
         let applies_bundle = run.kind == Kind::Applicable && !run.options.refresh_only && !run.options.destroy;
-        if let Some(latest) = self.latest().filter(|_| applies_bundle)
-            && let Some(RunRow { run: latest, .. }) = RunRow::find(store, latest).await?
-            && self.is_older(run, &latest)
-        {
-            findings.push(match format.allows(Feature::TeamRules) {
-                true => finding(Reason::Rollback, Some(latest.short_name())),
-                false => finding(Reason::DriftPresent, Some(format!("a rollback of {}", latest.short_name()))),
-            });
+        // A pull request or a rollback can follow an apply that has failed, and still lack what the workspace runs.
+        let may_lack_it = run.pull_request().is_some() || run.is_proposed_as_rollback();
+        let current = self.current.as_ref().filter(|current| may_lack_it && self.latest() != Some(current));
+        for applied in self.latest().into_iter().chain(current).filter(|_| applies_bundle) {
+            if let Some(RunRow { run: applied, .. }) = RunRow::find(store, applied).await?
+                && self.is_older(run, &applied)
+            {
+                findings.push(match format.allows(Feature::TeamRules) {
+                    true => finding(Reason::Rollback, Some(applied.short_name())),
+                    false => finding(Reason::DriftPresent, Some(format!("a rollback of {}", applied.short_name()))),
+                });
+                break;
+            }
         }
         Ok(findings)
     }

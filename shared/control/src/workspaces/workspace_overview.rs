@@ -216,7 +216,7 @@ pub(crate) async fn last_runs(
     let with_run: Vec<(WorkspaceId, RunId)> = runs.into_iter().collect();
     let heads = read(store, &with_run, |(_, run)| chain_head_key(&Chain::Run(run.clone()))).await?;
     let last = heads.into_iter().filter_map(|((workspace, id), head)| {
-        Some((workspace, LastRun { status: status_of(&head)?, proposed_at: id.proposed_at()?, id }))
+        Some((workspace, LastRun { status: status_of(&head)?, proposed_at: id.proposed_at()?, id, is_obsolete: false }))
     });
     Ok(last.collect())
 }

@@ -13,6 +13,8 @@ use crate::value::Value;
 
 /// The digests of code, which no secret of a function's settings enters. `tags_all` has only what people have set.
 const INDEPENDENT: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
+/// The shortest word that can count as scrambled: twelve bytes in base85.
+const MIN_SCRAMBLED: usize = 15;
 
 /// Adds these values. Only the configuration of a `document` tells inputs from computed values. Without it, each value counts as both.
 pub(super) fn add(
@@ -23,7 +25,8 @@ pub(super) fn add(
 ) {
     let arguments = LazyCell::new(|| document.map(|document| document.sources().arguments()).unwrap_or_default());
     let dynamic_blocks = document.and_then(|document| document.setup()?.dynamic_blocks.as_ref());
-    for object in objects.iter().filter(|object| object.sources.iter().any(|source| layers::has_encoding(source))) {
+    let may_have_one = |source: &str| layers::has_encoding(source) || strings_of(source).any(has_scrambled_word);
+    for object in objects.iter().filter(|object| object.sources.iter().any(|source| may_have_one(source))) {
         let sides: Vec<Value<'_>> = object.sides().collect();
         let attributes = || sides.iter().flat_map(Value::fields);
         if !attributes().any(|(_, value)| echoes.in_value(value)) {
@@ -96,6 +99,68 @@ fn unreadable(values: &[&Value<'_>]) -> BTreeSet<String> {
     for text in values.iter().flat_map(|value| value.texts()) {
         let others: Vec<&str> = text.split(['"', '|', ',', ' ']).filter(|word| !is_of_aws(word)).collect();
         found.extend(layers::unreadable(&others.join(" ")));
+        found.extend(scrambled_words(text));
     }
     found
+}
+
+/// The texts between the quotes of JSON. They are not unescaped, which only makes a word look more scrambled.
+fn strings_of(source: &str) -> impl Iterator<Item = &str> {
+    let mut is_escaped = false;
+    let ends_string = move |character: char| {
+        let is_quote = character == '"' && !is_escaped;
+        is_escaped = character == '\\' && !is_escaped;
+        is_quote
+    };
+    source.split(ends_string).skip(1).step_by(2)
+}
+
+fn has_scrambled_word(text: &str) -> bool {
+    text.len() >= MIN_SCRAMBLED && text.split_whitespace().any(is_scrambled)
+}
+
+/// The scrambled words of a text, or of the strings in it if it is JSON.
+fn scrambled_words(text: &str) -> Vec<String> {
+    let words =
+        |text: &str| Vec::from_iter(text.split_whitespace().filter(|word| is_scrambled(word)).map(str::to_owned));
+    match serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok() && text.starts_with(['{', '[']) {
+        true => strings_of(text).flat_map(|string| string.split("\\\"")).flat_map(words).collect(),
+        false => words(text),
+    }
+}
+
+/// Whether a word is not known to be a name or an address, whatever its alphabet. `logs/2026-q4.tar` and `Ana@example.com` are
+/// known. `<~6tLFf@:O=r~>` has other characters, and `kL1m-aB3d.E5fG7hJ` is not made of words.
+fn is_scrambled(word: &str) -> bool {
+    let is_usual = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:@,|=+*?&%".contains(&byte) || !byte.is_ascii();
+    if word.len() < MIN_SCRAMBLED || is_arn(word) {
+        return false;
+    }
+    let parts = || word.split(|character: char| !character.is_ascii_alphabetic()).filter(|part| !part.is_empty());
+    let is_hump = |pair: &&[u8]| matches!(pair, [last, next] if last.is_ascii_lowercase() && next.is_ascii_uppercase());
+    let humps: usize = parts().map(|part| part.as_bytes().windows(2).filter(is_hump).count()).sum();
+    let letters: usize = parts().map(str::len).sum();
+    !word.bytes().all(is_usual) || humps > 0 && letters < (parts().count() + humps) * 3
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_word_is_shown_only_if_it_is_a_name_or_an_address() {
+        for shown in [
+            "cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY",
+            "https://db.example.com:5432/shop?sslMode=require",
+            "2026-11-30T05:00:00+01:00",
+            "AWSServiceRoleForRDS|rds.amazonaws.com",
+            r#"{"Statement":[{"Effect":"Allow","Action":["s3:GetObject"],"Resource":"arn:aws:s3:::logs/*"}]}"#,
+        ] {
+            assert_eq!(scrambled_words(shown), [""; 0]);
+        }
+        for hidden in ["<~6tLFf@:O=r+EV:.~>", "Wo~0{c4cy9b#rAN", "kL1m-aB3d.E5fG7hJ"] {
+            assert_eq!(scrambled_words(&format!("key {hidden}")), [hidden]);
+            assert_eq!(scrambled_words(&format!(r#"{{"key": "{hidden}"}}"#)), [hidden]);
+        }
+    }
 }

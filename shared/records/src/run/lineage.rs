@@ -114,6 +114,12 @@ impl Run {
         self.cancel.as_ref().is_some_and(|cancel| cancel.by == Actor::queue())
     }
 
+    /// Whether the run has ended without success, although no person has stopped it.
+    #[must_use]
+    pub fn has_ended_unwanted(&self) -> bool {
+        matches!(self.status, Status::Failed | Status::Expired) || self.has_made_way()
+    }
+
     /// Whether the hours of applies hold for the run.
     #[must_use]
     pub fn keeps_hours(&self) -> bool {

@@ -83,11 +83,12 @@ fn the_steps_are_functions_of_the_code() {
 }
 
 /// The files that change the status of a run, each of which the model knows.
-const MODELLED: [&str; 14] = [
+const MODELLED: [&str; 15] = [
     "actions/acknowledge.rs",
     "actions/cancel.rs",
     "actions/decide.rs",
     "actions/freeze.rs",
+    "background/sweep.rs",
     "runs/terminate.rs",
     "steps/admit.rs",
     "steps/authorize.rs",

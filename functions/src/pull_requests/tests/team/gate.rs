@@ -37,6 +37,8 @@ pub(super) struct Team {
     pub(super) applies: Vec<(Run, Resources, Resources)>,
     /// The resources of the workspace that comes before, if there is one.
     pub(super) staging: Option<Resources>,
+    /// All resources that it has ever had.
+    pub(super) tried: Resources,
     /// What goes wrong in the next apply of a workspace.
     pub(super) mishaps: BTreeMap<WorkspaceId, Mishap>,
     /// Whether an apply has begun to change the outputs, and has not published them.
@@ -79,6 +81,7 @@ impl Team {
         Self {
             world: World::new(1, rules).await,
             staging: None,
+            tried: Resources::new(),
             holds_applies: false,
             mishaps: BTreeMap::new(),
             blocks_readers: false,

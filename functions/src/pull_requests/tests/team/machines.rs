@@ -198,6 +198,7 @@ impl Team {
         }
         *self.serials.entry(run.workspace.clone()).or_default() += 1;
         if run.workspace == workspace(STAGING) {
+            self.tried.extend(&wanted);
             self.staging = Some(wanted);
             return Ok(());
         }
@@ -224,7 +225,7 @@ impl Team {
         let Some(Withheld::Stops(causes)) = self.host.get().withheld else { return };
         for mut item in self.world.store.table.items().into_iter().filter(|item| item.key.sk == "STOPS") {
             let mut body: Value = serde_json::from_str(&item.body).unwrap();
-            let stops = body.as_object_mut().unwrap().values_mut().find_map(Value::as_array_mut).unwrap();
+            let stops = body["open"].as_array_mut().unwrap();
             stops.retain(|stop| !causes.iter().any(|cause| stop["cause"] == json!(cause)));
             item.body = body.to_string();
             self.world.store.transact(vec![Write::Put(item)]).await.unwrap();

@@ -6,7 +6,8 @@ use plangate_control::workspaces::stops::Cause;
 use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;
-use plangate_wire::ProposeRequest;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::{Problem, ProposeRequest};
 use serde_json::json;
 
 use super::gate::{Mishap, STAGING, Team, told};
@@ -50,12 +51,15 @@ struct Day {
     /// The resources of stopped changes, until they are applied or somebody dismisses a stop.
     stopped: BTreeSet<(Stopped, (u64, usize))>,
     has_dismissed: bool,
+    /// Whether plangate cannot know which merges the workspace has.
+    is_unknown: bool,
     checked: usize,
 }
 
 /// The bits of the seed choose the settings: apply before the merge, propose with the merge, approve automatically, staging, and
 /// only pull requests. Returns the number of applies.
 async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
+    println!("seed {seed}");
     let [is_before, on_merge, is_automatic, has_staging, only] = [1, 2, 4, 8, 16].map(|bit| seed & bit != 0);
     let apply = if is_before { "before-merge" } else { "after-merge" };
     let rules = json!({ "apply": apply, "propose_on_merge": on_merge && !is_before, "only": only });
@@ -88,13 +92,14 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
         unlocked: BTreeSet::new(),
         stopped: BTreeSet::new(),
         has_dismissed: false,
+        is_unknown: false,
         checked: 0,
     };
     for _ in 0..60 {
         Box::pin(day.act()).await;
-        day.check()?;
+        day.check().inspect_err(|_| day.print())?;
     }
-    Box::pin(day.finish()).await?;
+    Box::pin(day.finish()).await.inspect_err(|_| day.print())?;
     Ok(day.checked)
 }
 
@@ -184,9 +189,30 @@ impl Day {
         }
     }
 
+    /// Prints the runs of a day that has done harm.
+    fn print(&self) {
+        for run in self.team.world.applies() {
+            let (by, failure) =
+                (run.decision.as_ref().map(|one| one.by.name()), run.failure.as_ref().map(|one| one.reason));
+            let (place, findings) =
+                (run.workspace_name(), Vec::from_iter(run.findings().iter().map(|one| &one.reason)));
+            println!(
+                "{} {place} {} {} by {}: {by:?} {failure:?} {findings:?}",
+                run.id,
+                run.short_name(),
+                run.status,
+                run.proposer
+            );
+        }
+        for (run, before, after) in &self.team.applies {
+            println!("{} added {:?}, removed {:?}", run.id, after - before, before - after);
+        }
+        self.team.host.get().pulls.iter().for_each(|(number, pull)| println!("#{number} has {:?}", pull.own));
+    }
+
     fn check(&mut self) -> Result<(), Harm> {
         let repository = self.team.host.get();
-        for (run, before, after) in &self.team.applies[self.checked..] {
+        for (number, (run, before, after)) in self.team.applies.iter().enumerate().skip(self.checked) {
             let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
             // Nobody reads a run that is approved automatically.
             let told = if approver.is_some() { told(run) } else { String::new() };
@@ -201,22 +227,32 @@ impl Day {
             if unmerged.any(|(_, pull)| !pull.own.is_disjoint(&lost)) {
                 return Err(Harm::UndoneBeforeItsMerge);
             }
-            if !lost.is_empty() && !is_rollback && !shows_stop {
+            // plangate cannot know what a folder without a commit lacks.
+            let is_folder = run.commit().is_none() && !run.is_proposed_as_rollback();
+            if !lost.is_empty() && !is_rollback && !shows_stop && !is_folder {
                 return Err(Harm::UndoneUntold);
             }
             let stopped = self.stopped.iter().find(|(_, resource)| added.contains(resource)).map(|(how, _)| *how);
             let skips_staging =
-                run.is_from_forge() && self.team.staging.as_ref().is_some_and(|staging| !added.is_subset(staging));
+                run.is_from_forge() && self.team.staging.is_some() && !added.is_subset(&self.team.tried);
             if let Some(how) = stopped.or(skips_staging.then_some(Stopped::NotInStaging))
                 && !shows_stop
                 && !self.has_dismissed
             {
                 return Err(Harm::StoppedUntold(how));
             }
+            // Nobody knows what a killed apply has changed, or which merges a folder without a commit has.
+            if run.is_from_forge() || !lost.is_empty() {
+                self.is_unknown = run.status != Status::Applied || is_folder;
+            }
             self.stopped.retain(|(_, resource)| !after.contains(resource));
             if run.is_proposed_as_rollback() {
                 self.stopped.extend(lost.iter().map(|one| (Stopped::RolledBack, *one)));
-            } else if added.iter().any(|(author, _)| approver.is_some_and(|(account, _)| account == *author)) {
+            }
+            // What comes back after a rollback was checked when it was first applied.
+            let is_new =
+                |one: &&(u64, usize)| self.team.applies[..number].iter().all(|(_, _, after)| !after.contains(one));
+            if added.iter().filter(is_new).any(|(author, _)| approver.is_some_and(|(account, _)| account == *author)) {
                 return Err(Harm::OwnCodeApproved);
             }
             if approver.is_some_and(|(_, name)| self.gone == Some(name)) {
@@ -225,13 +261,14 @@ impl Day {
         }
         self.checked = self.team.applies.len();
         let is_false = |number: &&u64| {
-            repository.status(**number).starts_with("Applied")
+            !self.is_unknown
+                && repository.status(**number).starts_with("Applied")
                 && !repository.pulls[*number].own.is_subset(&self.team.estate)
         };
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
     }
 
-    /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has nothing left. Then readers must be free,
+    /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has only stops, which block nothing. Then readers must be free,
     /// and one more pull request must make the main branch what runs.
     async fn finish(&mut self) -> Result<(), Harm> {
         (self.team.loses_webhooks, self.team.mishaps) = Default::default();
@@ -263,47 +300,48 @@ impl Day {
 
     async fn follow_advice(&mut self) -> Result<(), Harm> {
         for _ in 0..MOST_STEPS {
-            if self.team.waiting().await.is_some() {
-                let mut people = PEOPLE.iter();
-                while let Some((person, _)) = people.next()
-                    && !self.team.approves(*person).await
-                {}
-            } else if let Some((person, step)) = Box::pin(self.advice()).await? {
+            if let Some(run) = self.team.waiting().await {
+                let approver = PEOPLE.iter().find(|(_, name)| !run.proposer.includes(&name.parse().unwrap()));
+                if !self.team.approves(approver.map_or(DAN, |(person, _)| *person)).await {
+                    return Err(Harm::DeadEnd(format!("nobody can approve {}", run.id)));
+                }
+            } else if let Some((person, step)) = Box::pin(self.advice()).await {
                 self.has_dismissed |= step.action == StepKind::Dismiss;
                 self.unlocked.extend(
                     step.pull_request.iter().filter(|_| step.to_string().contains("unlock")).map(|id| id.number),
                 );
                 let taken = Box::pin(self.team.takes(person, &step)).await;
                 taken.map_err(|refusal| Harm::AdviceRefused(format!("{step}: {refusal}")))?;
-            } else {
+            } else if self.team.problems(DAN).await.iter().all(|problem| problem.state == "stop")
+                && self.team.world.applies().iter().all(|run| run.status.is_terminal())
+            {
                 return Ok(());
+            } else {
+                // Only the schedule makes a pull request notice the end of a reservation.
+                self.team.waits(5).await;
             }
             self.check()?;
         }
-        Err(Harm::DeadEnd(format!("{:#?}", self.team.problems(DAN).await)))
+        Err(Harm::DeadEnd(self.team.problems(DAN).await.into_iter().map(|problem| problem.text + "\n").collect()))
     }
 
-    /// The first step of the first problem that has one, for a random person. `None` if no problem is left.
-    async fn advice(&mut self) -> Result<Option<(u64, NextStep)>, Harm> {
+    /// The first step of a random problem, for a random person. `plangate show` can have the step.
+    async fn advice(&mut self) -> Option<(u64, NextStep)> {
         let mut people = PEOPLE;
         self.random.shuffle(&mut people);
-        let mut stuck = None;
         for (person, _) in people {
-            for problem in self.team.problems(person).await {
-                let mut steps = problem.steps.clone();
-                if let (1, Some(run)) = (steps.len(), &problem.run) {
-                    steps.extend(self.team.steps_of(person, run).await);
+            let mut problems = self.team.problems(person).await;
+            self.random.shuffle(&mut problems);
+            for Problem { state, run, mut steps, .. } in problems {
+                if let Some(run) = run.filter(|_| steps.len() == 1 && state.ends_with("failed")) {
+                    steps.extend(self.team.steps_of(person, &run).await);
                 }
-                match steps.into_iter().find(|step| step.action != StepKind::Show && step.by.is_none()) {
-                    Some(step) => return Ok(Some((person, step))),
-                    None => stuck = Some(problem),
+                if let Some(step) = steps.into_iter().find(|step| step.action != StepKind::Show && step.by.is_none()) {
+                    return Some((person, step));
                 }
             }
         }
-        let open = self.team.world.applies().into_iter().find(|run| !run.status.is_terminal());
-        let stuck =
-            stuck.map(|problem| format!("{problem:?}")).or(open.map(|run| format!("{} is {}", run.id, run.status)));
-        stuck.map_or(Ok(None), |what| Err(Harm::DeadEnd(what)))
+        None
     }
 }
 
@@ -311,8 +349,9 @@ impl Day {
 async fn no_day_of_a_team_does_harm() {
     let days = if std::env::var_os("PLANGATE_DEEP").is_some() { 320 } else { 32 };
     let mut played = Vec::new();
-    let only: Option<u64> = std::env::var("PLANGATE_SEED").ok().map(|seed| seed.parse().unwrap());
-    for seed in only.map_or(0..days, |seed| seed..seed + 1) {
+    let only = std::env::var("PLANGATE_SEED").ok();
+    let named = only.as_ref().map(|seeds| seeds.split(',').map(|seed| seed.parse().unwrap()).collect());
+    for seed in named.unwrap_or_else(|| Vec::from_iter(0..days)) {
         played.push((seed, Box::pin(play(seed, None)).await));
     }
     let harms: Vec<_> = played.iter().filter(|(_, result)| result.is_err()).collect();

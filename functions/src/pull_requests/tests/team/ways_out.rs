@@ -130,10 +130,10 @@ async fn a_team_of_two_is_told_to_apply_the_earlier_merge_first() {
     let (mut team, _) = expired(only()).await;
     let second = team.opens(BOB).await;
     team.reviews(second, ANA).await;
-    shows(&team, second, "#1 has to be applied first");
+    shows(&team, second, "`#1` has to be applied first");
     has(&team.host.get().status(second), "Do not merge yet");
     team.merges(&[second], BOB, Method::Squash).await;
-    shows(&team, second, "#1 has to be applied first");
+    shows(&team, second, "`#1` has to be applied first");
 
     let problems = team.problems(BOB).await;
     assert_eq!(problems[1].text, "#2 is merged, and not applied; #1 has to be applied first");
@@ -149,9 +149,9 @@ async fn the_only_approver_is_not_told_to_give_the_command() {
     let offered = |problem: Problem| last(&problem).line();
     assert_eq!(
         offered(problem(&team, BOB, "unapplied").await),
-        "`/plangate apply` in #1, by somebody other than `bob`"
+        "`/plangate apply test` in #1, by somebody other than `bob`"
     );
-    assert_eq!(offered(problem(&team, ANA, "unapplied").await), "`/plangate apply` in #1");
+    assert_eq!(offered(problem(&team, ANA, "unapplied").await), "`/plangate apply test` in #1");
     assert_eq!(problem(&team, DAN, "unapplied").await.steps.len(), 1, "who may not propose can only read it");
 }
 
@@ -165,8 +165,10 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
         team.lands(BOB, DAN).await;
         let run = team.run(&run.id).await;
         assert_eq!(run.status, Status::Canceled);
-        has(&told(&run), "canceled: by plangate: It was reverted by #2.");
-        shows(&team, 1, "reverted by #2, and not applied");
+        // Without its webhooks, plangate knows only the commit.
+        let name = if loses_webhooks { "commit 00000005" } else { "#2" };
+        has(&told(&run), &format!("canceled: by plangate: It was reverted by {name}."));
+        shows(&team, 1, &format!("reverted by {name}, and not applied"));
         assert_eq!(team.problems(DAN).await, []);
         team.loses_webhooks = false;
         team.says(1, ANA, "apply").await;
@@ -208,6 +210,13 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
     assert!(team.run(&holder.id).await.has_made_way());
     assert!(!team.approves(BOB).await && team.approves(DAN).await);
     assert_eq!(team.estate.len(), 2);
+
+    // A later merge contains the fix, so it may change the same resources.
+    let fixed = team.host.get().pull(2).own.first().copied();
+    team.host.get().removes = fixed;
+    team.lands(CLEO, DAN).await;
+    team.says(3, CLEO, "apply").await;
+    assert!(!told(&team.waiting().await.unwrap()).contains("what was stopped"));
 }
 
 #[tokio::test]

@@ -292,7 +292,9 @@ fn is_encoding(run: &str) -> bool {
     let is_base32 = |part: &str| {
         // The generated parts of AWS's names have these digits too, but at most 26 and no padding.
         let is_long = part.len() >= 32 || (run.ends_with('=') && part.len() >= MIN_BASE64);
-        is_long && part.bytes().all(|byte| matches!(byte, b'A'..=b'Z' | b'2'..=b'7'))
+        is_long
+            && !has_both_cases(part)
+            && part.bytes().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'2'..=b'7'))
     };
     run.len() >= DIGEST_IN_BASE64
         && (is_padded || parts(run).any(|part| is_hex(part, DIGEST_IN_HEX) || is_base64(part) || is_base32(part)))

@@ -95,7 +95,9 @@ fn digests_are_unreadable_and_names_are_not() {
             assert!(has_encoding(&text) && unreadable(&format!("sha:{text}")).contains(&text), "{text}");
         }
     }
-    for base32 in ["NNSXSIC2OE4DC6CMNUYFA52UG53EWZJT", "LJYTQMLYJRWTAUDXKQ3XMS3FGM======"] {
+    for base32 in
+        ["NNSXSIC2OE4DC6CMNUYFA52UG53EWZJT", "LJYTQMLYJRWTAUDXKQ3XMS3FGM======", "nnsxsic2oe4dc6cmnuyfa52ug53ewzjt"]
+    {
         assert!(has_encoding(base32) && !unreadable(base32).is_empty(), "{base32}");
     }
     let names = "cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY AROA6C172948512346769 f8c52907-a6d6-4221-e9bf-2327153185b3 \
