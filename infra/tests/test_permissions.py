@@ -258,7 +258,7 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
         dynamodb.query, TableName=table, IndexName=index, KeyConditionExpression=f"{index}_pk = :x", ExpressionAttributeValues={":x": {"S": "x"}})}
     assert found == {"api": {"lists", "open"}, "configure": {"lists", "open"}, "sweep": {"open"}, "purge": {"open"}}.get(name, set())
     grants = {"KeyConditionExpression": "lists_pk = :x", "ExpressionAttributeValues": {":x": {"S": "DOCS#grant"}}}
-    assert refused(dynamodb.query, TableName=table, IndexName="lists", **grants) == (name not in ("api", "configure", "slack", "pull-requests", "request-approval"))
+    assert refused(dynamodb.query, TableName=table, IndexName="lists", **grants) == (name not in ("api", "configure", "slack", "pull-requests", "request-approval", "sweep"))
     pulls = {"KeyConditionExpression": "lists_pk = :x", "ExpressionAttributeValues": {":x": {"S": "PULLS"}}}
     assert refused(dynamodb.query, TableName=table, IndexName="lists", **pulls) == (name not in ("api", "configure", "pull-requests"))
     applies = {"KeyConditionExpression": "lists_pk = :x", "ExpressionAttributeValues": {":x": {"S": "CONFIRMATIONS"}}}
@@ -581,7 +581,7 @@ def test_tasks_are_found_by_api_too_and_stopped_by_conclude_and_sweep_alone(gate
 @pytest.mark.parametrize("name", CONTROL)
 def test_runs_are_started_by_those_who_propose_them_and_by_sweep_and_by_drift_where_nothing_can_be_applied(gate, name):
     states = gate.client(f"plangate-{name}", "stepfunctions")
-    for machine, starts in (("Applicable", ("api", "sweep", "pull-requests")), ("PlanOnly", ("api", "sweep", "pull-requests", "drift"))):
+    for machine, starts in (("Applicable", ("api", "sweep", "pull-requests", "slack")), ("PlanOnly", ("api", "sweep", "pull-requests", "drift"))):
         arn = gate.outputs[f"Machine{machine}Arn"]
         if name not in starts:
             assert refused(states.start_execution, stateMachineArn=arn, name=RUN, input="{}")

@@ -222,15 +222,13 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
         console.out(error)?;
     }
     // The engine's own message is printed above, so the next step is not the log.
-    let advice = if error.is_some() {
-        Some("correct the cause and propose again".to_owned())
-    } else {
-        view.next_step.as_deref().map(inert)
+    let next = match either(&view.next_steps) {
+        _ if error.is_none() => view.next_step.as_deref().map(inert),
+        Some(steps) => Some(format!("correct the cause and propose again; without a correction: {steps}")),
+        None => Some("correct the cause and propose again".to_owned()),
     };
-    let steps = either(&view.next_steps).filter(|_| run.status.is_terminal());
-    let next: Vec<String> = advice.into_iter().chain(steps).collect();
-    if !next.is_empty() {
-        console.out(&format!("next: {}\n", next.join("; ")))?;
+    if let Some(next) = next {
+        console.out(&format!("next: {next}\n"))?;
     }
     Ok(exit)
 }

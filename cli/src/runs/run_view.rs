@@ -3,6 +3,7 @@
 use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
 use plangate_overview::{Explained, Overview, finding};
+use plangate_records::advice::either;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::review::ReviewRecord;
 use plangate_records::run::approvers::{in_words, missing};
@@ -120,12 +121,8 @@ fn add_outcome(sheet: &mut Sheet, view: &RunView) {
         sheet.row("failure", &reason);
         sheet.row("detail", &inert(&failure.detail));
     }
-    if let Some(next) = &view.next_step {
-        sheet.row("next", &inert(next));
-    }
-    for (number, step) in view.next_steps.iter().enumerate() {
-        let label = if number == 0 && view.next_step.is_none() { "next" } else { "" };
-        sheet.row(label, &inert(&step.line()));
+    if let Some(next) = view.next_step.clone().or_else(|| either(&view.next_steps)) {
+        sheet.row("next", &inert(&next));
     }
 }
 

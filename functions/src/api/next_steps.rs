@@ -3,6 +3,7 @@
 use plangate_control::access::Caller;
 use plangate_control::advice::{adviser, next_steps};
 use plangate_control::documents::find_workspace;
+use plangate_records::advice::either;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_wire::RunView;
 
@@ -27,7 +28,14 @@ pub(crate) async fn add_with(context: &RequestContext<'_>, caller: &Caller, view
     let run = &view.run;
     view.workspace_name = run.pinned.is_none().then(|| spec.name.clone());
     match Box::pin(next_steps(context.store, &adviser(caller, &run.workspace, spec), run, context.now)).await {
-        Ok(steps) => view.next_steps = steps,
+        Ok(steps) => {
+            // Older clients print only the sentence.
+            if let Some(commands) = either(&steps).filter(|_| run.has_ended_unwanted()) {
+                let sentences: Vec<String> = view.next_step.take().into_iter().chain([commands]).collect();
+                view.next_step = Some(sentences.join("; "));
+            }
+            view.next_steps = steps;
+        }
         Err(error) => tracing::warn!(%error, "the answer has no next steps"),
     }
 }

@@ -77,6 +77,14 @@ impl Situation {
     /// # Errors
     /// The refusal of a cycle.
     pub(crate) fn order<'a>(&'a self, wanted: impl Iterator<Item = &'a WorkspaceId>) -> Result<Order, String> {
+        let graph = self.graph();
+        let change = self.workspaces.keys().filter(|id| !self.is_settled(id)).chain(wanted).collect();
+        let sorted = ordered(&graph, &change).map_err(|cycle| cycle.refusal(|id| self.name(id).to_owned()))?;
+        Ok(sorted.into_iter().map(|(id, earlier)| (id.clone(), earlier.into_iter().cloned().collect())).collect())
+    }
+
+    /// Each workspace with those that it reads or comes after.
+    fn graph(&self) -> Graph<WorkspaceId> {
         let mut graph = Graph::new();
         for (id, spec) in &self.workspaces {
             graph.insert(id.clone(), spec.reads.iter().map(|read| read.workspace.clone()).collect());
@@ -84,9 +92,16 @@ impl Situation {
         for reported in self.report.iter().flat_map(|report| &report.workspaces) {
             graph.entry(reported.workspace.clone()).or_default().extend(reported.after.iter().cloned());
         }
-        let change = self.workspaces.keys().filter(|id| !self.is_settled(id)).chain(wanted).collect();
-        let sorted = ordered(&graph, &change).map_err(|cycle| cycle.refusal(|id| self.name(id).to_owned()))?;
-        Ok(sorted.into_iter().map(|(id, earlier)| (id.clone(), earlier.into_iter().cloned().collect())).collect())
+        graph
+    }
+
+    /// The workspaces that come before one, directly or not, whether the pull request affects them or not.
+    pub(crate) fn workspaces_before(&self, workspace: &WorkspaceId) -> BTreeSet<WorkspaceId> {
+        let (graph, mut found, mut next) = (self.graph(), BTreeSet::new(), vec![workspace]);
+        while let Some(one) = next.pop() {
+            next.extend(graph.get(one).into_iter().flatten().filter(|earlier| found.insert((*earlier).clone())));
+        }
+        found
     }
 
     /// The name of a workspace that comes before `workspace`, directly or not, and whose apply has ended without success.

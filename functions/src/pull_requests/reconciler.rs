@@ -20,7 +20,7 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::run_key;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
-use plangate_control::workspaces::stops::{Cause, note_merge};
+use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
 use plangate_forge::{Account, CallError, Forge, PullRequestFacts};
 use plangate_records::audit::measure::{Measurement, Metric};
@@ -481,8 +481,8 @@ impl Reconciler<'_> {
         for (workspace, _) in command.actions.iter().filter(|(_, action)| matches!(action, Action::Apply { .. })) {
             let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
             // The webhook of an earlier merge may be late or lost.
-            for (id, merge) in &found.held_back {
-                note_merge(&self.context, workspace, id, Cause::MergeMissesRequirement, Some(merge)).await?;
+            for (id, cause, merge) in &found.held_back {
+                note_merge(&self.context, workspace, id, *cause, Some(merge)).await?;
             }
             contents.insert(workspace.clone(), found);
         }

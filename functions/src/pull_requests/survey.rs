@@ -14,7 +14,7 @@ use plangate_control::pull_requests::reports::find_report;
 use plangate_control::renewals;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_control::workspaces::stops::StoppedMerge;
+use plangate_control::workspaces::stops::{Cause, StoppedMerge};
 use plangate_forge::{CallError, Forge, PullRequestFacts, Readiness};
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::{PullRequestId, Unapplied};
@@ -46,8 +46,8 @@ pub(crate) struct Contents {
     pub(crate) ahead: Option<Run>,
     /// The apply of an earlier merge that somebody has rejected.
     pub(crate) rejected: Option<RepeatedRun>,
-    /// The earlier merges that miss a requirement.
-    pub(crate) held_back: Vec<(PullRequestId, StoppedMerge)>,
+    /// The earlier merges that miss a requirement, or have not succeeded in a workspace that comes before.
+    pub(crate) held_back: Vec<(PullRequestId, Cause, StoppedMerge)>,
 }
 
 /// Asks the questions of one reconciliation. Many workspaces have the same ones, so it remembers the forge's answers.
@@ -299,9 +299,14 @@ impl<'a> Surveyor<'a> {
             if let Some(rejected) = run.as_ref().map(RepeatedRun::of).filter(|run| run.rejected_by.is_some()) {
                 contents.rejected = Some(RepeatedRun { since: situation.now, ..rejected });
             }
-            if self.misses_requirement(situation, workspace, &other).await? {
+            let misses_requirement = self.misses_requirement(situation, workspace, &other).await?;
+            let failed_in = self.skipped(situation, workspace, &record, &other).await?;
+            let causes =
+                [(Cause::MergeMissesRequirement, misses_requirement), (Cause::MergeFailedEarlier, failed_in.is_some())];
+            for (cause, _) in causes.into_iter().filter(|(_, holds)| *holds) {
                 let people = self.own_people(&other).await?;
-                contents.held_back.push((record.id.clone(), StoppedMerge { plan, people, failed_in: None }));
+                let merge = StoppedMerge { plan: plan.clone(), people, failed_in: failed_in.clone() };
+                contents.held_back.push((record.id.clone(), cause, merge));
             }
             let authors = self.authors(&other).await?;
             contents.people.extend(self.people(authors).await?);
@@ -313,6 +318,37 @@ impl<'a> Surveyor<'a> {
             }
         }
         Ok(contents)
+    }
+
+    /// The name of a workspace before `workspace` that lacks the merge `other`, and does not get it with this pull request either.
+    async fn skipped(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        record: &PullRequestRecord,
+        other: &PullRequestFacts,
+    ) -> Result<Option<String>, Interruption> {
+        if other.merged_as.is_none() {
+            return Ok(None);
+        }
+        let is_left_out = |one: &WorkspaceId| !situation.is_affected(one) && !record.reverted.contains_key(one);
+        for earlier in situation.workspaces_before(workspace).into_iter().filter(is_left_out) {
+            let run = match record.runs.get(&earlier) {
+                Some(run) => Some(run.clone()),
+                None => self.plans_of(other).await?.remove(&earlier),
+            };
+            if self.run(run.as_ref()).await?.is_none_or(|run| run.has_succeeded()) {
+                continue;
+            }
+            let current = ApplyHistory::load_all(self.store, &[&earlier]).await?.pop().and_then(|one| one.current);
+            if let Some(running) = self.run(current.as_ref()).await?.as_ref().and_then(applied_commit)
+                && (self.contains(running, other.newest_commit()).await? || self.contains(running, &other.head).await?)
+            {
+                continue;
+            }
+            return Ok(Some(situation.name(&earlier).to_owned()));
+        }
+        Ok(None)
     }
 
     /// Whether another pull request is merged into the same branch, and misses what a workspace requires.

@@ -59,9 +59,6 @@ fn head(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&O
     if let Some(next) = &view.next_step {
         row("next", &code(&inert(next)));
     }
-    for step in &view.next_steps {
-        row("next", &code(&inert(&step.line().replace('`', ""))));
-    }
     if let Some(page) = view.page.as_ref().and_then(|page| link("the whole change", page)) {
         row("page", &page);
     }

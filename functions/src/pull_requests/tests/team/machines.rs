@@ -38,7 +38,7 @@ use plangate_wire::{ProposeRequest, PullRequestReport, Push, ReportedResult, Rep
 use serde_json::{Value, json};
 
 use super::gate::{Mishap, STAGING, Team};
-use super::repository::{Resources, Withheld};
+use super::repository::{Pull, Resources, Withheld};
 use crate::pull_requests::answer;
 use crate::pull_requests::reconciler::Worker;
 use crate::pull_requests::tests::world::{id, workspace};
@@ -79,11 +79,28 @@ fn address(resource: &(u64, usize)) -> String {
 
 impl Team {
     pub(super) async fn job(&mut self, commit: CommitId, number: Option<u64>, push: Option<Push>) {
-        let bundle = json!(self.host.get().resources(&commit)).to_string();
+        let resources = self.host.get().resources(&commit);
+        let only_in_production = self.host.get().only_in_production();
+        let commits: Vec<&CommitId> = push.iter().flat_map(|push| &push.earlier).chain([&commit]).collect();
+        let is_changed = |pull: &Pull| match number {
+            Some(number) => pull.facts.number == number,
+            None => pull.facts.merged_as.as_ref().is_some_and(|merged| commits.contains(&merged)),
+        };
+        let affects_staging =
+            self.host.get().pulls.values().any(|pull| is_changed(pull) && !pull.own.is_subset(&only_in_production));
         let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let mut workspaces: Vec<ReportedWorkspace> = Vec::new();
         for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
+            let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
+            let is_staging = place == workspace(STAGING);
+            if is_staging && !affects_staging {
+                let result = ReportedResult::Unaffected {};
+                workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
+                continue;
+            }
+            let bundle =
+                json!(if is_staging { &resources - &only_in_production } else { resources.clone() }).to_string();
             let (request, world) = (self.request(), &self.world);
             let request = ProposeRequest {
                 kind: Kind::PlanOnly,
@@ -94,7 +111,6 @@ impl Team {
             let run = Box::pin(world.propose(self.planner, &request, &RunId::new(world.now(), [0; 10]), world.now()))
                 .await
                 .id;
-            let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
             let result = ReportedResult::Planned { run };
             workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
         }

@@ -140,6 +140,11 @@ impl Repository {
         (facts.is_open, facts.merged_as, facts.merged_by) = (false, Some(tip), Some(account(by)));
     }
 
+    /// The resources that staging does not have: those of every third pull request.
+    pub(super) fn only_in_production(&self) -> Resources {
+        self.pulls.iter().filter(|(number, _)| *number % 3 == 0).flat_map(|(_, pull)| pull.own.clone()).collect()
+    }
+
     /// The line of the workspace's status.
     pub(super) fn status(&self, number: u64) -> String {
         let key = (self.pulls[&number].facts.head.clone(), "plangate/test".to_owned());

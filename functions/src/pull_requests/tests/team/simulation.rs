@@ -233,8 +233,9 @@ impl Day {
                 return Err(Harm::UndoneUntold);
             }
             let stopped = self.stopped.iter().find(|(_, resource)| added.contains(resource)).map(|(how, _)| *how);
-            let skips_staging =
-                run.is_from_forge() && self.team.staging.is_some() && !added.is_subset(&self.team.tried);
+            let skips_staging = run.is_from_forge()
+                && self.team.staging.is_some()
+                && !(&added - &repository.only_in_production()).is_subset(&self.team.tried);
             if let Some(how) = stopped.or(skips_staging.then_some(Stopped::NotInStaging))
                 && !shows_stop
                 && !self.has_dismissed
@@ -310,8 +311,13 @@ impl Day {
                 self.unlocked.extend(
                     step.pull_request.iter().filter(|_| step.to_string().contains("unlock")).map(|id| id.number),
                 );
-                let taken = Box::pin(self.team.takes(person, &step)).await;
-                taken.map_err(|refusal| Harm::AdviceRefused(format!("{step}: {refusal}")))?;
+                // The status of a pull request can lag until its next event, and a comment is one.
+                if let Err(refusal) = Box::pin(self.team.takes(person, &step)).await
+                    && (step.action != StepKind::Comment
+                        || self.team.problems(person).await.iter().any(|one| one.steps.contains(&step)))
+                {
+                    return Err(Harm::AdviceRefused(format!("{step}: {refusal}")));
+                }
             } else if self.team.problems(DAN).await.iter().all(|problem| problem.state == "stop")
                 && self.team.world.applies().iter().all(|run| run.status.is_terminal())
             {
@@ -367,15 +373,15 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
     let stops = |causes: &'static [Cause], how| (Withheld::Stops(causes), Harm::StoppedUntold(how));
     'protections: for ((withheld, harm), first) in [
         ((Withheld::Order, Harm::UndoneUntold), 0),
-        ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 1),
-        ((Withheld::Pushers, Harm::OwnCodeApproved), 0),
-        (stops(&[Cause::RolledBack], Stopped::RolledBack), 6),
-        (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 0),
-        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 6),
-        (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 14),
-        ((Withheld::Interruptions, Harm::ReadersBlocked), 6),
+        ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 65),
+        ((Withheld::Pushers, Harm::OwnCodeApproved), 192),
+        (stops(&[Cause::RolledBack], Stopped::RolledBack), 422),
+        (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 160),
+        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 358),
+        (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 1838),
+        ((Withheld::Interruptions, Harm::ReadersBlocked), 934),
     ] {
-        // Seeds that differ by 32 have the same settings.
+        // The search begins at a seed that is known to show the harm. Seeds that differ by 32 have the same settings.
         for seed in (first..first + 32 * 60).step_by(32) {
             if Box::pin(play(seed, Some(withheld))).await.as_ref() == Err(&harm) {
                 assert!(Box::pin(play(seed, None)).await.is_ok(), "seed {seed} does harm with all protections");

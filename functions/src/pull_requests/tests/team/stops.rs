@@ -152,3 +152,28 @@ async fn a_merge_that_fails_in_an_earlier_workspace_is_a_stop_where_it_was_not_p
     world.reconcile().await.unwrap();
     assert!(open_stops(&world, 2).await[0].starts_with("#42, which did not succeed in `test`"));
 }
+
+#[tokio::test]
+async fn a_merge_for_production_alone_does_not_bring_an_earlier_one_past_staging() {
+    for (is_proposed, is_in_staging) in [(false, false), (true, false), (true, true)] {
+        let mut team = Team::new(json!({})).await;
+        team.adds_staging(json!({})).await;
+        team.configures(1, json!({ "automatic_approval": true, "reviewer": { "binding": "rules" } })).await;
+        team.lands(ANA, DAN).await;
+        if is_proposed {
+            team.says(1, ANA, if is_in_staging { "apply production" } else { "apply" }).await;
+        }
+        assert!(!is_in_staging || team.approves(DAN).await);
+        team.opens(BOB).await;
+        let number = team.lands(CLEO, DAN).await;
+        team.says(number, CLEO, "apply").await;
+        assert_eq!(team.estate.len(), if is_in_staging { 2 } else { 0 }, "{is_proposed}");
+        let last = team.world.applies().pop().unwrap();
+        assert_eq!(
+            told(&last).contains("#1, which did not succeed in `production`"),
+            !is_in_staging,
+            "{}",
+            told(&last)
+        );
+    }
+}
