@@ -30,6 +30,7 @@ fn workspace() -> Document {
             frozen: vec![FreezeScope::Workspace],
             last_run: None,
             renewable: None,
+            last_approver: None,
             holder_has_ended: None,
             reserved_for: None,
             unapplied: Vec::new(),

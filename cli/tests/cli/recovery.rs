@@ -58,3 +58,11 @@ fn without_a_safe_default_the_run_must_be_named_and_applied() {
     assert!(rollback(&runs, &["--to", runs[3].id.as_str()]).unwrap_err().contains("has not applied a configuration"));
     assert_eq!(rollback(&runs, &["--to", runs[1].id.as_str(), "--urgent", "down"]).unwrap()["urgent"], "down");
 }
+
+#[test]
+fn a_run_that_only_had_the_finding_of_a_rollback_can_be_rolled_back() {
+    let mut judged = Run { guardrails: run(Status::AwaitingApproval).guardrails, ..applied(2, 2, "b") };
+    judged.guardrails.as_mut().unwrap().findings = serde_json::from_value(json!([{ "reason": "rollback" }])).unwrap();
+    let runs = [applied(1, 1, "a"), judged];
+    assert_eq!(rollback(&runs, &[]).unwrap()["derived_from"], json!(runs[0].id));
+}

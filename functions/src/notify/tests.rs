@@ -529,6 +529,40 @@ async fn a_proposer_learns_once_why_the_run_was_rejected() {
 }
 
 #[tokio::test]
+async fn all_proposers_learn_once_that_an_urgent_run_has_taken_the_place_of_theirs() {
+    for (by, told) in [("queue", &["U0ANA", "U0CLEO"][..]), ("pull-requests", &[])] {
+        let world = World::new(Some("C0CHANGES")).await;
+        known(&world, "ana", &["read", "propose"]).await;
+        known(&world, "cleo", &["read"]).await;
+        let cancel =
+            json!({ "by": { "kind": "gate", "function": by }, "reason": "it has taken its place", "at": at(9) });
+        ended(&world, |run| {
+            (run.status, run.cancel) = (Status::Canceled, serde_json::from_value(cancel).unwrap());
+            run.proposer.changed_by = vec!["cleo".parse().unwrap()];
+        })
+        .await;
+        world.informed(11).await.unwrap();
+        world.informed(12).await.unwrap();
+        let expected = told.iter().map(|user| format!("post {user}: payments: your change was canceled"));
+        assert_eq!(world.wall.calls(), Vec::from_iter(expected));
+    }
+}
+
+#[tokio::test]
+async fn an_urgent_run_in_the_queue_is_announced_once() {
+    let world = World::new(Some("C0CHANGES")).await;
+    edit_run(&world.store, &world.run, |run| run.status = Status::Queued).await;
+    world.told(1).await.unwrap();
+    assert_eq!(world.wall.calls(), [""; 0]);
+    let urgent = serde_json::from_value(json!({ "urgent": "the shop is down" })).unwrap();
+    edit_run(&world.store, &world.run, |run| run.provenance = urgent).await;
+    world.told(2).await.unwrap();
+    world.told(3).await.unwrap();
+    assert_eq!(world.wall.calls(), ["post C0CHANGES: An urgent change needs an approver soon"]);
+    assert!(world.wall.text().contains("the shop is down"));
+}
+
+#[tokio::test]
 async fn a_failure_before_a_decision_reaches_the_person_behind_a_pipeline() {
     let world = World::new(Some("C0CHANGES")).await;
     known(&world, "cleo", &["read"]).await;

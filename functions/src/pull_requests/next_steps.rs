@@ -3,13 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
+use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::table::rows::RunRow;
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::pull_request::requirements::wrong_time;
+use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{PullRequestId, Unapplied};
+use plangate_records::run::lifecycle::Status;
 
 use crate::pull_requests::situation::Situation;
 
@@ -34,7 +37,10 @@ impl Situation {
         let later = self.later_workspaces();
         let mut steps = BTreeMap::new();
         for (workspace, spec) in &self.workspaces {
-            if !self.is_time_for(workspace) || !self.is_unapplied(workspace) {
+            if !self.is_time_for(workspace)
+                || !self.is_unapplied(workspace)
+                || self.survey.ahead.contains_key(workspace)
+            {
                 continue;
             }
             let adviser = Adviser::of(workspace, spec);
@@ -44,7 +50,7 @@ impl Situation {
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
             let step = match can_renew {
                 true => Some(adviser.renewable_in(id)),
-                false => adviser.unapplied(id, is_alone, self.survey.last_approver.get(workspace)).pop(),
+                false => adviser.spare(self.survey.last_approver.get(workspace), adviser.unapplied(id, is_alone)).pop(),
             };
             steps.extend(step.map(|step| (workspace, step)));
         }
@@ -55,18 +61,24 @@ impl Situation {
     pub(crate) fn unapplied(&self) -> BTreeMap<WorkspaceId, Unapplied> {
         let (later, mut found) = (self.later_workspaces(), BTreeMap::new());
         let is_held_back = |workspace| self.is_unapplied(workspace) && !self.obstacles(workspace).is_empty();
-        let is_any_held_back = self.newest.keys().any(is_held_back);
+        let is_stuck =
+            |workspace| is_held_back(workspace) || self.has_failed_plan(workspace) || self.is_renewable(workspace);
+        let is_any_stuck = self.newest.keys().any(is_stuck);
         for workspace in self.newest.keys().filter(|workspace| self.is_time_for(workspace)) {
             let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
             let why = match self.survey.behind.get(workspace) {
                 _ if self.pending_apply(workspace).is_some() => Unapplied::InProgress {},
                 // A merge into another branch is not meant for the workspace.
-                _ if !self.is_unapplied(workspace) || self.other_target(workspace).is_some() => continue,
+                _ if self.other_target(workspace).is_some() => continue,
+                // The merge proposes it when an earlier one has ended.
+                _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
+                _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},
+                _ if !self.is_unapplied(workspace) => continue,
                 Some(number) => Unapplied::Behind { number: *number },
                 None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
                 None if has_no_approver || is_held_back(workspace) => Unapplied::HeldBack {},
                 // The command for a later workspace is that for all.
-                None if later.contains(workspace) && is_any_held_back => Unapplied::HeldBack {},
+                None if later.contains(workspace) && is_any_stuck => Unapplied::HeldBack {},
                 None => Unapplied::Ready {
                     is_later: later.contains(workspace),
                     last_approver: self.survey.last_approver.get(workspace).cloned(),
@@ -81,6 +93,10 @@ impl Situation {
     fn later_workspaces(&self) -> BTreeSet<WorkspaceId> {
         let order = self.order(std::iter::empty()).unwrap_or_default();
         order.into_iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect()
+    }
+
+    fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {
+        matches!(self.outcome(workspace), Outcome::Run(run) if run.kind == Kind::PlanOnly && run.status == Status::Failed)
     }
 
     fn is_time_for(&self, workspace: &WorkspaceId) -> bool {

@@ -314,7 +314,7 @@ impl Reconciler<'_> {
             end_replaced(&self.context, &run.id, &lapses.chars().take(500).collect::<String>()).await?;
             let run = RunRow::load(self.context.store, &run.id).await?.run;
             if !is_open(&run) {
-                let text = format!("{}: The apply was canceled. {lapses}", listed(&[run.workspace_name()]));
+                let text = format!("{}: The apply was canceled. {lapses}", listed(&[self.situation.name(&workspace)]));
                 self.remember(CommandAnswer {
                     by: "plangate".to_owned(),
                     command: "/plangate cancel".to_owned(),

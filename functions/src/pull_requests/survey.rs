@@ -10,7 +10,7 @@ use plangate_control::access::person_of_account;
 use plangate_control::approvals::candidates::Candidates;
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::records::{PullRequestRecord, followed};
-use plangate_control::pull_requests::reports::find_report;
+use plangate_control::pull_requests::reports::{find_push_report, find_report};
 use plangate_control::renewals;
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::workspaces::apply_history::ApplyHistory;
@@ -22,6 +22,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::provenance::RepeatedRun;
+use plangate_wire::ReportedResult;
 
 use crate::pull_requests::obstacles::{binding, unmet};
 use crate::pull_requests::situation::{Situation, is_open, reported_runs};
@@ -127,8 +128,7 @@ impl<'a> Surveyor<'a> {
     }
 
     async fn approvers(&mut self, situation: &mut Situation) -> Result<(), Interruption> {
-        let asking =
-            situation.workspaces.iter().filter(|(_, spec)| spec.distinct_approver && !spec.approves_automatically());
+        let asking = situation.workspaces.iter().filter(|(_, spec)| spec.distinct_approver);
         let ids: Vec<WorkspaceId> = asking.map(|(id, _)| id).filter(|id| situation.is_unapplied(id)).cloned().collect();
         if ids.is_empty() {
             return Ok(());
@@ -144,11 +144,17 @@ impl<'a> Surveyor<'a> {
             people.retain(|person| !excluded.contains(&Some(person.clone())));
             let mut left = people.clone();
             let first = self.exclude_authors(situation, &workspace, &merges, &mut left).await?;
-            situation.survey.behind.extend(first.filter(|_| left.is_empty()).map(|number| (workspace.clone(), number)));
-            if let (Some(last), true) = (left.pop_first(), left.is_empty()) {
-                situation.survey.last_approver.insert(workspace.clone(), last);
+            // Without a finding, such a workspace needs no approver.
+            if situation.workspaces.get(&workspace).is_some_and(|spec| !spec.approves_automatically()) {
+                situation
+                    .survey
+                    .behind
+                    .extend(first.filter(|_| left.is_empty()).map(|number| (workspace.clone(), number)));
+                situation.survey.approvers.insert(workspace.clone(), people);
             }
-            situation.survey.approvers.insert(workspace, people);
+            if let (Some(last), true) = (left.pop_first(), left.is_empty()) {
+                situation.survey.last_approver.insert(workspace, last);
+            }
         }
         Ok(())
     }
@@ -333,11 +339,15 @@ impl<'a> Surveyor<'a> {
         }
         let is_left_out = |one: &WorkspaceId| !situation.is_affected(one) && !record.reverted.contains_key(one);
         for earlier in situation.workspaces_before(workspace).into_iter().filter(is_left_out) {
-            let run = match record.runs.get(&earlier) {
-                Some(run) => Some(run.clone()),
-                None => self.plans_of(other).await?.remove(&earlier),
+            let (run, is_affected) = match record.runs.get(&earlier) {
+                Some(run) => (Some(run.clone()), true),
+                None => match self.reported(other, &earlier).await? {
+                    Some(ReportedResult::Planned { run }) => (Some(run), true),
+                    Some(ReportedResult::Failed { .. } | ReportedResult::Waiting {}) => (None, true),
+                    Some(ReportedResult::Unaffected {}) | None => (None, false),
+                },
             };
-            if self.run(run.as_ref()).await?.is_none_or(|run| run.has_succeeded()) {
+            if !is_affected || self.run(run.as_ref()).await?.is_some_and(|run| run.has_succeeded()) {
                 continue;
             }
             let current = ApplyHistory::load_all(self.store, &[&earlier]).await?.pop().and_then(|one| one.current);
@@ -418,6 +428,22 @@ impl<'a> Surveyor<'a> {
     async fn run(&self, id: Option<&RunId>) -> Result<Option<Run>, Error> {
         let Some(id) = id else { return Ok(None) };
         Ok(RunRow::find(self.store, id).await?.map(|row| row.run))
+    }
+
+    /// What the pipeline has reported about a workspace for a merge, or else for the last commit before it.
+    async fn reported(
+        &self,
+        facts: &PullRequestFacts,
+        workspace: &WorkspaceId,
+    ) -> Result<Option<ReportedResult>, Error> {
+        let id = PullRequestId { number: facts.number, ..self.id.clone() };
+        let report =
+            match find_push_report(self.store, &id.repository, &facts.target_branch, facts.newest_commit()).await? {
+                None => find_report(self.store, &id, &facts.head).await?,
+                of_merge => of_merge,
+            };
+        let mut reported = report.into_iter().flat_map(|report| report.workspaces);
+        Ok(reported.find(|one| one.workspace == *workspace).map(|one| one.result))
     }
 
     /// The plans of the last commit of a pull request itself.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, Circumstances, NextStep};
@@ -15,6 +15,8 @@ use plangate_records::run::lock::LockState;
 use plangate_wire::{UnappliedMerge, WorkspaceStatus};
 
 use crate::access::Caller;
+use crate::approvals::candidates::Candidates;
+use crate::documents::find_workspace;
 use crate::error::Error;
 use crate::ports::store::Store;
 use crate::pull_requests::records::{self, followed};
@@ -51,8 +53,10 @@ pub async fn next_steps(
     }
     if matches!(run.drift, Some(DriftStatus::Found { .. } | DriftStatus::Standing { .. })) {
         let current = last_applied(store, &run.workspace).await?;
-        let checked = current.filter(|current| run.derived_from.as_ref() == Some(&current.id));
-        return Ok(checked.map(|current| adviser.drift_found(run, &current)).unwrap_or_default());
+        let Some(current) = current.filter(|current| run.derived_from.as_ref() == Some(&current.id)) else {
+            return Ok(Vec::new());
+        };
+        return spared(store, adviser, &current, adviser.drift_found(run, &current), now).await;
     }
     if !run.has_ended_unwanted() || run.looks_for_drift() {
         return Ok(Vec::new());
@@ -80,7 +84,31 @@ pub async fn next_steps(
         is_held_back,
         reserved_for: history.holder(),
     };
-    Ok(adviser.after(run, circumstances))
+    spared(store, adviser, run, adviser.after(run, circumstances), now).await
+}
+
+/// The steps that repeat `run`, for a reader who may be its last approver. A channel gets them as they are, because `notify` cannot list grants.
+async fn spared(
+    store: &dyn Store,
+    adviser: &Adviser<'_>,
+    run: &Run,
+    steps: Vec<NextStep>,
+    now: Timestamp,
+) -> Result<Vec<NextStep>, Error> {
+    if !adviser.has_reader() {
+        return Ok(steps);
+    }
+    Ok(adviser.spare(last_approver(store, &Candidates::load(store, now).await?, run).await?.as_ref(), steps))
+}
+
+/// The only person who could approve a repetition of `run`, if there is just one.
+async fn last_approver(store: &dyn Store, candidates: &Candidates, run: &Run) -> Result<Option<Person>, Error> {
+    if find_workspace(store, &run.workspace).await?.is_none_or(|spec| !spec.distinct_approver) {
+        return Ok(None);
+    }
+    let mut people = candidates.of(store, &run.workspace).await?;
+    people.retain(|person| !run.proposer.includes(person));
+    Ok(people.pop_first().filter(|_| people.is_empty()))
 }
 
 /// The status of each workspace. One whose lock cannot be read is left out.
@@ -103,6 +131,7 @@ pub async fn statuses(
             }
         }
     }
+    let mut candidates = None;
     for (workspace, status) in &mut statuses {
         if let Some(failed) = &status.failed_apply
             && is_made_good(store, workspace, failed).await?
@@ -111,6 +140,15 @@ pub async fn statuses(
         }
         if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
             last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
+        }
+        if status.drift.is_some()
+            && let Some(current) = last_applied(store, workspace).await?
+        {
+            let candidates = match candidates.take() {
+                Some(known) => candidates.insert(known),
+                None => candidates.insert(Candidates::load(store, caller.identified_at()).await?),
+            };
+            status.last_approver = last_approver(store, candidates, &current).await?;
         }
         let expired = status.last_run.iter().filter(|last| last.status == Status::Expired).map(|last| &last.id);
         for id in expired.chain(status.unapplied.iter().map(|merge| &merge.run)) {

@@ -73,7 +73,11 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
         let mut row = RunRow::load(store, expired).await?;
         permit(caller, &row.run)?;
         if let Some(known) = &row.run.renewed_as {
-            return Ok(Attempt::Done(RunRow::load(store, known).await?.run));
+            let known = RunRow::load(store, known).await?.run;
+            if known.status.is_terminal() && !known.has_succeeded() {
+                return refuse(format!("{expired} was renewed as {}, which is `{}`", known.id, known.status));
+            }
+            return Ok(Attempt::Done(known));
         }
         context.format.require(Feature::WaysOut)?;
         // The check and the proposal read one version of the ledger, so a newer proposal makes the transaction fail.
@@ -82,6 +86,7 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
         let after = check(store, &row.run, now).await?;
         row.run.renewed_as = Some(id.clone());
         let run = &row.run;
+        let provenance = Provenance { makes_current: accepts_empty_plan(store, run).await?, ..provenance(run, caller) };
         let proposal = Proposal {
             workspace: &run.workspace,
             kind: run.kind,
@@ -90,7 +95,7 @@ async fn renew_one(context: &StepContext<'_>, caller: &Caller, expired: &RunId) 
             derived_from: run.derived_from.as_ref(),
             options: &run.options,
             purpose: run.purpose.as_deref(),
-            provenance: Some(&provenance(run, caller)),
+            provenance: Some(&provenance),
             after: &after,
             proposer: &run.proposer,
             actor: caller.actor(),
@@ -114,12 +119,27 @@ fn provenance(run: &Run, caller: &Caller) -> Provenance {
     Provenance {
         pull_request: run.pull_request().map(unverified),
         repeats: Some(RepeatedRun::of(run)),
-        makes_current: run.makes_current(),
+        makes_current: false,
         rollback: run.is_proposed_as_rollback(),
         undoes_drift: run.undoes_drift(),
         urgent: None,
         cancels_waiting: false,
-        renewal: Some(Renewal { of: run.id.clone(), by: caller.person().clone(), until: until(run), difference: None }),
+        renewal: Some(Renewal {
+            of: run.id.clone(),
+            by: caller.person().clone(),
+            was_urgent: run.fixes_urgently().cloned(),
+            until: until(run),
+            difference: None,
+        }),
+    }
+}
+
+/// Whether the run was proposed to make the bundle of an empty plan current. `project` also gives this mark to a run that has to
+/// publish outputs, and decides that anew.
+async fn accepts_empty_plan(store: &dyn Store, run: &Run) -> Result<bool, Error> {
+    match run.derived_from.as_ref().filter(|_| run.makes_current()) {
+        Some(plan) => Ok(RunRow::load(store, plan).await?.run.status == Status::NoChanges),
+        None => Ok(false),
     }
 }
 

@@ -176,6 +176,9 @@ fn provenance(run: &Run) -> Vec<Fact> {
             Some(difference) if difference.total == 0 => (", with the same plan as before".to_owned(), Weight::Plain),
             Some(difference) => (format!(", with another plan than before: it {}", named(difference)), Weight::Danger),
         };
+        facts.extend(
+            renewal.was_urgent.as_ref().map(|why| Fact::new("was urgent", inert(why.subject()), Weight::Notice)),
+        );
         facts.push(Fact::new("renewed", format!("by {}{comparison}", renewal.by), weight));
     }
     if let Some(by) = run.pull_request().and_then(|source| source.partly_reverted_by.as_ref()) {

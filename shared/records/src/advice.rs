@@ -275,15 +275,31 @@ impl<'a> Adviser<'a> {
         self.proposing([self.comment(holder, Verb::Unlock, true)])
     }
 
-    /// To apply a pull request in this workspace alone, or in all that it affects. `last_approver` is the only person who could
-    /// approve that, and would become a proposer by the command.
+    /// To apply a pull request in this workspace alone, or in all that it affects.
     #[must_use]
-    pub fn unapplied(&self, id: &PullRequestId, is_alone: bool, last_approver: Option<&Person>) -> Vec<NextStep> {
-        let apply = self.comment(id, Verb::Apply, is_alone);
-        match last_approver.filter(|person| self.reader.is_none_or(|reader| reader == *person)) {
-            Some(person) => vec![apply.by(format!("somebody other than `{person}`"))],
-            None => self.proposing([apply]),
-        }
+    pub fn unapplied(&self, id: &PullRequestId, is_alone: bool) -> Vec<NextStep> {
+        self.proposing([self.comment(id, Verb::Apply, is_alone)])
+    }
+
+    /// Leaves the steps that repeat a proposal to others, if they would make a proposer of its `last_approver`.
+    #[must_use]
+    pub fn spare(&self, last_approver: Option<&Person>, steps: Vec<NextStep>) -> Vec<NextStep> {
+        let Some(person) = last_approver.filter(|person| self.reader.is_none_or(|reader| reader == *person)) else {
+            return steps;
+        };
+        let leave = |step: NextStep| match step.action {
+            StepKind::Repeat | StepKind::UndoDrift | StepKind::Comment => {
+                step.by(format!("somebody other than `{person}`"))
+            }
+            _ => step,
+        };
+        steps.into_iter().map(leave).collect()
+    }
+
+    /// Whether the adviser is for one person.
+    #[must_use]
+    pub const fn has_reader(&self) -> bool {
+        self.reader.is_some()
     }
 
     /// To renew the expired runs of a pull request, from its comment.
@@ -340,7 +356,7 @@ impl<'a> Adviser<'a> {
     /// Proposes the bundle of a run again, on the way that it came.
     fn again(&self, run: &Run) -> Vec<NextStep> {
         match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind) {
-            (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, run.after.is_empty(), None),
+            (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, run.after.is_empty()),
             (Some(id), Kind::PlanOnly) => self.proposing([self.comment(&id, Verb::Plan, true)]),
             (_, Kind::Applicable) if self.takes_only_pull_requests() => vec![self.open_pull_request()],
             _ => self.proposing([self.repeat(&run.id)]),

@@ -112,7 +112,8 @@ impl WorkspaceStatus {
         }
         found.extend(self.unapplied.iter().map(|merge| self.unapplied(merge, adviser)));
         if let Some(run) = &self.drift {
-            let mut steps = unless_proposed(Run::undoes_drift, adviser.undo_drift(self.current_pull_request.as_ref()));
+            let undo = adviser.undo_drift(self.current_pull_request.as_ref());
+            let mut steps = unless_proposed(Run::undoes_drift, adviser.spare(self.last_approver.as_ref(), undo));
             steps.extend(adviser.accept_drift());
             steps.dedup();
             found.push(Problem::of_run("drifted", run, "has drifted; undo that, or accept it", adviser, steps));
@@ -140,7 +141,7 @@ impl WorkspaceStatus {
                 (", because a plan has expired".to_owned(), adviser.renewable(run))
             }
             Unapplied::Ready { is_later, last_approver } => {
-                (String::new(), adviser.unapplied(pull_request, !is_later, last_approver.as_ref()))
+                (String::new(), adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later)))
             }
             Unapplied::Behind { number } => (format!("; #{number} has to be applied first"), Vec::new()),
             Unapplied::InProgress {} => (String::new(), Vec::new()),

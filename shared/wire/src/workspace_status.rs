@@ -1,6 +1,6 @@
 //! What a list of workspaces shows besides their documents.
 
-use plangate_base::ids::RunId;
+use plangate_base::ids::{Person, RunId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_records::pull_request::Unapplied;
@@ -53,6 +53,9 @@ pub struct WorkspaceStatus {
     /// With `drift`: the pull request that has applied the current configuration.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub current_pull_request: Option<PullRequestId>,
+    /// With `drift`: the only person who could approve the current configuration again, if there is just one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub last_approver: Option<Person>,
     /// With `failed_apply`: whether `plangate rollback` has nothing to go back to.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub cannot_roll_back: bool,

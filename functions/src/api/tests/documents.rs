@@ -46,6 +46,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
     };
     let quiet = WorkspaceStatus {
         renewable: None,
+        last_approver: None,
         holder_has_ended: None,
         reserved_for: None,
         unapplied: Vec::new(),

@@ -99,7 +99,7 @@ fn apply_in(name: &str) -> NextStep {
         number: 1,
     };
     let workspace = plangate_base::ids::WorkspaceId::new([1; 10]);
-    plangate_records::advice::Adviser::new(&workspace, name, None).unapplied(&id, true, None).remove(0)
+    plangate_records::advice::Adviser::new(&workspace, name, None).unapplied(&id, true).remove(0)
 }
 
 fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {

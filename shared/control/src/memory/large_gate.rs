@@ -130,6 +130,8 @@ pub async fn fill(
         let mut run = like(&applied, workspace, now.minus_seconds(QUEUED + HOUR), recorded + number);
         (run.status, run.apply, run.decision, run.ended_at, run.fence) =
             (Status::AwaitingApproval, None, None, None, 1);
+        // The approvers of the example are no people of this gate.
+        run.agreements.clear();
         let mut lock = LockRow::load(store, workspace).await?;
         lock.lock.fence = 1;
         lock.lock.lock = LockState::Held { run: run.id.clone() };

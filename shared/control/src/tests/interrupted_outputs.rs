@@ -124,3 +124,24 @@ async fn nobody_is_told_to_remove_the_lock_of_a_running_apply() {
     world.to_applying(&world.propose(Kind::Applicable, 1).await).await;
     assert_eq!(looked(&world, true).await.found_state_lock(), None);
 }
+
+#[tokio::test]
+async fn a_rollback_that_was_to_publish_can_be_renewed() {
+    let world = network(1).await;
+    let applied = world.applied_run(1).await;
+    publish(&world, &applied, Some(&killed(&world).await));
+    world.write_state(&world.workspace, "half");
+    acknowledged(&world, false).await;
+    let (run, _) = without_changes(&world, 21, json!({ "rollback": true, "derived_from": applied })).await;
+    world.guard(&run).await.unwrap();
+    world.ask(&run).await.unwrap();
+    assert!(world.authorize(&run, at(4_000)).await.is_err());
+
+    let renewal =
+        crate::renewals::renew(&world.context(at(4_001)), &world.caller("bob").await, &run).await.unwrap().run.id;
+    world.admit(&renewal).await.unwrap();
+    world.prepare(&renewal).await.unwrap();
+    world.runner_plans(&renewal, NOTHING, PlanExit::NoChanges);
+    world.intake(&renewal).await.unwrap();
+    assert_eq!(world.project(&renewal).await.unwrap(), Projected::Changes);
+}

@@ -231,3 +231,34 @@ async fn a_rollback_that_nobody_can_approve_names_who_has_to_propose_it() {
     world.conclude(&rollback, Some("NoApprover")).await.unwrap();
     assert_eq!(steps(&world, &rollback).await, [format!("`plangate rollback payments --to {first}`, by `ana`")]);
 }
+
+#[tokio::test]
+async fn a_renewed_urgent_fix_is_a_stop() {
+    let world = World::new().await;
+    let first = expired(&world, json!({ "urgent": "the shop is down" })).await;
+    let renewal = renewed_at(&world, "bob", &first, LATE + 1).await.unwrap().id;
+    world.to_applying(&renewal).await;
+    world.runner_applies(&renewal, 0);
+    assert_eq!(told(&world.conclude(&renewal, None).await.unwrap(), "was urgent"), "the shop is down");
+    let later = proposes(&world, "ana", 2, "without the fix", json!({})).await.unwrap();
+    world.to_approval(&later).await;
+    assert!(world.run(&later).await.findings().iter().any(|finding| finding.reason == "stopped-change"));
+}
+
+#[tokio::test]
+async fn the_last_approver_is_not_told_to_repeat_a_failed_run() {
+    let world = World::new().await;
+    grant(&world, "bob", json!(["read", "propose", "approve"])).await;
+    grant(&world, "cleo", json!(["read"])).await;
+    let run = proposes(&world, "ana", 1, "bundle", json!({})).await.unwrap();
+    world.to_applying(&run).await;
+    world.runner_applies(&run, 1);
+    let (run, spec) =
+        (world.conclude(&run, None).await.unwrap(), known_workspace(&world, &world.workspace).await.unwrap());
+    for (reader, by) in [("ana", None), ("bob", Some("somebody other than `bob`"))] {
+        let caller = world.caller(reader).await;
+        let steps =
+            next_steps(&world, &crate::advice::adviser(&caller, &world.workspace, &spec), &run, at(11)).await.unwrap();
+        assert_eq!(Vec::from_iter(steps.iter().map(|step| step.by.as_deref())), [by]);
+    }
+}

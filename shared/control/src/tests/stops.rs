@@ -169,18 +169,18 @@ async fn a_run_that_waited_in_vain_for_an_earlier_workspace_is_a_stop() {
 }
 
 #[tokio::test]
-async fn the_approval_of_a_part_does_not_free_the_rest_of_what_was_rolled_back() {
+async fn the_approval_of_a_part_does_not_free_the_rest() {
     let mut shop = Shop::new().await;
     shop.applied("app queue", json!({ "rollback": true })).await;
     assert!(shop.shown_by("app").await[0].starts_with("a part of a change by ana"));
     shop.applied("app", json!({})).await;
     assert_eq!(shop.shown_by("queue").await.len(), 1);
 
-    // What was only proposed is in no branch, so its correction ends the stop.
+    // The same holds for a rejected proposal: its whole folder can be proposed again.
     let mut shop = Shop::new().await;
     shop.rejected("app queue").await;
     shop.applied("app", json!({})).await;
-    assert_eq!(shop.open().await, 0);
+    assert_eq!(shop.shown_by("queue").await.len(), 1);
 }
 
 #[tokio::test]

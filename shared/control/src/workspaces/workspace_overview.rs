@@ -98,6 +98,7 @@ pub(crate) async fn statuses(
             failed_check,
             stops: stops.open().iter().map(|stop| view(stop, workspace, caller)).collect(),
             renewable: None,
+            last_approver: None,
             reserved_for,
             unapplied: Vec::new(),
             current_pull_request,
@@ -173,7 +174,8 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
     let applies = read(store, &Vec::from_iter(applies), run_key).await?;
     let problems = suspects.into_iter().map(|(workspace, runs, drift, reserved_for)| {
         let [latest, current] = runs.map(|run| Some(RunRow::from_item(applies.get(&run?)?).ok()?.run));
-        let applied_at = latest.as_ref().filter(|run| run.status == Status::Applied).and_then(|run| run.ended_at);
+        let applied = latest.iter().chain(&current).filter(|run| run.status == Status::Applied);
+        let applied_at = applied.filter_map(|run| run.ended_at).max();
         let (looked_at, finding, failing) =
             drift.map_or((None, None, None), |one| (one.looked_at, one.finding, one.failing));
         let failed = latest.as_ref().filter(|run| run.status == Status::Failed);

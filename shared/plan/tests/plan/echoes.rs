@@ -150,3 +150,18 @@ fn no_secret_that_is_planted_into_a_real_plan_is_readable() {
     assert!(rates.secrets.0 > 0 && rates.attributes.0 > 500, "the plans were not read");
     assert_eq!(rates.secrets.1, 0);
 }
+
+#[test]
+fn what_a_provider_computes_beside_a_secret_is_hidden_in_any_alphabet() {
+    for result in ["BQ\\!nATA`C;e9TX1+>@Q<", "Xmw+4WGyNFZ)0U+Eh#w=\"x", "nb2w45dfoizc2u3fmnzgk5bnhe4xq3dm"] {
+        let change = json!({
+            "actions": ["create"], "before": null, "after_sensitive": { "input": true },
+            "after": { "input": "hunter2-Secret-99", "result": result, "name": "a-long-readable-name" },
+        });
+        let row = json!({ "address": "a_b.c", "mode": "managed", "type": "a_b", "change": change });
+        let bytes = serde_json::to_vec(&json!({ "format_version": "1.2", "resource_changes": [row] })).unwrap();
+        let projection = Projection::of(&PlanDocument::parse_untrusted(&bytes).unwrap(), &Redactions::nothing());
+        let shown = String::from_utf8_lossy(projection.bytes()).into_owned();
+        assert!(shown.contains("a-long-readable-name") && !shown.contains(&result[4..12]), "{shown}");
+    }
+}

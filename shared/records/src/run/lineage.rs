@@ -102,6 +102,12 @@ impl Run {
         self.provenance.as_ref()?.urgent.as_ref()
     }
 
+    /// The reason, if the run is urgent or renews an urgent one.
+    #[must_use]
+    pub fn fixes_urgently(&self) -> Option<&Message> {
+        self.urgent().or_else(|| self.renewal()?.was_urgent.as_ref())
+    }
+
     /// Whether the run cancels a holder of the lock that only waits.
     #[must_use]
     pub fn cancels_waiting(&self) -> bool {

@@ -47,6 +47,9 @@ pub struct Renewal {
     pub of: RunId,
     /// Who has renewed it. That person is no proposer because of this.
     pub by: Person,
+    /// The reason, if the first run was urgent. The renewal has none of its privileges, and its apply is a stop all the same.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub was_urgent: Option<Message>,
     /// The end of the time in which the run can be renewed again.
     pub until: Timestamp,
     /// How the plan of this run differs from the expired one.

@@ -46,6 +46,8 @@ pub(super) struct Team {
     /// The runs that have not ended.
     pub(super) open: BTreeSet<RunId>,
     pub(super) loses_webhooks: bool,
+    /// Whether the pipeline cannot plan staging.
+    pub(super) cannot_plan_staging: bool,
     /// Whether applies take their time.
     pub(super) holds_applies: bool,
     /// Who proposes the plans of commits.
@@ -81,6 +83,7 @@ impl Team {
         Self {
             world: World::new(1, rules).await,
             staging: None,
+            cannot_plan_staging: false,
             tried: Resources::new(),
             holds_applies: false,
             mishaps: BTreeMap::new(),

@@ -94,8 +94,9 @@ impl Team {
         for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
             let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
             let is_staging = place == workspace(STAGING);
-            if is_staging && !affects_staging {
-                let result = ReportedResult::Unaffected {};
+            if is_staging && (!affects_staging || self.cannot_plan_staging) {
+                let failed = ReportedResult::Failed { message: "no lock file".to_owned() };
+                let result = if affects_staging { failed } else { ReportedResult::Unaffected {} };
                 workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
                 continue;
             }

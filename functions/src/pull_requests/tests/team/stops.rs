@@ -155,10 +155,13 @@ async fn a_merge_that_fails_in_an_earlier_workspace_is_a_stop_where_it_was_not_p
 
 #[tokio::test]
 async fn a_merge_for_production_alone_does_not_bring_an_earlier_one_past_staging() {
-    for (is_proposed, is_in_staging) in [(false, false), (true, false), (true, true)] {
+    for (is_planned, is_proposed, is_in_staging) in
+        [(false, false, false), (true, false, false), (true, true, false), (true, true, true)]
+    {
         let mut team = Team::new(json!({})).await;
         team.adds_staging(json!({})).await;
         team.configures(1, json!({ "automatic_approval": true, "reviewer": { "binding": "rules" } })).await;
+        team.cannot_plan_staging = !is_planned;
         team.lands(ANA, DAN).await;
         if is_proposed {
             team.says(1, ANA, if is_in_staging { "apply production" } else { "apply" }).await;

@@ -1,8 +1,9 @@
 //! Stories in which a team was stuck. Each takes the steps that plangate offers.
 
 use plangate_base::record_format::RecordFormat;
+use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
-use plangate_records::advice::{NextStep, StepKind};
+use plangate_records::advice::{Adviser, NextStep, StepKind, either};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
 use plangate_wire::Problem;
@@ -69,6 +70,7 @@ async fn the_approver_renews_both_environments_in_the_morning_and_approves_alone
         for place in [STAGING, 1] {
             let run = team.waiting().await.unwrap();
             assert_eq!((&run.workspace, &run.proposer), (&workspace(place), &staging.proposer));
+            assert!(!told(&run).contains("what was stopped"));
             assert!(team.estate.is_empty() && !team.approves(ANA).await && team.approves(BOB).await);
         }
         assert_eq!((team.estate.len(), team.staging.as_ref()), (1, Some(&team.estate)));
@@ -277,4 +279,36 @@ async fn a_comment_names_the_quarantine() {
     shows(&team, 1, "The workspace is quarantined");
     team.takes(ANA, last(&problem(&team, ANA, "quarantined").await)).await.unwrap();
     assert!(team.approves(DAN).await && team.estate.len() == 1);
+}
+
+#[tokio::test]
+async fn the_steps_against_drift_work_in_a_workspace_of_pull_requests() {
+    let mut team = Team::new(only()).await;
+    team.lands(ANA, DAN).await;
+    let applied = team.waiting().await.unwrap();
+    assert!(team.approves(DAN).await);
+    let wanted = std::mem::take(&mut team.estate);
+    let spec = known_workspace(&team.world.store, &applied.workspace).await.unwrap();
+    let steps = Adviser::of(&applied.workspace, &spec).undo_drift(applied.pull_request_id().as_ref());
+    assert_eq!(either(&steps).unwrap(), "`/plangate plan test` in #1, then `/plangate apply test` in #1");
+    for step in &steps {
+        team.takes(BOB, step).await.unwrap();
+    }
+    assert!(team.approves(DAN).await);
+    assert_eq!(team.estate, wanted);
+}
+
+#[tokio::test]
+async fn a_pull_request_that_follows_a_failed_apply_still_shows_what_it_undoes() {
+    let mut team = Team::new(json!({ "apply": "before-merge" })).await;
+    for (author, mishap) in [(ANA, None), (BOB, Some(Mishap::Fails))] {
+        let number = team.opens(author).await;
+        team.reviews(number, DAN).await;
+        team.mishaps.extend(mishap.map(|mishap| (workspace(1), mishap)));
+        team.says(number, author, "apply").await;
+        assert!(team.approves(DAN).await);
+        team.says(number, author, "unlock").await;
+    }
+    team.says(2, BOB, "apply").await;
+    has(&told(&team.waiting().await.unwrap()), "This is a rollback");
 }

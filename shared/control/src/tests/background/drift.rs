@@ -251,3 +251,22 @@ async fn only_an_applied_configuration_is_checked_for_drift() {
     world.applied_run(2).await;
     assert_eq!(strikes(&world, at(100 + 24 * HOUR)).await.proposed, 0, "everything was destroyed on purpose");
 }
+
+#[tokio::test]
+async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
+    let (world, _) = watched().await;
+    finds(&world, at(100), Some(CREATES)).await;
+    let caller = world.caller("bob").await;
+    let drift = async || {
+        let statuses = crate::advice::statuses(&world, &caller, std::slice::from_ref(&world.workspace)).await;
+        statuses.unwrap()[&world.workspace].drift.is_some()
+    };
+    assert!(drift().await);
+    for (number, exit_code) in [(7, 0), (8, 1)] {
+        let run = world.try_propose_at(Kind::Applicable, number, at(200 + u32::from(number))).await.unwrap().id;
+        world.to_applying(&run).await;
+        world.runner_applies(&run, exit_code);
+        crate::steps::conclude::conclude(&world.context(at(300)), &world.tasks, &run, None, "conclude").await.unwrap();
+        assert!(!drift().await, "{exit_code}");
+    }
+}

@@ -30,7 +30,8 @@ pub(crate) async fn record_end(context: &StepContext<'_>, run: &Run, by: &Actor)
     let mut stops = Stops::load(store, &run.workspace).await?;
     let is_approved_by_people = run.decision.as_ref().is_some_and(|decision| decision.by.person().is_some());
     let overrules = run.status == Status::Applied && is_approved_by_people && is_full(run);
-    let ended = stops.end(|stop| overrules && run.findings().contains(&FindingRecord::from(&finding_of_whole(stop))));
+    let has_shown = |stop: &Stop| run.findings().contains(&FindingRecord::from(&finding_of_whole(stop)));
+    let ended = stops.end(|stop| overrules && has_shown(stop) || run.has_succeeded() && stop.is_renewed_by(run));
     let Some(cause) = Cause::of(run, by) else {
         return if ended.is_empty() { Ok(None) } else { stops.put(&run.workspace).map(Some) };
     };

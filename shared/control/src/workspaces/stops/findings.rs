@@ -23,14 +23,15 @@ pub(crate) async fn findings(
     }
     let touched = Touched::by_run(objects, run).await;
     let mut findings = Vec::new();
-    for stop in stops.open().iter().filter(|stop| !contains_fix(run, stop)) {
+    for stop in stops.open().iter().filter(|stop| !contains_fix(run, stop) && !stop.is_renewed_by(run)) {
         let stopped = Touched::by_stop(store, objects, stop).await?;
         if !touched.may_overlap(&stopped) {
             continue;
         }
         // Other runs may have applied the rest since, and the pull request itself has all that is left of its change.
-        let is_own = run.pull_request().zip(stop.pull_request.as_ref()).is_some_and(|(own, id)| own.id.is_same(id));
-        let is_part = stop.is_in_branch && !is_own && touched.is_part_of(&stopped);
+        let is_own = !stop.has_older
+            && run.pull_request().zip(stop.pull_request.as_ref()).is_some_and(|(own, id)| own.id.is_same(id));
+        let is_part = !is_own && touched.is_part_of(&stopped);
         findings.push(if is_part { finding(format!("a part of {stop}")) } else { finding_of_whole(stop) });
     }
     Ok(findings)
@@ -39,7 +40,7 @@ pub(crate) async fn findings(
 /// Whether the forge has confirmed that a pull request contains the urgent fix of another one. A fix from the command line can have
 /// values that are in no commit.
 fn contains_fix(run: &Run, stop: &Stop) -> bool {
-    let is_fix_of_pull_request = stop.cause == Cause::UrgentFix && stop.pull_request.is_some();
+    let is_fix_of_pull_request = stop.cause == Cause::UrgentFix && !stop.has_older && stop.pull_request.is_some();
     is_fix_of_pull_request && run.pull_request().is_some_and(|source| source.includes.contains(&stop.run))
 }
 

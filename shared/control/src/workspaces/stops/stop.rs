@@ -50,7 +50,7 @@ impl Cause {
             (_, Some(FailureReason::ApplyOutcomeUnknown | FailureReason::ExecutionAborted)) => Some(Self::Interrupted),
             _ if run.failure.as_ref().is_some_and(|one| one.detail.contains(TASK_STOPPED)) => Some(Self::Interrupted),
             _ if has_changed_something && rolls_back(run) => Some(Self::RolledBack),
-            _ if has_changed_something && run.urgent().is_some() => Some(Self::UrgentFix),
+            _ if has_changed_something && run.fixes_urgently().is_some() => Some(Self::UrgentFix),
             _ => None,
         }
     }
@@ -83,8 +83,6 @@ pub struct Stop {
     by: String,
     /// Who cannot dismiss the stop. `None` is somebody without a principal, who could be anybody.
     proposers: BTreeSet<Option<Person>>,
-    /// Whether a branch may have the whole change, because it was merged or applied. Then the approval of a part does not end the stop.
-    pub(super) is_in_branch: bool,
     /// Whether it also stands for older stops, so that it concerns every resource.
     pub(super) has_older: bool,
 }
@@ -110,8 +108,6 @@ impl Stop {
             change,
             by,
             proposers: people_behind(run).chain(people_behind(stopped)).collect(),
-            is_in_branch: matches!(cause, Cause::RolledBack | Cause::UrgentFix)
-                || run.pull_request().is_some_and(|source| source.merged),
             has_older: false,
         }
     }
@@ -125,7 +121,6 @@ impl Stop {
             change: format!("#{}", id.number),
             by: merge.failed_in.as_ref().map(|name| format!("`{name}`")).unwrap_or_default(),
             proposers: merge.people.clone(),
-            is_in_branch: true,
             has_older: false,
         }
     }
@@ -134,6 +129,13 @@ impl Stop {
     pub(super) fn merge(&self) -> Option<(PullRequestId, Cause)> {
         let is_merge = matches!(self.cause, Cause::MergeMissesRequirement | Cause::MergeFailedEarlier);
         self.pull_request.clone().filter(|_| is_merge).map(|id| (id, self.cause))
+    }
+
+    /// Whether `run` renews the stopped run in its order, so that the earlier workspace has succeeded when it is planned.
+    pub(super) fn is_renewed_by(&self, run: &Run) -> bool {
+        self.cause == Cause::EarlierRunFailed
+            && !self.has_older
+            && run.renewal().is_some_and(|renewal| renewal.of == self.run)
     }
 
     pub(super) fn absorb(&mut self, older: Self) {
