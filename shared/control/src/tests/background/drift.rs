@@ -254,7 +254,11 @@ async fn only_an_applied_configuration_is_checked_for_drift() {
 
 #[tokio::test]
 async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
-    let (world, _) = watched().await;
+    let (world, applied) = watched().await;
+    // The steps of this world have fixed times, and the check has to come after the first apply.
+    let mut row = crate::table::rows::RunRow::load(&world, &applied).await.unwrap();
+    row.run.ended_at = Some(at(0));
+    crate::ports::store::Store::transact(&world, vec![row.put().unwrap()]).await.unwrap();
     finds(&world, at(100), Some(CREATES)).await;
     let caller = world.caller("bob").await;
     let drift = async || {
