@@ -111,7 +111,7 @@ async fn last_approver(store: &dyn Store, candidates: &Candidates, run: &Run) ->
     Ok(people.pop_first().filter(|_| people.is_empty()))
 }
 
-/// The status of each workspace. One whose lock cannot be read is left out.
+/// The status of each workspace that has a readable lock.
 ///
 /// # Errors
 /// The table does not answer.

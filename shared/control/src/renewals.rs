@@ -148,7 +148,7 @@ fn until(run: &Run) -> Timestamp {
     run.renewal().map_or(first, |renewal| renewal.until)
 }
 
-/// Whether somebody with the right can renew a run now.
+/// Whether a run can be renewed now, by a person with the right.
 ///
 /// # Errors
 /// The table does not answer.

@@ -1,5 +1,5 @@
 //! The next steps that plangate offers. Statuses, refusals, comments and messages in Slack all take them from [`Adviser`], which knows
-//! the settings of the workspace and the rights of the reader. So nobody is offered a command that the workspace refuses.
+//! the settings of the workspace and the rights of the reader, and leaves out the commands that they refuse.
 
 use std::fmt;
 
