@@ -46,7 +46,7 @@ ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x"], "prepare": [*RUNS, "
          "configure": RUNS + LINE + DOCUMENTS, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"]}
 # Who may end a run; whose partitions of the table a function looks through, by one of each kind; who looks for objects that may not be there.
 ENDERS = ("admit", "intake", "project", "guard", "authorize", "conclude", "sweep")
-LOOKS = {"WS#x": (*ENDERS, "api", "configure", "slack", "pull-requests", "notify", "page"), "GRANTED#x": ("api", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize"),
+LOOKS = {"WS#x": (*ENDERS, "api", "configure", "slack", "pull-requests", "notify", "page"), "GRANTED#x": ("api", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize", "sweep"),
          "WORKSPACES": ("api", "configure", "drift", "pull-requests"), "CHANGES": ("api", "configure"), "ADMINISTRATORS": ("api", "configure"), "RUN#x": (), "DOC#policy#x": (), "REQ#x": (), "EVENT#x": ("pull-requests",), "PULL#x": (), "REPORT#x": ()}
 MISSES = (*ENDERS, "api", "prepare", "review", "drift", "notify", "pull-requests")
 # Which of them it may remove, where that is not all or nothing.

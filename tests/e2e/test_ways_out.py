@@ -4,10 +4,10 @@ import secrets
 import shlex
 
 import pytest
-from mischief import short_lived
-from test_slack import press, shows
 
 from local.slack import CHANNEL
+from mischief import short_lived
+from test_slack import press, shows
 
 RENEW = "plangate.renew"
 
@@ -66,11 +66,11 @@ def test_the_sweeper_ends_a_run_that_needs_the_approval_of_a_leaver(world, works
     world.document("policy", leaver, {"schema": "plangate.policy.v1", "protect": [{"types": ["*"], "on": ["any"]}], "approvals": [{"people": 2}]})
     shop = workspace(policy=leaver)
     world.person("carol")
-    world.document("grant", leaver, {"person": "carol", "workspaces": [shop.id], "actions": ["read", "approve"]})
+    grant = world.document("grant", leaver, {"person": "carol", "workspaces": [shop.id], "actions": ["read", "approve"]})["document"]
     run = shop.waiting()
     run.approve(by="carol", expect=8)
     assert run.record["agreements"]
-    world.document("grant", leaver, {"person": "carol", "workspaces": [shop.id], "actions": ["read"]})
+    world.document("grant", leaver, {"person": "carol", "workspaces": [shop.id], "actions": ["read"]}, etag=grant["etag"])
     assert "agreements" not in world.person("bob").cli("show", run.id).json["run"]
-    world.gate.sweep()
+    world.sweep()
     run.ended_well("failed", "no-approver")

@@ -57,7 +57,9 @@ impl<C> Notifier<'_, C> {
 
     /// What the readers of a message can do about a run.
     async fn next_steps(&self, run: &Run, workspace: &WorkspaceSpec) -> Result<Vec<NextStep>, Error> {
-        Box::pin(advice::next_steps(self.store, &Adviser::of(&run.workspace, workspace), run, self.now)).await
+        // A message outlives the name of its workspace.
+        let adviser = Adviser::new(&run.workspace, run.workspace.as_str(), workspace.pull_requests.as_ref());
+        Box::pin(advice::next_steps(self.store, &adviser, run, self.now)).await
     }
 }
 

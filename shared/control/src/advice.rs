@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use futures_util::future::try_join_all;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
@@ -25,6 +26,9 @@ use crate::table::rows::{ChainRow, LockRow, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::last_applied;
 use crate::workspaces::workspace_overview::{self, can_roll_back, last_applicable};
+
+/// How many workspaces are read at once. One merge can leave hundreds of them with an expired plan.
+const TOGETHER: usize = 25;
 
 /// The adviser for `caller` in a workspace.
 #[must_use]
@@ -131,36 +135,48 @@ pub async fn statuses(
             }
         }
     }
-    let mut candidates = None;
-    for (workspace, status) in &mut statuses {
-        if let Some(failed) = &status.failed_apply
-            && is_made_good(store, workspace, failed).await?
-        {
-            status.failed_apply = None;
-        }
-        if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
-            last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
-        }
-        if status.drift.is_some()
-            && let Some(current) = last_applied(store, workspace).await?
-        {
-            let candidates = match candidates.take() {
-                Some(known) => candidates.insert(known),
-                None => candidates.insert(Candidates::load(store, caller.identified_at()).await?),
-            };
-            status.last_approver = last_approver(store, candidates, &current).await?;
-        }
-        let expired = status.last_run.iter().filter(|last| last.status == Status::Expired).map(|last| &last.id);
-        for id in expired.chain(status.unapplied.iter().map(|merge| &merge.run)) {
-            if let Some(row) = RunRow::find(store, id).await?
-                && renewals::is_possible(store, &row.run, caller.identified_at()).await?
-            {
-                status.renewable = Some(row.run.id);
-                break;
-            }
-        }
+    let now = caller.identified_at();
+    let has_drift = statuses.values().any(|status| status.drift.is_some());
+    let candidates = if has_drift { Some(Candidates::load(store, now).await?) } else { None };
+    for some in Vec::from_iter(&mut statuses).chunks_mut(TOGETHER) {
+        let looks =
+            some.iter_mut().map(|(workspace, status)| look_closer(store, candidates.as_ref(), workspace, status, now));
+        try_join_all(Vec::from_iter(looks)).await?;
     }
     Ok(statuses)
+}
+
+/// Reads what matters for the problems of one workspace. One without problems causes no request.
+async fn look_closer(
+    store: &dyn Store,
+    candidates: Option<&Candidates>,
+    workspace: &WorkspaceId,
+    status: &mut WorkspaceStatus,
+    now: Timestamp,
+) -> Result<(), Error> {
+    if let Some(failed) = &status.failed_apply
+        && is_made_good(store, workspace, failed).await?
+    {
+        status.failed_apply = None;
+    }
+    if let Some(last) = status.last_run.as_mut().filter(|last| last.status == Status::Failed) {
+        last.is_obsolete = is_obsolete(store, workspace, &last.id).await?;
+    }
+    if let Some(candidates) = candidates.filter(|_| status.drift.is_some())
+        && let Some(current) = last_applied(store, workspace).await?
+    {
+        status.last_approver = last_approver(store, candidates, &current).await?;
+    }
+    let expired = status.last_run.iter().filter(|last| last.status == Status::Expired).map(|last| &last.id);
+    for id in expired.chain(status.unapplied.iter().map(|merge| &merge.run)) {
+        if let Some(row) = RunRow::find(store, id).await?
+            && renewals::is_possible(store, &row.run, now).await?
+        {
+            status.renewable = Some(row.run.id);
+            break;
+        }
+    }
+    Ok(())
 }
 
 /// Whether a run after the `failed` apply has found that the infrastructure matches its configuration.

@@ -1,7 +1,7 @@
 //! What a run has noticed, as messages of their own (`R54`): that the state was changed outside of the gate, drift, a lock that
 //! remained on the state, an urgent run, and a plan that expires soon. They are made of identifiers, counts and the projection.
 
-use plangate_base::display::moment_utc;
+use plangate_base::display::{inert, moment_utc};
 use plangate_overview::Overview;
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::drift::DriftStatus;
@@ -69,11 +69,11 @@ impl Message {
         let fields = [
             workspace(subject),
             field("Proposed by", &run.proposer.to_string()),
-            field("Reason", &cut(run.urgent()?.subject(), 600)),
             field("Run", &format!("{}, {}", run.id, run.status_in_words())),
         ];
+        let reason = section(&format!("Urgent: {}", cut(&inert(run.urgent()?.subject()), 600)));
         let headline = "An urgent change needs an approver soon";
-        let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
+        let mut blocks = vec![header(headline), reason, json!({ "type": "section", "fields": fields })];
         if !subject.next.is_empty() {
             blocks.push(section("Another run holds the lock, and keeps it until its end."));
         }

@@ -169,11 +169,11 @@ fn next(section: &Section<'_>) -> Vec<String> {
     }
     next.extend(section.missing.iter().map(|text| sentences(&shortened(text, TEXT))));
     if let Some(NextStep { command: Some(command), by, .. }) = section.next {
-        let by = by.as_ref().map(|by| format!(", by {}", sentences(by))).unwrap_or_default();
+        let by = by.as_ref().map(|by| format!(" It has to come from {}.", sentences(by))).unwrap_or_default();
         let command = code(&inert(command));
         // A failure has its own next step, which comes first.
         let has_failed = matches!(section.content, SectionContent::Run { view, .. } if view.run.kind == Kind::Applicable && view.run.failure.is_some());
-        next.push(if has_failed { format!("{command} repeats it{by}.") } else { format!("Next: {command}{by}.") });
+        next.push(if has_failed { format!("{command} repeats it.{by}") } else { format!("Next: {command}.{by}") });
     }
     next
 }

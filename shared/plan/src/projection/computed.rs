@@ -119,14 +119,24 @@ fn has_scrambled_word(text: &str) -> bool {
     text.len() >= MIN_SCRAMBLED && text.split_whitespace().any(is_scrambled)
 }
 
-/// The scrambled words of a text, or of the strings in it if it is JSON.
+/// The scrambled words of a text, or of the strings in it if it is JSON. Of several lines, only those with one word count, as in a
+/// wrapped encoding. The others are prose or a script.
 fn scrambled_words(text: &str) -> Vec<String> {
-    let words =
-        |text: &str| Vec::from_iter(text.split_whitespace().filter(|word| is_scrambled(word)).map(str::to_owned));
-    match serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok() && text.starts_with(['{', '[']) {
-        true => strings_of(text).flat_map(|string| string.split("\\\"")).flat_map(words).collect(),
-        false => words(text),
-    }
+    let is_json = text.starts_with(['{', '[']) && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
+    let words: Vec<&str> = if is_json {
+        strings_of(text).flat_map(|string| string.split("\\\"")).flat_map(str::split_whitespace).collect()
+    } else if text.trim().contains('\n') {
+        text.lines().map(str::trim).filter(|line| !line.contains(char::is_whitespace)).collect()
+    } else {
+        text.split_whitespace().collect()
+    };
+    // `layers` reads base64, and knows whether it is readable.
+    let is_base64 = |word: &str| {
+        let has_its_digits =
+            word.trim_end_matches('=').bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+/".contains(&byte));
+        has_its_digits && (layers::has_encoding(word) || layers::decoded(word).is_some() || text.contains('\n'))
+    };
+    words.into_iter().filter(|word| is_scrambled(word) && !is_base64(word)).map(str::to_owned).collect()
 }
 
 /// Whether a word is not known to be a name or an address, whatever its alphabet. `logs/2026-q4.tar` and `Ana@example.com` are
@@ -153,6 +163,8 @@ mod tests {
             "cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY",
             "https://db.example.com:5432/shop?sslMode=require",
             "2026-11-30T05:00:00+01:00",
+            "eXVtIGluc3RhbGwgLXkgYWdlbnQKeXVtIGluc3RhbGwgLXkgZ2l0Cg==",
+            "Content-Type: multipart/mixed; boundary=\"MIMEBOUNDARY\"\nMIME-Version: 1.0",
             "AWSServiceRoleForRDS|rds.amazonaws.com",
             r#"{"Statement":[{"Effect":"Allow","Action":["s3:GetObject"],"Resource":"arn:aws:s3:::logs/*"}]}"#,
         ] {
@@ -160,6 +172,7 @@ mod tests {
         }
         for hidden in ["<~6tLFf@:O=r+EV:.~>", "Wo~0{c4cy9b#rAN", "kL1m-aB3d.E5fG7hJ"] {
             assert_eq!(scrambled_words(&format!("key {hidden}")), [hidden]);
+            assert_eq!(scrambled_words(&format!("the key:\n{hidden}\n")), [hidden]);
             assert_eq!(scrambled_words(&format!(r#"{{"key": "{hidden}"}}"#)), [hidden]);
         }
     }
