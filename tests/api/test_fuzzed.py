@@ -17,7 +17,6 @@ import urllib.parse
 import botocore.auth
 import botocore.awsrequest
 import hypothesis
-import published
 import pytest
 import requests.auth
 import schemathesis
@@ -26,6 +25,7 @@ from hypothesis.internal.conjecture import providers
 from schemathesis.generation import GenerationMode
 from schemathesis.specs.openapi import checks
 
+import published
 from local.stack import ACCOUNT, REGION, ROOT
 
 pytestmark = pytest.mark.xdist_group("api")
@@ -78,6 +78,7 @@ class Estate:
     people: dict
     runs: list
     open: list
+    expired: list
     workspaces: list
     digests: list
     projections: list
@@ -123,6 +124,10 @@ def estate(world, tmp_path_factory):
     queued = [shop.propose() for _ in range(2)]
     left = [spare.propose() for _ in range(2)]  # open until somebody withdraws them
     looked.end()
+    expired = world.workspace(folder / "late").waiting()
+    expired.edit(lambda record: record["plan"].update(expires_at=record["plan"]["received_at"]))
+    world.sweep()
+    expired.wait("expired")
     etags = {("workspaces", spare.id): spare.etag}
     for kind, identity, spec in (
             ("policy", "spare", {"schema": "plangate.policy.v1"}), ("grant", "spare", {"person": "carol", "workspaces": [spare.id], "actions": ["read"]}),
@@ -131,7 +136,7 @@ def estate(world, tmp_path_factory):
         etags[plural, identity] = world.document(kind, identity, spec)["document"]["etag"]
     people = {"operator": operator, "approver": world.person("bob"), "without a grant": world.person("carol"), "stranger": world.stranger("trudy")}
     yield Estate(
-        world, people, [run.id for run in (waiting, *queued, applied, looked)], [run.id for run in left], [shop.id, spare.id],
+        world, people, [run.id for run in (waiting, *queued, applied, looked)], [run.id for run in left], [expired.id], [shop.id, spare.id],
         [applied.record["bundle"]["digest"], waiting.record["bundle"]["digest"]], [waiting.digest, applied.digest], etags, waiting_change(world))
     world.scan_for_secrets()
 
@@ -149,7 +154,7 @@ def with_real_ones(estate, draw, case):
     """Puts what there is in the place of what was drawn, mostly."""
     among = lambda values: draw(strategies.sampled_from(values))  # noqa: E731
     parameters = dict(case.path_parameters or {})
-    runs = estate.open if case.operation.path.endswith("/cancel") else estate.runs
+    runs = {"cancel": estate.open, "renew": estate.expired}.get(case.operation.path.rpartition("/")[2], estate.runs)
     for name, real in (("run", runs), ("workspace", estate.workspaces), ("id", ["spare", "default"]), ("change", [estate.change["id"]])):
         if name in parameters and among([True, True, False]):
             parameters[name] = among(real)
