@@ -96,7 +96,7 @@ pub(crate) async fn statuses(
             failed_apply,
             drift,
             failed_check,
-            stops: stops.open().iter().map(|stop| view(stop, workspace, caller)).collect(),
+            stops: stops.open().iter().map(|stop| view(stop, &stops, workspace, caller)).collect(),
             renewable: None,
             last_approver: None,
             reserved_for,
@@ -133,8 +133,10 @@ fn status_of(head: &Item) -> Option<Status> {
     Status::ALL.iter().copied().find(|known| known.as_str() == status)
 }
 
-fn view(stop: &Stop, workspace: &WorkspaceId, caller: &Caller) -> OpenStop {
-    let can_dismiss = stop.permit_dismissal(caller, workspace).is_ok();
+fn view(stop: &Stop, all: &Stops, workspace: &WorkspaceId, caller: &Caller) -> OpenStop {
+    // A dismissal ends all stops that one run names.
+    let mut named = all.open().iter().filter(|one| one.run == stop.run);
+    let can_dismiss = named.all(|one| one.permit_dismissal(caller, workspace).is_ok());
     OpenStop { run: stop.run.clone(), text: stop.to_string(), can_dismiss }
 }
 

@@ -17,6 +17,9 @@ use crate::pull_requests::tests::world::{ANA, BOB, CLEO, DAN, workspace};
 /// The last one writes no code.
 const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
 
+/// Further seeds that reach rare cases: a repeated rollback after a killed one, and two stops that one run names.
+const RARE_SEEDS: [u64; 2] = [74, 237];
+
 /// A person who needs more steps is going round in circles.
 const MOST_STEPS: usize = 40;
 
@@ -357,7 +360,7 @@ async fn no_day_of_a_team_does_harm() {
     let mut played = Vec::new();
     let only = std::env::var("PLANGATE_SEED").ok();
     let named = only.as_ref().map(|seeds| seeds.split(',').map(|seed| seed.parse().unwrap()).collect());
-    for seed in named.unwrap_or_else(|| Vec::from_iter(0..days)) {
+    for seed in named.unwrap_or_else(|| Vec::from_iter((0..days).chain(RARE_SEEDS))) {
         played.push((seed, Box::pin(play(seed, None)).await));
     }
     let harms: Vec<_> = played.iter().filter(|(_, result)| result.is_err()).collect();
