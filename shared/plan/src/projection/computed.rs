@@ -15,6 +15,8 @@ use crate::value::Value;
 const INDEPENDENT: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
 /// The shortest word that can count as scrambled: twelve bytes in base85.
 const MIN_SCRAMBLED: usize = 15;
+/// The longest generated part of a name in AWS.
+const MAX_GENERATED: usize = 26;
 
 /// Adds these values. Only the configuration of a `document` tells inputs from computed values. Without it, each value counts as both.
 pub(super) fn add(
@@ -150,7 +152,12 @@ fn is_scrambled(word: &str) -> bool {
     let is_hump = |pair: &&[u8]| matches!(pair, [last, next] if last.is_ascii_lowercase() && next.is_ascii_uppercase());
     let humps: usize = parts().map(|part| part.as_bytes().windows(2).filter(is_hump).count()).sum();
     let letters: usize = parts().map(str::len).sum();
-    !word.bytes().all(is_usual) || humps > 0 && letters < (parts().count() + humps) * 3
+    // Letters and digits of one case, as in base36. The generated parts of AWS's names are shorter, and `layers` reads hex.
+    let is_one_long_part = word.len() > MAX_GENERATED && word.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    let is_mixed = letters < word.len() && !word.bytes().all(|byte| byte.is_ascii_hexdigit());
+    !word.bytes().all(is_usual)
+        || is_one_long_part && is_mixed && humps == 0
+        || humps > 0 && letters < (parts().count() + humps) * 3
 }
 
 #[cfg(test)]

@@ -153,7 +153,12 @@ fn no_secret_that_is_planted_into_a_real_plan_is_readable() {
 
 #[test]
 fn what_a_provider_computes_beside_a_secret_is_hidden_in_any_alphabet() {
-    for result in ["BQ\\!nATA`C;e9TX1+>@Q<", "Xmw+4WGyNFZ)0U+Eh#w=\"x", "nb2w45dfoizc2u3fmnzgk5bnhe4xq3dm"] {
+    for result in [
+        "BQ\\!nATA`C;e9TX1+>@Q<",
+        "Xmw+4WGyNFZ)0U+Eh#w=\"x",
+        "nb2w45dfoizc2u3fmnzgk5bnhe4xq3dm",
+        "k3j9x0w8q1z7m2v5b8n4c6l0p9r1t3y7u5e",
+    ] {
         let change = json!({
             "actions": ["create"], "before": null, "after_sensitive": { "input": true },
             "after": { "input": "hunter2-Secret-99", "result": result, "name": "a-long-readable-name" },
