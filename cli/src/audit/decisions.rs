@@ -58,9 +58,9 @@ pub(super) struct RunFacts {
     pub(super) derived_from: Option<RunId>,
     /// The reason of an urgent run.
     pub(super) urgent: Option<String>,
-    /// Everybody who counts as a proposer: also who opened, wrote, pushed or merged the change, or proposed it first.
+    /// All proposers, including the pull request's opener, authors, pushers and merger, and the proposers of a repeated run.
     pub(super) authors: BTreeSet<String>,
-    /// Whether somebody without a principal is behind the change.
+    /// Whether one of the authors has no principal.
     pub(super) has_unknown_author: bool,
 }
 

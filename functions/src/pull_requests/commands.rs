@@ -287,7 +287,7 @@ impl Judge<'_> {
         Ok(Action::Apply { bundle_of: bundle_of.clone() })
     }
 
-    /// The renewal itself knows who may ask for it, and which runs can be renewed.
+    /// `renew` checks the caller's rights and the run's status.
     fn renewal(&self, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
         let has_ended_badly = |run: &&Run| run.kind == Kind::Applicable && self.situation.is_unapplied(&run.workspace);
         let run = self.situation.newest_run(workspace).filter(has_ended_badly);

@@ -44,7 +44,7 @@ impl Situation {
                 continue;
             }
             let adviser = Adviser::of(workspace, spec);
-            // A workspace that comes after others cannot be applied alone.
+            // A workspace that comes after another workspace cannot be applied alone.
             let is_alone = !later.contains(workspace);
             let can_renew =
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));

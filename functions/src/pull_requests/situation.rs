@@ -60,7 +60,7 @@ pub(crate) struct Survey {
     pub(crate) quarantined: BTreeSet<WorkspaceId>,
     /// The later merges or commits that have taken the change back.
     pub(crate) reverted: BTreeMap<WorkspaceId, String>,
-    /// The numbers of earlier merges that are not applied, and whose authors are the only approvers of this one.
+    /// The numbers of earlier merges that have to be applied first, because all approvers of this one are their authors.
     pub(crate) behind: BTreeMap<WorkspaceId, u64>,
     /// The only person who could approve an apply together with the earlier merges, if there is just one.
     pub(crate) last_approver: BTreeMap<WorkspaceId, Person>,

@@ -217,11 +217,7 @@ impl<'a> Surveyor<'a> {
         }
         let (applied, facts) = (own.filter(|run| run.status == Status::Applied), &situation.facts);
         let commit = applied_commit(&current);
-        let mut is_included = false;
-        if let Some(commit) = commit {
-            is_included =
-                self.contains(commit, facts.newest_commit()).await? || self.contains(commit, &facts.head).await?;
-        }
+        let is_included = self.has_applied(Some(&current), facts).await?;
         if applied.is_some() {
             if !is_included && has_known_content(&current) {
                 situation.survey.undone_by.insert(workspace.clone(), current);
@@ -243,6 +239,12 @@ impl<'a> Surveyor<'a> {
             situation.survey.overtaken.insert(workspace.clone());
         }
         Ok(())
+    }
+
+    /// Whether the commit that a run has applied contains a pull request, merged or not.
+    async fn has_applied(&mut self, run: Option<&Run>, facts: &PullRequestFacts) -> Result<bool, CallError> {
+        let Some(commit) = run.and_then(applied_commit) else { return Ok(false) };
+        Ok(self.contains(commit, facts.newest_commit()).await? || self.contains(commit, &facts.head).await?)
     }
 
     async fn is_unmerged(&mut self, run: &Run) -> Result<bool, CallError> {
@@ -287,14 +289,12 @@ impl<'a> Surveyor<'a> {
                 None => self.plans_of(&other).await?.remove(workspace),
             };
             let Some(plan) = plan else { continue };
-            // The commit may contain any merge into its branch whose own commit is not known.
+            // If a merge's commit is unknown, any commit of its branch may contain it.
             let may_contain = other.is_merge_unknown && other.target_branch == situation.facts.target_branch;
             if !may_contain && !self.contains(commit, other.newest_commit()).await? {
                 continue;
             }
-            if let Some(running) = current.as_ref().and_then(applied_commit)
-                && (self.contains(running, other.newest_commit()).await? || self.contains(running, &other.head).await?)
-            {
+            if self.has_applied(current.as_ref(), &other).await? {
                 continue;
             }
             let run = self.run(record.runs.get(workspace)).await?;
@@ -351,9 +351,8 @@ impl<'a> Surveyor<'a> {
                 continue;
             }
             let current = ApplyHistory::load_all(self.store, &[&earlier]).await?.pop().and_then(|one| one.current);
-            if let Some(running) = self.run(current.as_ref()).await?.as_ref().and_then(applied_commit)
-                && (self.contains(running, other.newest_commit()).await? || self.contains(running, &other.head).await?)
-            {
+            let current = self.run(current.as_ref()).await?;
+            if self.has_applied(current.as_ref(), other).await? {
                 continue;
             }
             return Ok(Some(situation.name(&earlier).to_owned()));

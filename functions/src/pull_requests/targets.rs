@@ -12,7 +12,7 @@ use plangate_wire::PullRequestReport;
 /// Why the plans of the pipeline do not count.
 #[derive(Debug, Clone)]
 pub(crate) enum Mismatch {
-    /// They were made for this other target, whose files their bundles can have.
+    /// They were made for this other target, so their bundles can have its files.
     Target(String),
     /// They were made before the merge, which has rebased the commits.
     Commit,

@@ -190,7 +190,7 @@ pub enum ReaderEffect {
     Removed,
     /// Outputs change.
     Changed,
-    /// The plan changes no output, but the state may have others than the published ones.
+    /// The plan changes no output, but the state may have other outputs than the published ones.
     Published,
 }
 

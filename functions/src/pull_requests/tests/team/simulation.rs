@@ -20,7 +20,7 @@ const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (D
 /// Further seeds that reach rare cases: a repeated rollback after a killed one, and two stops that one run names.
 const RARE_SEEDS: [u64; 2] = [74, 237];
 
-/// A person who needs more steps is going round in circles.
+/// More steps than this count as a dead end.
 const MOST_STEPS: usize = 40;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -51,7 +51,7 @@ struct Day {
     is_before: bool,
     gone: Option<&'static str>,
     unlocked: BTreeSet<u64>,
-    /// The resources of stopped changes, until they are applied or somebody dismisses a stop.
+    /// The resources of stopped changes, until they are applied or a stop is dismissed.
     stopped: BTreeSet<(Stopped, (u64, usize))>,
     has_dismissed: bool,
     /// Whether plangate cannot know which merges the workspace has.
@@ -217,7 +217,7 @@ impl Day {
         let repository = self.team.host.get();
         for (number, (run, before, after)) in self.team.applies.iter().enumerate().skip(self.checked) {
             let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
-            // Nobody reads a run that is approved automatically.
+            // An automatic approval shows the run to no person.
             let told = if approver.is_some() { told(run) } else { String::new() };
             let (is_rollback, shows_stop) =
                 (told.contains("This is a rollback"), told.contains("may bring back what was stopped"));
@@ -245,7 +245,7 @@ impl Day {
             {
                 return Err(Harm::StoppedUntold(how));
             }
-            // Nobody knows what a killed apply has changed, or which merges a folder without a commit has.
+            // plangate cannot know what a killed apply has changed, or which merges a folder without a commit has.
             if run.is_from_forge() || !lost.is_empty() {
                 self.is_unknown = run.status != Status::Applied || is_folder;
             }

@@ -1,4 +1,4 @@
-//! A merge whose commit the forge does not tell.
+//! The forge does not report the commit of a merge.
 
 use serde_json::json;
 
