@@ -16,7 +16,8 @@ Everything comes by environment, so that no secret is an argument of a program a
     PLANGATE_ID_TOKEN               GitLab: the identity token; GitHub's is fetched
     PLANGATE_REASSEMBLE             true: search for variants that avoid the findings of a plan, and suggest them in a comment of their own
 
-The program also gets proxies, and what private modules need: TF_TOKEN_..., TF_CLI_CONFIG_FILE, GIT_... and SSH_AUTH_SOCK.
+The program also gets proxies, what private modules need (TF_TOKEN_..., TF_CLI_CONFIG_FILE, GIT_... and SSH_AUTH_SOCK), and what `public_env` in
+`plangate.yaml` lists. Of all other variables it gets the names, so that it can refuse a plan that would depend on one.
 
 On GitHub the outputs are `run` and `status`, for a repository also `runs`. Exit codes are plangate's, except that a run which waits, for approval or behind another
 run, is a success. A comment that cannot be written is a warning.
@@ -44,6 +45,9 @@ CHANGE = (
     "CI_MERGE_REQUEST_TITLE")
 # Private modules are fetched with these, as on any other machine.
 MODULES = ("TF_TOKEN_", "TF_CLI_CONFIG_FILE", "GIT_", "SSH_AUTH_SOCK")
+# The program reads these, and refuses what would change the plan.
+ENGINE = ("TF_CLI_ARGS", "TF_WORKSPACE")
+OWN_TOKENS = ("PLANGATE_COMMENT_TOKEN", "PLANGATE_ID_TOKEN", "GITHUB_TOKEN", "ACTIONS_ID_TOKEN_REQUEST_TOKEN", "ACTIONS_RUNTIME_TOKEN", "CI_JOB_TOKEN")
 PROXIES = ("HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY", "NO_PROXY")
 WAITS = 8
 FOLLOWED = {0, 4, 5, 6, 7, WAITS}
@@ -205,12 +209,39 @@ class GitLab:
 
 def environment(token_file):
     """What the program gets: its own settings and the identity, and nothing that it does not need, such as the comment's token."""
-    kept = ("PATH", "HOME", "TMPDIR", "AWS_REGION", "AWS_ENDPOINT_URL", "PLANGATE_API", "PLANGATE_ENGINE", "SSL_CERT_FILE", *CHANGE)
+    kept = ("PATH", "HOME", "TMPDIR", "AWS_REGION", "AWS_ENDPOINT_URL", "PLANGATE_API", "PLANGATE_ENGINE", "PLANGATE_TERRAGRUNT",
+            "PLANGATE_PROVIDER_MIRROR", "SSL_CERT_FILE", *CHANGE)
     session = re.sub(r"[^\w+=,.@-]", "-", os.environ.get("GITHUB_RUN_ID") or os.environ.get("CI_PIPELINE_ID") or "pipeline", flags=re.ASCII)
     given = {name: value for name, value in os.environ.items()
-             if value and (name in kept or name.upper() in PROXIES or name.startswith(MODULES))}
+             if value and (name in kept or name.upper() in PROXIES or name.startswith(MODULES + ENGINE))}
     return {**given, "NO_COLOR": "1", "AWS_WEB_IDENTITY_TOKEN_FILE": token_file,
             "AWS_ROLE_ARN": need("PLANGATE_ROLE"), "AWS_ROLE_SESSION_NAME": f"plangate-{session}"[:64]}
+
+
+def public_names(variables):
+    """The names of the job's variables that the repository declares public."""
+    folder = pathlib.Path(os.environ.get("PLANGATE_FOLDER") or ".").absolute()
+    if not any((above / name).is_file() for above in (folder, *folder.parents) for name in ("plangate.yaml", "plangate.yml")):
+        return []
+    code, answer = plangate(["--json", "repo", "env", "--", str(folder)], variables)
+    # The next command fails for the same reason, or refuses a plan that lacks a value.
+    return json.loads(answer)["public_env"] if code == 0 else []
+
+
+def with_public(job, variables):
+    """The variables for the program with the public ones, and with the names of those that stay out."""
+    tokens = [os.environ[name] for name in OWN_TOKENS if os.environ.get(name)]
+    given = dict(variables)
+    for name in public_names(variables):
+        if name == "AWS_REGION":
+            job.warn("AWS_REGION of `public_env` is the region of plangate here; give a unit another one under `env` in plangate.yaml")
+        if any(token in os.environ.get(name, "") for token in tokens):
+            job.warn(f"{name} of `public_env` has a token of the job, and is not passed on")
+        elif name in os.environ:
+            given.setdefault(name, os.environ[name])
+    # An empty setting of the engine or of Terragrunt is none.
+    withheld = [name for name, value in os.environ.items() if name not in given and (value or not name.startswith((*ENGINE, "TG_", "TERRAGRUNT_")))]
+    return {**given, "PLANGATE_WITHHELD_ENV": " ".join(withheld)}
 
 
 def plangate(arguments, variables, folder=None):
@@ -360,7 +391,7 @@ def propose(job):
     with tempfile.TemporaryDirectory(prefix="plangate-") as place:
         token = pathlib.Path(place, "identity")
         token.touch(mode=0o600)
-        variables = environment(str(token))
+        variables = with_public(job, environment(str(token)))
 
         def gate(*arguments, folder=None):
             # GitHub's token is valid for minutes, and a plan may take longer.

@@ -3,6 +3,7 @@
 pub(crate) mod again;
 pub(crate) mod bundle;
 pub(crate) mod engine;
+mod environment;
 pub(crate) mod proposal;
 pub(crate) mod propose;
 pub(crate) mod proposed_values;

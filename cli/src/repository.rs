@@ -48,7 +48,15 @@ impl Repository {
 /// # Errors
 /// The current folder does not exist.
 pub(crate) fn top() -> Result<PathBuf, CliError> {
-    find(Path::new(".")).map(|source| source.top().to_owned())
+    top_of(Path::new("."))
+}
+
+/// The top of the repository around `folder`.
+///
+/// # Errors
+/// The folder does not exist.
+pub(crate) fn top_of(folder: &Path) -> Result<PathBuf, CliError> {
+    find(folder).map(|source| source.top().to_owned())
 }
 
 fn find(folder: &Path) -> Result<Source, CliError> {

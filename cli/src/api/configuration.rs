@@ -146,8 +146,10 @@ pub(crate) struct ProposedWorkspace {
     pub(crate) platform: Option<String>,
     /// The mirror from which the runner gets providers.
     pub(crate) network_mirror: Option<String>,
-    /// Whether it is known to set `engine_workspace`.
-    pub(crate) has_engine_workspace: bool,
+    /// Its `engine_workspace`, if it is known to set one.
+    pub(crate) engine_workspace: Option<String>,
+    /// The AWS account in which its providers act, if the caller may read.
+    pub(crate) account: Option<String>,
     /// The variable files that the bundle needs.
     pub(crate) var_files: Vec<String>,
     /// The variables that the workspace sets itself.
@@ -178,7 +180,10 @@ pub(crate) fn proposed_workspace(api: &Api<'_>, id_or_name: &str) -> Result<Prop
         id,
         engine: field("/engine/name").and_then(|name| serde_json::from_value(name).ok()),
         network_mirror: field("/providers/network_mirror").and_then(|url| serde_json::from_value(url).ok()),
-        has_engine_workspace: field("/engine_workspace").is_some(),
+        engine_workspace: field("/engine_workspace").and_then(|name| serde_json::from_value(name).ok()),
+        account: field("/estate/apply_role")
+            .or_else(|| field("/apply_role"))
+            .and_then(|role| role.as_str()?.split(':').nth(4).map(str::to_owned)),
         var_files: field("/var_files").and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default(),
         variables: field("/variables").and_then(|values| serde_json::from_value(values).ok()).unwrap_or_default(),
         secrets: answer.as_ref().map(|_| {

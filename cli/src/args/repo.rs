@@ -22,6 +22,8 @@ pub(crate) enum RepoCommand {
     Plan(RepoPlan),
     /// Propose to apply the workspaces that a change touches, in their order. For changes without a pull request
     Propose(RepoPlan),
+    /// List the environment variables that a CI job may pass on: those of `public_env`. Needs no AWS
+    Env(RepoEnv),
 }
 
 impl RepoCommand {
@@ -31,7 +33,7 @@ impl RepoCommand {
             Self::Check(RepoCheck { output })
             | Self::Plan(RepoPlan { output, .. })
             | Self::Propose(RepoPlan { output, .. }) => *output == Output::Json,
-            Self::Init(_) | Self::Adopt(_) => false,
+            Self::Init(_) | Self::Adopt(_) | Self::Env(_) => false,
         }
     }
 }
@@ -108,6 +110,14 @@ pub(crate) struct RepoAdopt {
     /// Only the workspaces in and below these folders
     #[arg(value_name = "FOLDER")]
     pub(crate) folders: Vec<PathBuf>,
+}
+
+/// `repo env`
+#[derive(Debug, Args)]
+pub(crate) struct RepoEnv {
+    /// A folder of the repository
+    #[arg(value_name = "FOLDER", default_value = ".")]
+    pub(crate) folder: PathBuf,
 }
 
 /// `repo plan`

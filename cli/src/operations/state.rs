@@ -70,7 +70,7 @@ pub(crate) enum Written {
 pub(crate) fn adopt(api: &Api<'_>, id: &WorkspaceId, state: StateFile) -> Result<Written, CliError> {
     let StateFile { bytes, lineage, serial, resources } = state;
     // An engine workspace cannot be planned without a state.
-    if resources == Some(0) && !proposed_workspace(api, id.as_str())?.has_engine_workspace {
+    if resources == Some(0) && proposed_workspace(api, id.as_str())?.engine_workspace.is_none() {
         let detail = "it has no resources, so there is nothing to adopt: propose the configuration";
         return Err(CliError::StateNotWritten(detail.to_owned()));
     }

@@ -35,6 +35,7 @@ pub(crate) fn bundle(console: &Console, args: &BundleFolder) -> Result<Exit, Cli
         }
         _ => Some(CheckoutPaths { top_folder: args.top_folder.clone() }),
     };
+    terragrunt::generate_stacks(std::slice::from_ref(&args.folder), console)?;
     let source = terragrunt::rendered(Repository::of(&args.folder)?.source, None, console)?;
     let bundle = engine::build_bundle(source, None, console, |_| Ok(paths))?;
     if let Some(path) = &args.output {

@@ -13,6 +13,7 @@ use crate::api::configuration::ProposedWorkspace;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
+use crate::proposals::environment;
 
 /// The program to use: that of PLANGATE_ENGINE, otherwise the first on the search path. The workspace's engine is
 /// preferred.
@@ -62,6 +63,7 @@ pub(crate) fn build_bundle(
             source.with_variable_files(workspace.var_files.clone()).with_workspace_values(workspace.variables.clone());
     }
     let known = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
+    source = environment::with_values(source, workspace, console)?;
     let downloads = download(&source, workspace, console)?;
     if let Some(lock_file) = &downloads.lock_file {
         source = source.with_lock_file(lock_file.clone());
@@ -100,7 +102,8 @@ pub(crate) fn build_bundle(
             }
         }
     }
-    let is_default = workspace.is_none_or(|workspace| !workspace.has_engine_workspace);
+    environment::check_engine_workspace(&bundle, workspace)?;
+    let is_default = workspace.is_none_or(|workspace| workspace.engine_workspace.is_none());
     let obstacles = bundle.obstacles().iter().filter(|one| one.blocks || one.code == "engine-workspace" && is_default);
     for remark in obstacles.map(|one| format!("{}: {}", one.place, one.message)).chain(bundle.remarks().iter().cloned())
     {

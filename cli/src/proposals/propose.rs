@@ -19,6 +19,7 @@ use crate::proposals::proposal::{self, Proposal};
 use crate::proposals::proposed_values::{assignment, proposed_values};
 use crate::proposals::purpose::Background;
 use crate::proposals::reassemble::reassemble;
+use crate::proposals::terragrunt;
 use crate::repository::Repository;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::follow::{Until, follow, print_outcome};
@@ -102,6 +103,7 @@ fn folder_request(
     args: Propose,
 ) -> Result<ProposeRequest, CliError> {
     let options = args.plan.read()?;
+    terragrunt::generate_stacks(std::slice::from_ref(&args.folder), console)?;
     let repository = Repository::of(&args.folder)?;
     let named = args.workspace.or_else(|| repository.workspace().map(str::to_owned));
     let named = named.or_else(|| std::env::var("PLANGATE_WORKSPACE").ok());
@@ -113,8 +115,9 @@ fn folder_request(
     let derived_from = args.derived_from.map(|run| find(api, console, Some(&run), Candidates::Newest)).transpose()?;
     let assignment = assignment(api, &repository.assignments, &named, &workspace.id)?;
     let values = proposed_values(&repository.source, assignment, &args.values)?;
+    let env = assignment.map(|assignment| assignment.env.clone()).unwrap_or_default();
     let proposal = Proposal {
-        source: repository.source.with_values(values),
+        source: repository.source.with_values(values).with_env(env),
         workspace,
         kind: if args.plan_only { Kind::PlanOnly } else { Kind::Applicable },
         origin: args.origin.into(),

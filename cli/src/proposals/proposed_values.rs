@@ -38,7 +38,9 @@ pub(crate) fn assignment<'a>(
     named: &str,
     id: &WorkspaceId,
 ) -> Result<Option<&'a Assignment>, CliError> {
-    let has_values = |assignment: &&Assignment| !assignment.var_files.is_empty() || !assignment.variables.is_empty();
+    let has_values = |assignment: &&Assignment| {
+        !assignment.var_files.is_empty() || !assignment.variables.is_empty() || !assignment.env.is_empty()
+    };
     if let Some(found) = assignments.iter().find(|assignment| assignment.workspace == named) {
         return Ok(Some(found));
     }

@@ -1,10 +1,11 @@
 //! Renders a Terragrunt unit before it is bundled. This program is Terragrunt's engine meanwhile.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use plangate_base::outputs::Outputs;
 use plangate_base::types::Kind;
-use plangate_bundle::{BundleError, Dialect, Limits, Source, Terragrunt, Unit};
+use plangate_bundle::{BundleError, Dialect, Limits, Source, Terragrunt, Unit, generate_stack, stack_of};
 use plangate_wire::Reason;
 
 use crate::api::Api;
@@ -14,6 +15,7 @@ use crate::format::inert;
 use crate::operations::outputs::published;
 use crate::output::console::Console;
 use crate::proposals::engine::reaches_a_person;
+use crate::proposals::environment;
 
 /// The run that a unit is rendered for.
 pub(crate) type Purpose<'a> = (&'a Api<'a>, &'a ProposedWorkspace, Kind);
@@ -24,8 +26,10 @@ pub(crate) type Purpose<'a> = (&'a Api<'a>, &'a ProposedWorkspace, Kind);
 /// The unit is refused, or Terragrunt fails.
 pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &Console) -> Result<Source, CliError> {
     let limits = Limits::default();
-    let Some(unit) = Unit::read(&source, &limits)? else { return Ok(source) };
     let workspace = purpose.map(|(_, workspace, _)| workspace);
+    let source = source.with_account(workspace.and_then(|workspace| workspace.account.clone()));
+    let Some(unit) = Unit::read(&source, &limits)? else { return Ok(source) };
+    environment::note_unset(&unit.unset_public_env(), console);
     let program = local_terragrunt();
     let stand_in =
         std::env::current_exe().map_err(|error| CliError::Machine(format!("cannot find this program: {error}")))?;
@@ -52,6 +56,20 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
     }
     causes.iter().for_each(|cause| console.note(&format!("note: {cause}")));
     Ok(source)
+}
+
+/// Generates the stacks that have these folders as units. A unit from an earlier `terragrunt stack generate` could be outdated.
+///
+/// # Errors
+/// Terragrunt is missing or fails.
+pub(crate) fn generate_stacks(folders: &[PathBuf], console: &Console) -> Result<(), CliError> {
+    let folders = Vec::from_iter(folders.iter().filter_map(|folder| std::path::absolute(folder).ok()));
+    let stacks = BTreeSet::from_iter(folders.iter().filter_map(|folder| stack_of(folder)));
+    for stack in stacks {
+        console.step("generating the stack with Terragrunt");
+        generate_stack(&local_terragrunt(), stack, reaches_a_person(console))?;
+    }
+    Ok(())
 }
 
 /// The Terragrunt of this machine.

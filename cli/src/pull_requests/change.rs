@@ -83,6 +83,20 @@ impl Changeset {
     }
 }
 
+/// The settings of the target branch, if the checkout at `top` is that of a job for a pull request. The error is why they cannot be read.
+pub(super) fn target_settings(top: &Path) -> Option<Result<Option<SettingsFile>, CliError>> {
+    let git = Git::new(top);
+    let head: CommitId = commit(&git, "HEAD")?.parse().ok()?;
+    let job = Job::of_process().filter(|job| job.is_about(&head))?;
+    let Comparison::Target(branch) = &job.comparison else { return None };
+    let target = match merged_into(&git, &head, Some(&job)) {
+        Some(parent) => commit(&git, &parent).ok_or_else(|| missing(branch, Some(job.system), 2)),
+        None => commit(&git, &format!("refs/remotes/origin/{branch}"))
+            .ok_or_else(|| missing(branch, Some(job.system), FULL)),
+    };
+    Some(target.and_then(|target| settings_of(&git, &target)))
+}
+
 /// The target branch for which the checkout is planned.
 fn target_branch(
     git: &Git<'_>,

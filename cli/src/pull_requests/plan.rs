@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use plangate_base::types::{Kind, PlanOptions};
-use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, Source};
-use plangate_records::config::repository::RepositorySettings;
+use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
+use plangate_records::config::repository::{RepositorySettings, fits, plain};
 use plangate_records::run::Origin;
 use plangate_wire::{ProposeRequest, RunView};
 
@@ -23,6 +23,7 @@ use crate::format::{count, inert};
 use crate::output::console::Console;
 use crate::proposals::proposal::{self, Proposal};
 use crate::proposals::purpose::Background;
+use crate::proposals::terragrunt::generate_stacks;
 use crate::repository::settings::SettingsFile;
 use crate::repository::{assigned_values, included, top};
 
@@ -38,7 +39,7 @@ struct Checkout {
 }
 
 impl Checkout {
-    fn read(api: &Api<'_>, args: &RepoPlan) -> Result<Self, CliError> {
+    fn read(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Self, CliError> {
         let top = top()?;
         let change = Changeset::find(&top, args)?;
         let settings = SettingsFile::read(&top)?;
@@ -48,6 +49,7 @@ impl Checkout {
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
+        generate_stacks(&stack_units(&top, &assigning)?, console)?;
         let workspaces = workspaces::find(api, &top, &assigning, &change)?;
         Ok(Self { top, change, settings, assigning, workspaces })
     }
@@ -85,7 +87,7 @@ impl Checkout {
         let source = self.settings.iter().fold(source, |source, file| source.with_settings(&file.settings));
         let values = assigned_values(&source, &workspace.assignment)?;
         let proposal = Proposal {
-            source: source.with_values(values),
+            source: source.with_values(values).with_env(workspace.assignment.env.clone()),
             workspace: proposed_workspace(api, id.as_str())?,
             kind,
             origin: if kind == Kind::PlanOnly || args.on_behalf_of.is_some() { Origin::Ci } else { Origin::Person },
@@ -98,12 +100,23 @@ impl Checkout {
     }
 }
 
+/// The folders of `settings` that can be units of a stack. A fresh checkout does not have them.
+fn stack_units(top: &Path, settings: &RepositorySettings) -> Result<Vec<PathBuf>, CliError> {
+    let named = Vec::from_iter(settings.folders.keys().filter_map(|folder| plain(folder).split_once(STACK_FOLDER)));
+    if named.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut stacks = configuration_folders(top, &Limits::default())?;
+    stacks.retain(|folder| named.iter().any(|(stack, _)| fits(plain(stack), folder)));
+    Ok(stacks.iter().map(|stack| top.join(stack).join(STACK_FOLDER)).collect())
+}
+
 /// Plans the workspaces that a change touches, and reports the result to the pull request.
 ///
 /// # Errors
 /// The change cannot be found, its order has a cycle, or the API does not respond. A workspace that cannot be planned is a part of the result.
 pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
-    let mut checkout = Checkout::read(api, args)?;
+    let mut checkout = Checkout::read(api, console, args)?;
     let report = |checkout: &Checkout, runs: &[Result<RunView, CliError>]| {
         let ((affected, unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
         order.of_change()?;
@@ -140,7 +153,7 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
 /// # Errors
 /// As [`plan`].
 pub(crate) fn propose(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
-    let checkout = Checkout::read(api, args)?;
+    let checkout = Checkout::read(api, console, args)?;
     let order = Order::of(&checkout.workspaces)?.of_change()?;
     let (notices, background) = (checkout.introduce(console), Background::of(&checkout.top));
     let requests =

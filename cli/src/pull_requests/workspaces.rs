@@ -5,7 +5,7 @@ use std::path::Path;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
-use plangate_bundle::{Limits, Source, UsageReader, configuration_folders};
+use plangate_bundle::{EnvironmentValues, Limits, Source, UsageReader, configuration_folders};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
@@ -151,8 +151,8 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
     let mut reader = UsageReader::new(top, &limits)?;
     let settings = SettingsFile::read(top)?.map(|file| file.settings).unwrap_or_default();
     let former = change.former.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
-    // Every bundle gets these files.
-    let is_included_anew = settings.include != former.include;
+    // Every bundle gets these files, and can get these values.
+    let is_included_anew = settings.include != former.include || settings.public_env().ne(former.public_env());
     for workspace in workspaces {
         let folder = &workspace.folder;
         if !top.join(folder).is_dir() {
@@ -181,6 +181,10 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
             }
         };
         let source = source.with_workspace_values(fixed.unwrap_or_default());
+        let source = source.with_settings(&settings).with_env(workspace.assignment.env.clone());
+        // They can decide which files are read. The bundle names what is refused.
+        let public = EnvironmentValues::of(&source, &[], None, &limits).unwrap_or_default();
+        let source = source.with_weaker_values(public.values);
         let is_touched = match reader.read(&source) {
             Ok(usage) => {
                 workspace.dependencies.clone_from(&usage.dependencies);

@@ -167,6 +167,12 @@ pub enum BundleError {
         "the folder has only `.tofu` files, which Terraform does not read: rename them to `.tf`, or use a workspace with OpenTofu"
     )]
     OnlyTofuFiles,
+    /// The environment would change the plan by hand, and the runner would not get that.
+    #[error("{detail}")]
+    Environment {
+        /// The names and the next step. It has no value.
+        detail: String,
+    },
     /// A Terragrunt unit cannot run as it is.
     #[error("{detail}")]
     Unit {
@@ -357,6 +363,7 @@ impl BundleError {
                 "bundle-file-left-out"
             }
             Self::NotCheckedOut { .. } => "bundle-not-checked-out",
+            Self::Environment { .. } => "value-in-environment",
             Self::VariableUndeclared { .. } => "variable-undeclared",
             Self::Empty { .. } | Self::OnlyTofuFiles => "bundle-empty",
             Self::Unit { .. } | Self::Outputs { .. } => "terragrunt",

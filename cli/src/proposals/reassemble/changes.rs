@@ -50,7 +50,8 @@ impl<'a> ChangedFolder<'a> {
         let source = self.source();
         let assigned = self.assignment.map(|assignment| assigned_values(&source, assignment)).transpose()?;
         let values = assigned.into_iter().flatten().chain(self.given.clone()).collect();
-        Ok(source.with_values(values))
+        let env = self.assignment.map(|assignment| assignment.env.clone()).unwrap_or_default();
+        Ok(source.with_values(values).with_env(env))
     }
 
     /// Sets the variables of a toggle, and returns the changes as a diff.

@@ -11,6 +11,7 @@ use tempfile::TempDir;
 
 use crate::analysis::definitions::file_names;
 use crate::building::checkout::Checkout;
+use crate::building::environment::Environment;
 use crate::building::git::Git;
 use crate::configuration::check::join;
 use crate::configuration::unit::UnitNotes;
@@ -44,8 +45,20 @@ pub struct Source {
     pub(super) top_folder: Option<String>,
     checkout: Arc<OnceLock<Checkout>>,
     settings: Arc<RepositorySettings>,
+    environment: Environment,
+    pub(super) account: Account,
     /// Present if Terragrunt has rendered the folder.
     rendered: Option<Arc<Rendered>>,
+}
+
+/// The AWS account in which the workspace acts.
+#[derive(Debug, Clone)]
+pub(super) enum Account {
+    /// The folder is only read. A proposal will know it.
+    Later,
+    Known(String),
+    /// The bundle is for no workspace, or the proposer may not read it.
+    Unknown,
 }
 
 /// What belongs to the files that Terragrunt has rendered.
@@ -76,6 +89,8 @@ impl Source {
             top_folder: None,
             checkout: Arc::default(),
             settings: Arc::default(),
+            environment: Environment::default(),
+            account: Account::Later,
             rendered: None,
         }
     }
@@ -130,6 +145,22 @@ impl Source {
         &self.settings
     }
 
+    /// The same folder, with the environment variables that the settings give to its workspace.
+    #[must_use]
+    pub fn with_env(self, assigned: BTreeMap<String, String>) -> Self {
+        Self { environment: Environment { assigned }, ..self }
+    }
+
+    pub(super) const fn environment(&self) -> &Environment {
+        &self.environment
+    }
+
+    /// The same folder, for a workspace that acts in this AWS account.
+    #[must_use]
+    pub fn with_account(self, account: Option<String>) -> Self {
+        Self { account: account.map_or(Account::Unknown, Account::Known), ..self }
+    }
+
     /// Another folder of the same repository.
     pub(crate) fn with_folder(self, folder: String) -> Self {
         Self { folder, ..self }
@@ -166,6 +197,13 @@ impl Source {
     /// The same folder, with values for its variables.
     #[must_use]
     pub fn with_values(self, values: Vec<Value>) -> Self {
+        Self { values, ..self }
+    }
+
+    /// The same folder, with further values over which its other values win.
+    #[must_use]
+    pub fn with_weaker_values(mut self, mut values: Vec<Value>) -> Self {
+        values.append(&mut self.values);
         Self { values, ..self }
     }
 

@@ -32,6 +32,8 @@ pub struct Usage {
     pub dependencies: BTreeSet<String>,
     /// The folders whose `terragrunt.hcl` it includes.
     pub included_units: BTreeSet<String>,
+    /// A folder of its configuration that git ignores, such as a module that a Makefile fetches. No change shows what it has.
+    pub untracked: Option<String>,
     /// The files and folders that Terragrunt reads. They count even if no bundle has them.
     of_unit: BTreeSet<String>,
     folder: String,
@@ -46,7 +48,7 @@ impl Usage {
     #[must_use]
     pub fn includes(&self, path: &str) -> bool {
         // This file decides what every bundle contains.
-        if path == IGNORE_FILE_NAME {
+        if path == IGNORE_FILE_NAME || self.untracked.is_some() {
             return true;
         }
         let is_used = |used: &str| path == used || is_above(used, path) || is_above(path, used);
@@ -106,14 +108,22 @@ impl<'l> UsageReader<'l> {
     pub fn read(&mut self, source: &Source) -> Result<Usage, BundleError> {
         let source = source.clone().beside(&self.repository);
         let mut usage = self.read_folder(&source)?;
-        let Some(unit) = Unit::read(&source, self.limits)? else { return Ok(usage) };
+        let Some(unit) = Unit::read(&source, self.limits)? else {
+            usage.untracked = untracked(&source, usage.modules.iter().chain([&usage.folder]));
+            return Ok(usage);
+        };
         if let Some(folder) = unit.module() {
             let inputs = vec![Value::of_json(&unit.known_inputs())];
-            let module = self.read_folder(&source.with_folder(folder.clone()).with_values(inputs))?;
+            let module = self.read_folder(&source.clone().with_folder(folder.clone()).with_values(inputs))?;
             usage.modules.extend(module.modules.into_iter().chain((folder != usage.folder).then(|| folder.clone())));
             usage.files.extend(module.files.into_iter().chain([folder]));
             usage.patterns.extend(module.patterns);
         }
+        let mut folders = Vec::from_iter(usage.modules.iter().chain([&usage.folder]));
+        if unit.is_generated() {
+            folders.retain(|folder| **folder != usage.folder && !is_above(&usage.folder, folder));
+        }
+        usage.untracked = untracked(&source, folders.into_iter());
         usage.included_units.extend(unit.included_folders());
         (usage.dependencies, usage.of_unit) = (unit.dependencies(), unit.used_paths());
         for path in usage.of_unit.clone().iter().filter(|path| !path.is_empty()) {
@@ -220,6 +230,11 @@ impl<'l> UsageReader<'l> {
     fn relative(&self, disk: &Path) -> Option<String> {
         Some(disk.strip_prefix(&self.top).ok()?.to_str()?.to_owned())
     }
+}
+
+/// The first of these folders of a configuration that git ignores.
+fn untracked<'f>(source: &Source, mut folders: impl Iterator<Item = &'f String>) -> Option<String> {
+    folders.find(|folder| source.checkout().ignored(folder).is_some()).cloned()
 }
 
 /// The folders below `top` that have configuration files, relative to it. Links are not followed.

@@ -21,7 +21,13 @@ const COPIES: [&str; 8] = [".gz", ".tgz", ".zip", ".zst", ".xz", ".bz2", ".bak",
 pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
 
 /// The files that make a folder a unit or a stack of Terragrunt.
-pub(crate) const TERRAGRUNT_FILES: [&str; 3] = [UNIT_FILE, "terragrunt.hcl.json", "terragrunt.stack.hcl"];
+pub(crate) const TERRAGRUNT_FILES: [&str; 3] = [UNIT_FILE, "terragrunt.hcl.json", STACK_FILE];
+pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";
+/// Where `terragrunt stack generate` writes the units of a stack, and what it writes beside each.
+pub const STACK_FOLDER: &str = ".terragrunt-stack";
+pub(crate) const VALUES_FILE: &str = "terragrunt.values.hcl";
+/// Terragrunt merges it over the unit in its folder.
+pub(crate) const AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.hcl";
 
 /// Whether a folder has the data of a tool, and nothing that people wrote.
 pub(crate) fn is_tool_data(name: &str) -> bool {

@@ -312,13 +312,14 @@ impl Parser<'_> {
 
     fn variable_or_call(&mut self) -> Parsed<Expression> {
         let line = self.line;
+        let start = self.offset;
         let mut name = self.name()?;
         while self.eat("::") {
             name = if name == "core" { self.name()? } else { name + "::" + &self.name()? };
         }
         if self.eat("(") {
             let (arguments, expands) = self.nested(true, |parser| parser.items("`)`"))?;
-            return Ok(Expression::Call(Box::new(Call { name, arguments, expands, line })));
+            return Ok(Expression::Call(Box::new(Call { name, arguments, expands, line, span: start..self.offset })));
         }
         Ok(match name.as_str() {
             "null" => Expression::Null,

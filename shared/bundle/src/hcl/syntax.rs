@@ -76,6 +76,8 @@ pub(crate) struct Call {
     /// Whether `...` follows the last argument.
     pub(crate) expands: bool,
     pub(crate) line: usize,
+    /// Its bytes in the file.
+    pub(crate) span: Range<usize>,
 }
 
 #[derive(Clone, PartialEq, Eq)]

@@ -57,7 +57,7 @@ pub(super) fn assemble(pieces: &mut impl Iterator<Item = Piece>) -> Option<(Expr
                 let (value, Some(Piece::EndFor)) = assemble(pieces)? else { return None };
                 each.value = value;
                 let arguments = vec![Expression::String(String::new()), Expression::For(each)];
-                let join = Call { name: "join".to_owned(), arguments, expands: false, line: 0 };
+                let join = Call { name: "join".to_owned(), arguments, expands: false, line: 0, span: 0..0 };
                 parts.push(Expression::Call(Box::new(join)));
             }
             end => break end,

@@ -26,6 +26,11 @@ pub struct RepositorySettings {
     #[serde(default, deserialize_with = "or_empty")]
     #[schemars(with = "Option<BTreeMap<String, Workspaces>>")]
     pub folders: BTreeMap<String, Workspaces>,
+    /// Environment variables that are no secrets. The CI job passes them on. `TF_VAR_NAME` and `TF_CLI_ARGS_plan` give values to the
+    /// proposal, and a Terragrunt unit can read each with `get_env`. Tokens of the job cannot be listed.
+    #[serde(default, deserialize_with = "public_env", skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Option<Vec<String>>")]
+    pub public_env: Vec<String>,
     /// What Terragrunt units may put into their bundles.
     #[serde(default, deserialize_with = "or_empty", skip_serializing_if = "TerragruntSettings::is_empty")]
     #[schemars(with = "Option<TerragruntSettings>")]
@@ -37,8 +42,8 @@ pub struct RepositorySettings {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "repository.v1.terragrunt")]
 pub struct TerragruntSettings {
-    /// Environment variables, for `get_env` and as `TF_VAR_NAME`.
-    #[serde(default, deserialize_with = "or_empty")]
+    /// The same as `public_env` at the top.
+    #[serde(default, deserialize_with = "public_env")]
     #[schemars(with = "Option<Vec<String>>")]
     pub public_env: Vec<String>,
     /// Commands of `run_cmd`, by their first words. Write an absolute path in the repository relative to its top.
@@ -70,6 +75,62 @@ fn or_empty<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(deserializ
     Ok(Option::deserialize(deserializer)?.unwrap_or_default())
 }
 
+/// Reads the names of public environment variables.
+fn public_env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>, D::Error> {
+    let names: Vec<String> = or_empty(deserializer)?;
+    let names: Vec<String> = names.iter().map(|name| name.trim().to_owned()).collect();
+    for name in &names {
+        check_env_name(name).map_err(D::Error::custom)?;
+    }
+    Ok(names)
+}
+
+/// Reads the environment variables of a workspace.
+fn env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, String>, D::Error> {
+    let mut texts = BTreeMap::new();
+    for (name, value) in or_empty::<D, BTreeMap<String, Value>>(deserializer)? {
+        check_env_name(&name).map_err(D::Error::custom)?;
+        match value {
+            Value::String(text) if !text.contains('\0') => texts.insert(name, text),
+            _ => return Err(D::Error::custom(format!("`{name}` in `env` needs a text: write its value in quotes"))),
+        };
+    }
+    Ok(texts)
+}
+
+fn check_env_name(name: &str) -> Result<(), String> {
+    let is_name = !name.is_empty() && !name.contains(|letter: char| letter.is_whitespace() || "=*$\0".contains(letter));
+    if !is_name {
+        // Behind `=` can be a secret.
+        let start = name.split('=').next().unwrap_or_default().escape_debug();
+        return Err(format!("`{start}` is not the whole name of one environment variable"));
+    }
+    if is_credential_of_job(name) {
+        return Err(format!(
+            "`{name}` is a credential of the CI job, which can never be public: take it out of the list"
+        ));
+    }
+    Ok(())
+}
+
+/// Whether CI systems, AWS, the engines or plangate keep a credential in this environment variable.
+fn is_credential_of_job(name: &str) -> bool {
+    const ALL: [&str; 4] = ["ACTIONS_", "AWS_CONTAINER_", "TF_TOKEN_", "CI_REPOSITORY_URL"];
+    const SOME: [&str; 9] = ["AWS_", "CI_", "GH_", "GITHUB_", "GITLAB_", "INPUT_", "PLANGATE_", "RUNNER_", "TFE_"];
+    let name = name.to_ascii_uppercase();
+    ALL.iter().any(|start| name.starts_with(start))
+        || SOME.iter().any(|start| name.starts_with(start)) && is_credential_name(&name)
+}
+
+/// Whether a word of the name of a variable is usual for a credential, as in `db_password` or `AWS_ACCESS_KEY_ID`.
+#[must_use]
+pub fn is_credential_name(name: &str) -> bool {
+    const ENDINGS: [&str; 9] =
+        ["token", "secret", "password", "passwd", "passphrase", "key", "jwt", "credential", "credentials"];
+    let name = name.to_ascii_lowercase();
+    name.split(['_', '-']).any(|word| word == "pat" || ENDINGS.iter().any(|ending| word.ends_with(ending)))
+}
+
 /// The workspaces of a folder: one by id or name, or several with their values.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(untagged)]
@@ -97,6 +158,10 @@ pub struct Assignment {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "variables")]
     #[schemars(with = "BTreeMap<String, VariableValue>")]
     pub variables: BTreeMap<String, Value>,
+    /// Environment variables for this workspace alone, which are no secrets. They count like those of `public_env`, and win over them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "env")]
+    #[schemars(with = "Option<BTreeMap<String, String>>")]
+    pub env: BTreeMap<String, String>,
     /// Workspaces, by id or name, that are applied before this one if a change touches both. See docs/guides/layers.md#order.
     #[serde(default, skip_serializing_if = "Vec::is_empty", deserialize_with = "one_or_several")]
     #[schemars(with = "Option<Names>")]
@@ -201,6 +266,11 @@ pub enum FolderError {
 }
 
 impl RepositorySettings {
+    /// The environment variables that are no secrets.
+    pub fn public_env(&self) -> impl Iterator<Item = &str> {
+        self.public_env.iter().chain(&self.terragrunt.public_env).map(String::as_str)
+    }
+
     /// The rule for a folder, which is relative to the top. A folder that is named itself wins over patterns, and of these the one with
     /// the fewest `*`.
     ///
@@ -228,6 +298,7 @@ impl RepositorySettings {
             workspace: fill(&assignment.workspace, &captured),
             var_files: assignment.var_files.iter().map(|file| fill(file, &captured)).collect(),
             variables: assignment.variables,
+            env: assignment.env,
             backend_config: assignment.backend_config.iter().map(|entry| fill(entry, &captured)).collect(),
             after: assignment.after.iter().map(|name| fill(name, &captured)).collect(),
         };
@@ -241,6 +312,12 @@ pub fn plain(path: &str) -> &str {
     let path = path.trim();
     let path = path.strip_prefix("./").unwrap_or(path).trim_matches('/');
     if path == "." { "" } else { path }
+}
+
+/// Whether a folder fits a pattern of `folders`.
+#[must_use]
+pub fn fits(pattern: &str, folder: &str) -> bool {
+    captures(pattern, folder).is_some()
 }
 
 /// The texts that the `*` of a pattern stand for, if the folder fits it. Each name in a path can have one.
@@ -332,6 +409,31 @@ mod tests {
         for top in [".", "./", "/", ""] {
             assert_eq!(plain(top), "", "{top:?}");
         }
+    }
+
+    #[test]
+    fn the_credentials_of_a_job_cannot_be_declared_public() {
+        let read =
+            |settings: Value| serde_json::from_value::<RepositorySettings>(settings).map_err(|error| error.to_string());
+        for name in
+            "GITHUB_TOKEN gh_token ACTIONS_ID_TOKEN_REQUEST_URL ACTIONS_RUNTIME_TOKEN CI_JOB_TOKEN CI_JOB_JWT_V2 \
+                     CI_REGISTRY_PASSWORD CI_REPOSITORY_URL PLANGATE_COMMENT_TOKEN PLANGATE_ID_TOKEN AWS_ACCESS_KEY_ID \
+                     AWS_SESSION_TOKEN AWS_WEB_IDENTITY_TOKEN_FILE TF_TOKEN_example_com"
+                .split(' ')
+        {
+            for settings in [
+                serde_json::json!({"public_env": [name]}),
+                serde_json::json!({"terragrunt": {"public_env": [format!(" {name} ")]}}),
+                serde_json::json!({"folders": {"a": {"workspace": "a", "env": {name: "x"}}}}),
+            ] {
+                assert!(read(settings).unwrap_err().contains("is a credential of the CI job"), "{name}");
+            }
+        }
+        let listed = ["STAGE", "GITHUB_SHA", "CI_COMMIT_TAG", "AWS_DEFAULT_REGION", "TF_VAR_kms_key"];
+        let settings = read(serde_json::json!({"public_env": listed[..2], "terragrunt": {"public_env": listed[2..]}}));
+        assert_eq!(Vec::from_iter(settings.unwrap().public_env()), listed);
+        let error = read(serde_json::json!({"public_env": ["STAGE=hunter2"]})).unwrap_err();
+        assert_eq!(error, "`STAGE` is not the whole name of one environment variable");
     }
 
     #[test]

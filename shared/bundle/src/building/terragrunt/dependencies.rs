@@ -33,9 +33,7 @@ impl Unit {
             || !commands.is_set()
             || commands.texts().is_some_and(|all| all.is_empty() || all.iter().any(|command| command == "plan"));
         let mocks = argument("mock_outputs").fields().into_iter().filter(|(name, mock)| {
-            is_allowed
-                && is_among(name, names)
-                && doubt(&mock.all_origins(), None, &self.source.settings().terragrunt).is_none()
+            is_allowed && is_among(name, names) && doubt(&mock.all_origins(), None, self.source.settings()).is_none()
         });
         let merge = match argument("mock_outputs_merge_strategy_with_state").exact().as_deref() {
             Some("shallow") => Merge::Outputs,

@@ -3,6 +3,7 @@
 mod expressions;
 mod files;
 mod functions;
+mod stacks;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,19 +12,17 @@ use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
+use self::stacks::Generator;
 use super::origin::{Origin, Origins};
 use super::references::{DEPENDENCY, Reference, references};
 use super::value::{Shape, Value};
 use crate::configuration::config::parse_hcl;
-use crate::content::names::UNIT_FILE;
+use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, UNIT_FILE, VALUES_FILE};
 use crate::hcl::syntax::{Block, Body, Expression};
 use crate::{BundleError, Limits, Source};
 
 /// The most expressions inside each other, including local values and other files.
 const DEPTH: usize = 100;
-
-/// What `terragrunt stack generate` writes beside a unit.
-const VALUES_FILE: &str = "terragrunt.values.hcl";
 
 /// A file in Terragrunt's language.
 pub(super) struct File {
@@ -70,6 +69,11 @@ pub(super) struct Findings {
     /// Those that have neither a value nor a default.
     pub(super) unset: BTreeSet<String>,
     pub(super) commands: Origins,
+    /// The first byte and the end of each `get_aws_account_id()`, by its file.
+    pub(super) account_calls: BTreeMap<PathBuf, BTreeSet<(usize, usize)>>,
+    /// The folders that a known block of a stack generates, and the local folders that they are copies of.
+    pub(super) generated: BTreeSet<PathBuf>,
+    pub(super) stack_sources: BTreeSet<PathBuf>,
     /// Whether a function can use AWS credentials.
     pub(super) needs_credentials: bool,
     /// What keeps the unit from running, each with its place.
@@ -82,6 +86,8 @@ struct Frame {
     /// The folder of the configuration. For an included file, that is the folder of the including one.
     folder: PathBuf,
     includes: Vec<Include>,
+    /// The file beside it that Terragrunt merges over it.
+    autoinclude: Option<Box<Self>>,
     /// `None` while it is evaluated.
     locals: RefCell<BTreeMap<String, Option<Value>>>,
     /// `dependency`, `feature` and `values`, which all files of a configuration share.
@@ -107,6 +113,8 @@ struct Reader<'a> {
     /// The files whose inputs other expressions can use.
     exposed: RefCell<BTreeSet<PathBuf>>,
     configurations: RefCell<BTreeMap<PathBuf, Value>>,
+    /// By the folders that stacks generate.
+    generators: RefCell<BTreeMap<PathBuf, Option<Generator>>>,
     depth: Cell<usize>,
     /// Whether this is a branch that Terragrunt does not take.
     is_idle: Cell<bool>,
@@ -131,6 +139,7 @@ pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<
         plain: RefCell::default(),
         exposed: RefCell::default(),
         configurations: RefCell::default(),
+        generators: RefCell::default(),
         depth: Cell::new(0),
         is_idle: Cell::new(false),
     };
@@ -164,9 +173,9 @@ pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<
 }
 
 impl Frame {
-    /// Its included files and itself, the weakest first.
+    /// Its included files, itself and its autoinclude, the weakest first.
     fn all(&self) -> impl Iterator<Item = &Self> {
-        self.includes.iter().map(|include| &include.frame).chain([self])
+        self.includes.iter().map(|include| &include.frame).chain([self]).chain(self.autoinclude.as_deref())
     }
 
     /// Where the file itself is.
@@ -208,13 +217,14 @@ impl<'a> Reader<'a> {
             file,
             folder: folder.to_owned(),
             includes: Vec::new(),
+            autoinclude: None,
             locals: RefCell::default(),
             shared: Rc::clone(&shared),
         };
         let (own, mut includes) = (frame(self.parse(path)?), Vec::new());
         if folder.join(VALUES_FILE).is_file() {
             let values = frame(self.parse(&folder.join(VALUES_FILE))?);
-            let values = self.scope(&values).own();
+            let values = self.with_stack_origins(&folder.join(VALUES_FILE), self.scope(&values).own());
             own.shared.borrow_mut().insert("values", values);
         }
         for block in own.file.body.blocks_of("include") {
@@ -228,9 +238,39 @@ impl<'a> Reader<'a> {
             let (name, strategy) = (block.label().unwrap_or_default().to_owned(), arguments.get("merge_strategy"));
             let strategy =
                 if strategy.is_set() { strategy.exact().unwrap_or("deep".to_owned()) } else { String::new() };
+            if self.autoinclude_of(&included).is_some() {
+                let place = scope.place(block.line);
+                let rule = "plangate reads that file only beside a unit: move its content into the included file";
+                return Err(BundleError::unit(format!(
+                    "{place}: the included file has a `{AUTOINCLUDE_FILE}`, but {rule}"
+                )));
+            }
             includes.push(Include { name, frame: frame(self.parse(&included)?), strategy });
         }
-        Ok(Frame { includes, ..own })
+        let mut autoinclude = None;
+        if let Some(path) = self.autoinclude_of(path) {
+            let file = self.parse(&path)?;
+            if file.body.blocks_of("include").next().is_some() {
+                let shown = self.shown(&path);
+                return Err(BundleError::unit(format!("`{shown}` has an `include`: move that into `{UNIT_FILE}`")));
+            }
+            autoinclude = Some(Box::new(frame(file)));
+        }
+        Ok(Frame { includes, autoinclude, ..own })
+    }
+
+    /// The file that Terragrunt merges over the configuration at `path`. It does so for each one in that folder, not only for a unit.
+    fn autoinclude_of(&self, path: &Path) -> Option<PathBuf> {
+        if path.ends_with(AUTOINCLUDE_FILE) || path.ends_with(STACK_FILE) {
+            return None;
+        }
+        let autoinclude = path.with_file_name(AUTOINCLUDE_FILE);
+        self.found.borrow_mut().read.insert(autoinclude.clone());
+        if !autoinclude.is_file() {
+            self.found.borrow_mut().absent.insert(autoinclude);
+            return None;
+        }
+        Some(autoinclude)
     }
 
     /// Evaluates `feature` and `dependency`. Returns the number of each dependency.
@@ -268,7 +308,8 @@ impl<'a> Reader<'a> {
     fn blocks(&self, frame: &Frame, kind: &str) -> BTreeMap<String, (Value, Vec<Span>)> {
         let mut merged: BTreeMap<String, (Value, Vec<_>)> = BTreeMap::new();
         let strategies = frame.includes.iter().map(|include| (&include.frame, include.strategy == "deep"));
-        for (one, is_deep) in [(frame, false)].into_iter().chain(strategies.rev()) {
+        let own = frame.autoinclude.as_deref().into_iter().chain([frame]).map(|one| (one, false));
+        for (one, is_deep) in own.chain(strategies.rev()) {
             for block in one.file.body.blocks_of(kind) {
                 let (name, own) = (block.label().unwrap_or_default().to_owned(), self.scope(one).body(&block.body));
                 let (arguments, blocks) = merged.entry(name).or_default();
@@ -285,23 +326,17 @@ impl<'a> Reader<'a> {
 
     /// A configuration after the merge of its includes.
     fn merged(&self, frame: &Frame) -> Value {
-        let own = self.scope(frame).own();
-        let mut merged = own.clone();
+        let mut merged = self.scope(frame).own();
+        if let Some(autoinclude) = &frame.autoinclude {
+            let mut added = self.scope(autoinclude).own().fields();
+            added.remove("locals");
+            merged = merged_configuration(&merged, &Value::object(added), false);
+        }
         for include in frame.includes.iter().rev() {
             let included = self.scope(&include.frame).own();
-            if include.strategy == "no_merge" {
-                continue;
+            if include.strategy != "no_merge" {
+                merged = merged_configuration(&included, &merged, include.strategy == "deep");
             }
-            merged = included.merged(&merged, &|name, earlier, later| match name {
-                "inputs" | "exclude" if include.strategy == "deep" => earlier.deeply_merged(later),
-                "inputs" | "generate" => earlier.overridden(later),
-                "dependencies" => earlier.deeply_merged(later),
-                "terraform" => earlier.merged(later, &|name, earlier, later| {
-                    let has_names = name.ends_with("_hook") || name == "extra_arguments";
-                    if has_names { earlier.overridden(later) } else { later.clone() }
-                }),
-                _ => later.clone(),
-            });
         }
         merged
     }
@@ -353,8 +388,9 @@ impl Scope<'_> {
     }
 
     /// The origins of all that the file itself says.
-    fn file_origins(&self) -> Option<Origin> {
-        self.reader.private(&self.frame.file.path)
+    fn file_origins(&self) -> Origins {
+        let file = &self.frame.file.path;
+        self.reader.generated_origins(file).unwrap_or_else(|| self.reader.private(file).into_iter().collect())
     }
 
     fn attribute(&self, name: &str) -> Value {
@@ -422,6 +458,20 @@ impl Scope<'_> {
         }
         Value::object(all)
     }
+}
+
+/// Two configurations, of which the later one wins.
+fn merged_configuration(earlier: &Value, later: &Value, is_deep: bool) -> Value {
+    earlier.merged(later, &|name, earlier, later| match name {
+        "inputs" | "exclude" if is_deep => earlier.deeply_merged(later),
+        "inputs" | "generate" => earlier.overridden(later),
+        "dependencies" => earlier.deeply_merged(later),
+        "terraform" => earlier.merged(later, &|name, earlier, later| {
+            let has_names = name.ends_with("_hook") || name == "extra_arguments";
+            if has_names { earlier.overridden(later) } else { later.clone() }
+        }),
+        _ => later.clone(),
+    })
 }
 
 /// Terragrunt gives a configuration further fields, which can repeat any of its values.

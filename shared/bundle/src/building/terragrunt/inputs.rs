@@ -8,18 +8,19 @@ use std::path::PathBuf;
 use serde_json::Value as Json;
 
 use super::mirror::placeholder;
-use super::obstacles::is_harmless;
 use super::origin::{Origin, Origins, doubt};
 use super::staging::Staging;
 use super::stand_in::{Call, NULLS_FILE};
 use super::unit::Unit;
 use super::value::Value;
 use crate::analysis::definitions::file_names;
-use crate::configuration::check::Module;
-use crate::configuration::config::{Variable, is_configuration_file};
+use crate::building::environment::EnvValue;
+use crate::building::environment_values::declared_variables;
+use crate::building::plan_options::{is_harmless, shown};
+use crate::configuration::config::Variable;
 use crate::configuration::unit::{INPUTS_FILE, Piece, UnitNotes, input_value};
 use crate::configuration::values::{constants_in_file, is_found, names_in_file};
-use crate::content::tree::{Layout, Node, Tree};
+use crate::content::tree::{Layout, Tree};
 use crate::{BundleError, Dialect, Limits};
 
 /// A value, as the engine gets it.
@@ -46,7 +47,9 @@ impl<'u> Inputs<'u> {
         engine: Option<Dialect>,
         limits: &Limits,
     ) -> Result<Self, BundleError> {
-        let variables = variables(staging, engine, limits)?;
+        let mut tree = Tree::new(Layout::default(), staging.top.clone());
+        tree.planned.clone_from(&staging.folder);
+        let variables = declared_variables(tree, engine, limits)?;
         let mut inputs = Self { unit, variables, given: BTreeMap::new(), files: BTreeSet::new() };
         let written = unit.configuration.get("inputs");
         for (name, text) in call.variables {
@@ -54,12 +57,24 @@ impl<'u> Inputs<'u> {
             let mut all = Vec::from_iter(unit.extra_arguments().map(|block| block.get("env_vars").get(&variable)));
             all.push(written.get(&name));
             // It wins over the input.
-            all.extend(std::env::var_os(&variable).map(|_| Value::unknown([Origin::Environment(variable)])));
+            match unit.source.environment().get(&variable) {
+                EnvValue::Unset | EnvValue::Withheld => {}
+                EnvValue::Assigned(text) => all.push(Value::text(text)),
+                EnvValue::Inherited(_) | EnvValue::NotUnicode => {
+                    all.push(Value::unknown([Origin::Environment(variable)]))
+                }
+            }
             let mut origins: Origins = all.iter().flat_map(Value::all_origins).collect();
             if !all.iter().any(Value::is_set) {
                 origins.insert(Origin::Unclear("something that the unit's files do not show".to_owned()));
             }
             inputs.given.insert(name, (Given::Text(text), origins));
+        }
+        for name in inputs.variables.keys() {
+            let variable = format!("TF_VAR_{name}");
+            if unit.source.environment().get(&variable) == EnvValue::Withheld {
+                inputs.given.insert(name.clone(), (Given::Text(String::new()), [Origin::Withheld(variable)].into()));
+            }
         }
         let mut nulls: BTreeMap<String, Json> =
             serde_json::from_str(&call.nulls.unwrap_or_default()).unwrap_or_default();
@@ -103,9 +118,7 @@ impl<'u> Inputs<'u> {
                 "out" | "parallelism" | "lock-timeout" => drop(value()),
                 _ if is_harmless(argument) => {}
                 name => {
-                    let known =
-                        ["target", "exclude", "refresh", "refresh-only", "replace", "destroy", "state"].contains(&name);
-                    let shown = if known { format!("`-{name}`") } else { "an argument".to_owned() };
+                    let shown = shown(name);
                     return Err(BundleError::unit(format!(
                         "`extra_arguments` gives {shown} to `plan`, which the runner would not: remove it (docs/guides/repositories.md#plan-options)"
                     )));
@@ -154,7 +167,7 @@ impl<'u> Inputs<'u> {
             // The bundle has only the name of an output.
             let is_output = matches!(pieces.as_slice(), [Piece::Output { .. }]) && variable.ephemeral != Some(true);
             let cause = (variable.is_secret() && !is_output).then(|| "is for a sensitive variable".to_owned());
-            if let Some(cause) = cause.or_else(|| doubt(&origins, Some(&name), &unit.source.settings().terragrunt)) {
+            if let Some(cause) = cause.or_else(|| doubt(&origins, Some(&name), unit.source.settings())) {
                 let next =
                     format!("the workspace needs a secret for `{name}` under `secrets`, because the input {cause}");
                 notes.secrets.insert(name, next);
@@ -182,29 +195,6 @@ fn write(staging: &Staging<'_>, name: &str, values: &BTreeMap<String, Json>) -> 
     }
     let content = serde_json::to_vec(values).map_err(BundleError::damaged)?;
     fs::write(staging.planned().join(name), content).map_err(BundleError::io("write", name))
-}
-
-/// The variables of the rendered module. If the engine is unknown, what one of them keeps secret is secret.
-fn variables(
-    staging: &Staging<'_>,
-    engine: Option<Dialect>,
-    limits: &Limits,
-) -> Result<BTreeMap<String, Variable>, BundleError> {
-    let mut tree = Tree::new(Layout::default(), staging.top.clone());
-    for name in file_names(&staging.planned()).into_iter().filter(|name| is_configuration_file(name)) {
-        tree.layout.insert(
-            &format!("{}/{name}", staging.folder),
-            Node::File { executable: false, bytes: 0 },
-            limits,
-        )?;
-    }
-    let mut all: BTreeMap<String, Variable> = BTreeMap::new();
-    for dialect in engine.map_or(vec![Dialect::Terraform, Dialect::OpenTofu], |engine| vec![engine]) {
-        let mut declared = Module::read(&tree, &staging.folder, dialect, limits)?.variables;
-        declared.retain(|name, _| !all.get(name).is_some_and(Variable::is_secret));
-        all.append(&mut declared);
-    }
-    Ok(all)
 }
 
 /// Splits the text of an input at the placeholders.

@@ -13,6 +13,7 @@ use super::evaluation::File;
 use super::references::DEPENDENCY;
 use super::unit::{Code, Unit};
 use crate::analysis::definitions::file_names;
+use crate::building::source::Account;
 use crate::content::names::is_tool_data;
 use crate::{BundleError, LOCK_FILE_NAME};
 
@@ -102,6 +103,15 @@ impl<'u> Mirror<'u> {
                 "terraform_version_constraint" => edits.push((argument.span.clone(), "\">= 0\"".to_owned())),
                 "iam_role" if !needs_role => edits.push((argument.span.clone(), "\"\"".to_owned())),
                 _ => {}
+            }
+        }
+        // The account of the workspace, where Terragrunt would ask for that of the proposer.
+        if let Account::Known(account) = &self.unit.source.account {
+            for (span_start, span_end) in self.unit.found.account_calls.get(&file.path).into_iter().flatten() {
+                let is_replaced = edits.iter().any(|(edited, _)| edited.contains(span_start));
+                if !is_replaced {
+                    edits.push((*span_start..*span_end, json!(account).to_string()));
+                }
             }
         }
         edits.sort_by_key(|(span, _)| span.start);

@@ -8,6 +8,7 @@ use super::origin::doubt;
 use super::unit::{Code, Unit};
 use super::value::{GAP, Value};
 use crate::Obstacle;
+use crate::building::plan_options::is_harmless;
 use crate::configuration::config::is_configuration_file;
 use crate::content::names::UNIT_FILE;
 use crate::hcl::parser::parse;
@@ -15,25 +16,6 @@ use crate::hcl::syntax::Body;
 
 /// The steps that Terragrunt takes on the proposer's machine before it would plan. Rendering runs their hooks.
 const RENDERING: [&str; 4] = ["terragrunt-read-config", "init-from-module", "init", "plan"];
-
-/// The options of `plan` that do not change the plan.
-const HARMLESS_OPTIONS: [&str; 9] = [
-    "compact-warnings",
-    "concise",
-    "detailed-exitcode",
-    "input",
-    "lock",
-    "lock-timeout",
-    "no-color",
-    "out",
-    "parallelism",
-];
-
-/// Whether an argument of `plan` has no effect on the plan.
-pub(super) fn is_harmless(argument: &str) -> bool {
-    let option = argument.trim_start_matches('-');
-    option == "refresh=true" || HARMLESS_OPTIONS.contains(&option.split('=').next().unwrap_or(option))
-}
 
 /// Whether a generated file only says where the state is, which the workspace decides.
 pub(super) fn is_backend(name: &str, content: &[u8]) -> bool {
@@ -63,6 +45,7 @@ impl Unit {
         refusals
             .extend(self.found.dependencies.iter().enumerate().filter_map(|(number, one)| self.refused(number, one)));
         refusals.extend(self.refused_settings());
+        refusals.extend(self.refused_source());
         refusals.into_iter().for_each(|message| add(true, &file, message));
         self.notes().into_iter().for_each(|message| add(false, &file, message));
         all
@@ -70,6 +53,7 @@ impl Unit {
 
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::from_iter(self.unset_variables());
+        notes.extend(self.account_note());
         if self.configuration.get("iam_role").is_set() {
             notes.push(
                 "the providers get the role of the workspace, not `iam_role` (docs/operate/accounts.md)".to_owned(),
@@ -183,7 +167,7 @@ impl Unit {
 
     /// Why a generated file that has more than a backend must not be bundled.
     pub(super) fn refused_file(&self, name: &str, contents: &Value) -> Option<String> {
-        let doubt = doubt(&contents.all_origins(), None, &self.source.settings().terragrunt)?;
+        let doubt = doubt(&contents.all_origins(), None, self.source.settings())?;
         Some(format!(
             "the file that `{name}` generates {doubt}. A secret needs a variable, and `secrets` of the workspace"
         ))

@@ -2,9 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use plangate_records::config::repository::{TerragruntSettings, plain};
+use plangate_records::config::repository::{RepositorySettings, plain};
 
 use crate::content::tree::ancestors;
+
+/// The one function of the caller's identity that has an answer for a workspace.
+pub(super) const ACCOUNT_FUNCTION: &str = "get_aws_account_id";
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Origin {
@@ -18,15 +21,22 @@ pub(super) enum Origin {
     Unclear(String),
     /// All outputs of the dependency with this number. Published outputs are no secrets.
     Outputs(usize),
+    /// The account of the workspace, which takes the place of `get_aws_account_id()`.
+    Account,
+    /// A function that would give the identity of the proposer.
+    Identity(String),
+    /// An environment variable that the CI job has not passed on.
+    Withheld(String),
 }
 
 pub(super) type Origins = BTreeSet<Origin>;
 
 impl Origin {
     /// Whether the repository says that it is no secret.
-    pub(super) fn is_public(&self, settings: &TerragruntSettings) -> bool {
+    pub(super) fn is_public(&self, repository: &RepositorySettings) -> bool {
+        let settings = &repository.terragrunt;
         match self {
-            Self::Environment(name) => settings.public_env.iter().any(|public| public.trim() == name),
+            Self::Environment(name) => repository.public_env().any(|public| public == name),
             Self::Command(words) => settings.public_commands.iter().any(|public| {
                 let start = Vec::from_iter(public.split_whitespace().map(str::to_owned));
                 !start.is_empty() && words.starts_with(&start)
@@ -34,15 +44,22 @@ impl Origin {
             Self::File(path) => {
                 settings.public_files.iter().any(|public| ancestors(plain(path)).any(|above| above == plain(public)))
             }
-            Self::Unclear(_) => false,
-            Self::Outputs(_) => true,
+            Self::Unclear(_) | Self::Identity(_) | Self::Withheld(_) => false,
+            Self::Outputs(_) | Self::Account => true,
         }
+    }
+
+    /// Whether Terragrunt would compute another value here than in a run by hand. No setting makes such a value right.
+    pub(super) const fn differs_from_by_hand(&self) -> bool {
+        matches!(self, Self::Identity(_) | Self::Withheld(_))
     }
 
     /// What it is, and the name and the list that declare it public. Only the first word of a command is sure to be no secret.
     fn described(&self) -> (String, Option<(&str, &'static str)>) {
         match self {
-            Self::Environment(name) => (format!("the environment variable `{name}`"), Some((name, "public_env"))),
+            Self::Environment(name) | Self::Withheld(name) => {
+                (format!("the environment variable `{name}`"), Some((name, "public_env")))
+            }
             Self::Command(words) => match words.first() {
                 Some(program) => (format!("the command `{program}`"), Some((program, "public_commands"))),
                 None => ("a command with a computed name".to_owned(), None),
@@ -52,16 +69,40 @@ impl Origin {
             }
             Self::Unclear(what) => (what.clone(), None),
             Self::Outputs(_) => ("a dependency".to_owned(), None),
+            Self::Account => ("the account".to_owned(), None),
+            Self::Identity(function) => (format!("`{function}()`"), None),
         }
     }
 }
 
+/// Why something with these origins would be another value than by hand, and what to do.
+pub(super) fn difference(origins: &Origins) -> Option<String> {
+    origins.iter().find_map(|origin| match origin {
+        Origin::Identity(function) if function == ACCOUNT_FUNCTION => Some(format!(
+            "depends on `{function}()`, which would give the proposer's account. It gives that of the workspace if you propose to \
+             a workspace that you may read, and call it in the unit, not in a stack"
+        )),
+        Origin::Identity(function) => Some(format!(
+            "depends on `{function}()`, which would give the proposer's identity. Write the value, or use a data source such as \
+             `aws_caller_identity` in the module"
+        )),
+        Origin::Withheld(name) => Some(format!(
+            "depends on the environment variable `{name}`, which the CI job does not pass on. If that is no secret, add `{name}` \
+             to `public_env` in `plangate.yaml` of the target branch"
+        )),
+        _ => None,
+    })
+}
+
 /// Why something with these origins can be a secret, and how to declare that it is none. `None` if it is public. `input` is its name
 /// if it is an input.
-pub(super) fn doubt(origins: &Origins, input: Option<&str>, settings: &TerragruntSettings) -> Option<String> {
+pub(super) fn doubt(origins: &Origins, input: Option<&str>, repository: &RepositorySettings) -> Option<String> {
+    if let Some(difference) = difference(origins) {
+        return Some(difference);
+    }
     let (causes, entries): (Vec<String>, Vec<_>) =
-        origins.iter().filter(|origin| !origin.is_public(settings)).map(Origin::described).unzip();
-    if causes.is_empty() || settings.public_inputs.iter().any(|public| Some(public.trim()) == input) {
+        origins.iter().filter(|origin| !origin.is_public(repository)).map(Origin::described).unzip();
+    if causes.is_empty() || repository.terragrunt.public_inputs.iter().any(|public| Some(public.trim()) == input) {
         return None;
     }
     let entries = entries.into_iter().collect::<Option<Vec<_>>>().or_else(|| Some(vec![(input?, "public_inputs")]));

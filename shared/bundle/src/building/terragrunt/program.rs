@@ -2,7 +2,7 @@
 
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
-use std::{env, fs, io};
+use std::{fs, io};
 
 use regex::Regex;
 
@@ -10,11 +10,15 @@ use super::evaluation::clean;
 use super::mirror::Mirror;
 use super::stand_in::{CALL_FILE, Call, NAME, VERSION_FILE};
 use super::unit::Unit;
+use crate::building::environment::{EnvValue, Environment};
 use crate::building::questions;
 use crate::{BundleError, Dialect};
 
 /// The settings in the environment that give a unit other values than its files have.
 const REFUSED: [&str; 3] = ["FEATURE", "SOURCE", "SOURCE_MAP"];
+
+/// With it, Terragrunt 1.0.6 merges `terragrunt.autoinclude.hcl` as 1.1 always does.
+pub(super) const AUTOINCLUDE_EXPERIMENT: &str = "stack-dependencies";
 
 /// The programs that render a unit.
 #[derive(Debug, Clone, Copy)]
@@ -62,19 +66,37 @@ pub(super) fn command(program: &Path, unit: &Unit, mirror: &Mirror<'_>) -> Resul
     let mut command = Command::new(program);
     let folder = mirror.path(&unit.disk());
     command.env("PWD", &folder).current_dir(folder).stdin(Stdio::null());
-    for name in env::vars_os().filter_map(|(name, value)| name.into_string().ok().filter(|_| !value.is_empty())) {
+    command.envs(&unit.source.environment().assigned);
+    without_settings(&mut command, unit.source.environment(), &|name| unit.found.environment.contains(name))?;
+    if unit.has_autoinclude() {
+        command.env("TG_EXPERIMENT", AUTOINCLUDE_EXPERIMENT);
+    }
+    Ok(command)
+}
+
+/// Keeps Terragrunt's own settings from `command`, except those that `is_read` by `get_env`.
+pub(super) fn without_settings(
+    command: &mut Command,
+    environment: &Environment,
+    is_read: &dyn Fn(&str) -> bool,
+) -> Result<(), BundleError> {
+    for name in environment.names() {
+        // They can have secrets, and the stand-in does not read them.
+        if name.starts_with("TF_CLI_ARGS") {
+            command.env_remove(&name);
+        }
         let Some(setting) = name.strip_prefix("TG_").or_else(|| name.strip_prefix("TERRAGRUNT_")) else { continue };
-        if REFUSED.contains(&setting) {
+        if REFUSED.contains(&setting) && environment.get(&name) != EnvValue::Inherited(String::new()) {
             return Err(BundleError::unit(format!(
                 "`{name}` changes the unit, and a bundle has only what the repository says: unset it"
             )));
         }
         // Others could create the old backend, or run further units.
-        if !unit.found.environment.contains(&name) || setting.contains("BOOTSTRAP") {
+        if !is_read(&name) || setting.contains("BOOTSTRAP") {
             command.env_remove(name);
         }
     }
-    Ok(command)
+    Ok(())
 }
 
 pub(super) fn output(command: &mut Command) -> Result<Output, BundleError> {
@@ -117,6 +139,7 @@ fn cause(unit: &Unit, printed: &str) -> Option<String> {
         ("executable file not found", "a program is missing"),
     ];
     let known = known.into_iter().find(|(text, _)| printed.contains(text)).map(|(_, cause)| cause.to_owned());
-    let causes = Vec::from_iter([diagnostic(), known, unit.unset_variables()].into_iter().flatten());
+    let causes =
+        Vec::from_iter([diagnostic(), known, unit.unset_variables(), unit.withheld_variables()].into_iter().flatten());
     (!causes.is_empty()).then(|| causes.join("; "))
 }

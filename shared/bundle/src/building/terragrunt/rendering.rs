@@ -32,10 +32,11 @@ impl Unit {
     ) -> Result<Source, BundleError> {
         let (refusals, remarks): (Vec<_>, Vec<_>) = self.obstacles().into_iter().partition(|obstacle| obstacle.blocks);
         if !refusals.is_empty() {
-            let causes =
-                refusals.iter().map(|one| format!("{}: {}", one.place, one.message)).chain(self.unset_variables());
+            let causes = refusals.iter().map(|one| format!("{}: {}", one.place, one.message));
+            let causes = causes.chain(self.unset_variables()).chain(self.withheld_variables());
             return Err(BundleError::unit(Vec::from_iter(causes).join("; ")));
         }
+        self.require_known_version(terragrunt.program)?;
         let (scratch, at) = self.scratch()?;
         let mut notes = UnitNotes { prevent_destroy: self.prevents_destroy() != Some(false), ..UnitNotes::default() };
         let replacements = self.replace_dependencies(&at.join("dependencies"), published, allows_mocks, &mut notes)?;
@@ -52,7 +53,7 @@ impl Unit {
         inputs.write(&mut staging, &mut notes)?;
         self.source.included().try_for_each(|path| staging.add(&self.source.top().join(path)))?;
         // Any file that the unit reads can have the value of an input that is left out.
-        let public = &self.source.settings().terragrunt;
+        let public = self.source.settings();
         let is_secret = |file: &&PathBuf| {
             !notes.secrets.is_empty() || self.found.private.get(*file).is_some_and(|origin| !origin.is_public(public))
         };
@@ -87,7 +88,7 @@ impl Unit {
 
     /// Refuses what a command has written for Terragrunt to read or to copy, such as a decrypted file.
     fn refuse_written_files(&self, mirror: &Mirror<'_>) -> Result<(), BundleError> {
-        if self.found.commands.iter().all(|command| command.is_public(&self.source.settings().terragrunt)) {
+        if self.found.commands.iter().all(|command| command.is_public(self.source.settings())) {
             return Ok(());
         }
         match mirror.written().or_else(|| self.found.absent.iter().find(|file| mirror.path(file).exists()).cloned()) {

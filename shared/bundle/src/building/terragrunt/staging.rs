@@ -131,7 +131,7 @@ impl<'u> Staging<'u> {
     /// Why the real file of the checkout can be a secret, unless the repository declares it public.
     pub(super) fn doubt(&self, real: &Path) -> Option<String> {
         let path = self.unit.in_repository(real).filter(|_| self.unit.source.is_private(real))?;
-        doubt(&[Origin::File(path)].into(), None, &self.unit.source.settings().terragrunt)
+        doubt(&[Origin::File(path)].into(), None, self.unit.source.settings())
     }
 
     fn refuse_private(&self, real: &Path, what: &str) -> Result<(), BundleError> {

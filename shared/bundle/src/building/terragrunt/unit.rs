@@ -49,7 +49,7 @@ impl Unit {
             let next = if name.ends_with(".json") {
                 "plangate reads no unit in JSON: write it as `terragrunt.hcl`"
             } else {
-                "a stack is no unit: run `terragrunt stack generate`, and propose each unit that it writes"
+                "a stack is no unit: propose each of its units, as `.terragrunt-stack/PATH` in this folder"
             };
             return Err(BundleError::unit(format!("`{}`: {next}", source.tree().in_planned(name))));
         }

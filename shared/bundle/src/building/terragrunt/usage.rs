@@ -24,11 +24,7 @@ impl Unit {
 
     /// Why an input can be a secret, and what to declare if it is none.
     pub(crate) fn doubt_about(&self, input: &str) -> Option<String> {
-        doubt(
-            &self.configuration.get("inputs").get(input).all_origins(),
-            Some(input),
-            &self.source.settings().terragrunt,
-        )
+        doubt(&self.configuration.get("inputs").get(input).all_origins(), Some(input), self.source.settings())
     }
 
     /// Whether it can have this input.
@@ -36,9 +32,14 @@ impl Unit {
         self.configuration.get("inputs").get(input).is_set()
     }
 
+    /// Whether it is known which block of a stack generates it, and from what.
+    pub(crate) fn is_generated(&self) -> bool {
+        self.found.generated.contains(&self.disk())
+    }
+
     /// The files and folders that can change it, besides its own folder and its module. The empty path is all of the repository.
     pub(crate) fn used_paths(&self) -> BTreeSet<String> {
-        let mut paths = self.found.read.clone();
+        let mut paths = &self.found.read | &self.found.stack_sources;
         if matches!(self.code(), Code::Unknown) || !self.found.refusals.is_empty() {
             paths.insert(self.source.top().to_owned());
         }

@@ -6,7 +6,9 @@ use serde_json::Value as Json;
 
 use super::expressions::with_secrets_of;
 use super::{Scope, clean};
-use crate::building::terragrunt::origin::Origin;
+use crate::building::environment::EnvValue;
+use crate::building::source::Account;
+use crate::building::terragrunt::origin::{ACCOUNT_FUNCTION, Origin};
 use crate::building::terragrunt::value::{GAP, Shape, Value};
 use crate::configuration::check::relative;
 use crate::content::names::UNIT_FILE;
@@ -32,6 +34,9 @@ impl Scope<'_> {
         }
         let is_counted = !matches!(expanded, Some(None));
         let (name, line) = (call.name.as_str(), call.line);
+        if name.starts_with("get_aws_") {
+            return self.identity(call);
+        }
         if let Some(result) = is_counted.then(|| self.selected(name, &arguments, line)).flatten() {
             return result;
         }
@@ -108,12 +113,28 @@ impl Scope<'_> {
             ("get_path_to_repo_root", []) => between(folder, self.reader.root),
             // Only these two commands matter here.
             _ if name.starts_with("get_terraform_commands_that_need_") => commands("plan apply"),
-            _ if name.starts_with("get_aws_") => {
-                self.reader.found.borrow_mut().needs_credentials = true;
-                Value::default()
-            }
             _ => return None,
         })
+    }
+
+    /// The functions that ask AWS about the caller. Only the account has an answer for the workspace, which rendering puts in.
+    fn identity(&self, call: &Call) -> Value {
+        let file = &self.frame.file;
+        // The call can be in a template, which is not rewritten.
+        let written = file.content.get(call.span.clone()).unwrap_or_default();
+        let is_replaceable = call.name == ACCOUNT_FUNCTION && written.starts_with(ACCOUNT_FUNCTION.as_bytes());
+        let found = &mut self.reader.found.borrow_mut();
+        match &self.reader.source.account {
+            Account::Known(account) if is_replaceable => {
+                found.account_calls.entry(file.path.clone()).or_default().insert((call.span.start, call.span.end));
+                Value::text(account).with([Origin::Account])
+            }
+            Account::Later if is_replaceable => Value::unknown([Origin::Account]),
+            _ => {
+                found.needs_credentials = true;
+                Value::unknown([Origin::Identity(call.name.clone())])
+            }
+        }
     }
 
     /// The folder of the included file that these arguments mean.
@@ -132,15 +153,18 @@ impl Scope<'_> {
         // Messages have the name.
         let name = name.exact().filter(|_| name.origins.is_empty())?;
         let found = &mut self.reader.found.borrow_mut();
-        let value = match (std::env::var_os(&name), default) {
-            (Some(value), _) => value.into_string().map(Value::text).unwrap_or_default(),
-            (None, Some(default)) => default.exact().map(Value::text).unwrap_or_default(),
-            (None, None) => {
+        found.environment.insert(name.clone());
+        let value = match (self.reader.source.environment().get(&name), default) {
+            (EnvValue::Assigned(value), _) => return Some(Value::text(value)),
+            (EnvValue::Withheld, _) => return Some(Value::unknown([Origin::Withheld(name)])),
+            (EnvValue::Inherited(value), _) => Value::text(value),
+            (EnvValue::NotUnicode, _) => Value::default(),
+            (EnvValue::Unset, Some(default)) => default.exact().map(Value::text).unwrap_or_default(),
+            (EnvValue::Unset, None) => {
                 found.unset.extend((!self.reader.is_idle.get()).then(|| name.clone()));
                 Value::default()
             }
         };
-        found.environment.insert(name.clone());
         Some(value.with([Origin::Environment(name)]))
     }
 

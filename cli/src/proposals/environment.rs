@@ -1,0 +1,59 @@
+//! The environment variables that would change a plan by hand. A proposal takes those that are public, and refuses the others.
+
+use plangate_bundle::{Bundle, BundleError, DEFAULT_WORKSPACE, Dialect, EnvironmentValues, Limits, Source};
+
+use crate::api::configuration::ProposedWorkspace;
+use crate::error::CliError;
+use crate::format::inert;
+use crate::output::console::Console;
+
+/// The folder with the public values of the environment.
+///
+/// # Errors
+/// The environment has another value, which the plan would lack. Without a workspace, which could set it, that is a note.
+pub(super) fn with_values(
+    source: Source,
+    workspace: Option<&ProposedWorkspace>,
+    console: &Console,
+) -> Result<Source, CliError> {
+    let secrets = workspace.and_then(|workspace| workspace.secrets.as_deref());
+    let engine = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
+    let mut found = EnvironmentValues::of(&source, secrets.unwrap_or_default(), engine, &Limits::default())?;
+    note_unset(&found.unset, console);
+    if workspace.is_none() {
+        found.refusals.drain(..).for_each(|refusal| console.note(&format!("note: {}", inert(&refusal))));
+    }
+    if found.refusals.is_empty() {
+        return Ok(source.with_weaker_values(found.values));
+    }
+    if secrets.is_none() {
+        found.refusals.push("you may not read the workspace, so unset a variable that it sets itself".to_owned());
+    }
+    Err(BundleError::Environment { detail: inert(&found.refusals.join("; ")) }.into())
+}
+
+pub(super) fn note_unset(names: &[String], console: &Console) {
+    for name in names {
+        console.note(&format!("note: `public_env` lists `{}`, which is not set", inert(name)));
+    }
+}
+
+/// Refuses a `TF_WORKSPACE` that would give `terraform.workspace` another value than the workspace does.
+pub(super) fn check_engine_workspace(bundle: &Bundle, workspace: Option<&ProposedWorkspace>) -> Result<(), CliError> {
+    // Only a caller who may read the workspace knows its secrets.
+    let Some(workspace) = workspace.filter(|workspace| workspace.secrets.is_some()) else { return Ok(()) };
+    let Some(reader) = bundle.obstacles().iter().find(|obstacle| obstacle.code == "engine-workspace") else {
+        return Ok(());
+    };
+    let selected = std::env::var_os("TF_WORKSPACE").unwrap_or_default();
+    let own = workspace.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
+    if selected.is_empty() || selected == own {
+        return Ok(());
+    }
+    let detail = format!(
+        "{} reads `terraform.workspace`, which is `{own}` in this workspace, and `TF_WORKSPACE` selects another one: unset it, or \
+         set `engine_workspace` (docs/guides/repositories.md#engine-workspaces)",
+        reader.place
+    );
+    Err(BundleError::Environment { detail: inert(&detail) }.into())
+}

@@ -1,0 +1,48 @@
+//! The environment variables of a proposal: those of the process, and above them those that `plangate.yaml` gives to the workspace.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::env;
+
+/// The CI job starts the program with few of its variables, and lists the names of all others here, separated by spaces.
+const WITHHELD: &str = "PLANGATE_WITHHELD_ENV";
+
+/// It cannot be printed, because it may be a secret.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) enum EnvValue {
+    Unset,
+    /// From `env` in `plangate.yaml`, and so a part of the repository.
+    Assigned(String),
+    /// From the process.
+    Inherited(String),
+    /// The CI job has it, and has not passed it on.
+    Withheld,
+    NotUnicode,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Environment {
+    pub(crate) assigned: BTreeMap<String, String>,
+}
+
+impl Environment {
+    pub(crate) fn get(&self, name: &str) -> EnvValue {
+        if let Some(value) = self.assigned.get(name) {
+            return EnvValue::Assigned(value.clone());
+        }
+        match env::var_os(name) {
+            Some(value) => value.into_string().map_or(EnvValue::NotUnicode, EnvValue::Inherited),
+            None if withheld().iter().any(|withheld| withheld == name) => EnvValue::Withheld,
+            None => EnvValue::Unset,
+        }
+    }
+
+    /// The names of all variables that are not unset.
+    pub(crate) fn names(&self) -> BTreeSet<String> {
+        let inherited = env::vars_os().filter_map(|(name, _)| name.into_string().ok());
+        inherited.chain(withheld()).chain(self.assigned.keys().cloned()).collect()
+    }
+}
+
+fn withheld() -> Vec<String> {
+    env::var(WITHHELD).unwrap_or_default().split_whitespace().map(str::to_owned).collect()
+}

@@ -1,0 +1,153 @@
+//! The files that `terragrunt stack generate` writes. Git usually ignores them, so the stack file decides where their values come from.
+//!
+//! For `unit "orders" { path = "orders", values = { size = 5, token = get_env("TOKEN") } }`, the generated `size` is public and
+//! `token` is not, although both are constants in `.terragrunt-stack/orders/terragrunt.values.hcl`.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::{Reader, Scope, clean};
+use crate::building::environment::EnvValue;
+use crate::building::terragrunt::origin::{ACCOUNT_FUNCTION, Origin, Origins};
+use crate::building::terragrunt::references::DEPENDENCY;
+use crate::building::terragrunt::value::{GAP, Value};
+use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, STACK_FOLDER, UNIT_FILE, VALUES_FILE};
+use crate::hcl::syntax::Block;
+
+/// It changes the blocks of a nested stack, which plangate does not follow.
+const STACK_AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.stack.hcl";
+
+/// What the block of a stack puts into the folder that it generates.
+#[derive(Clone)]
+pub(super) struct Generator {
+    /// Its `values`.
+    values: Value,
+    /// The origins of its `source`, and of the file that is copied from there.
+    source: Origins,
+    autoinclude: Origins,
+}
+
+impl Reader<'_> {
+    /// The origins of the content of a file, if a stack generates it.
+    pub(super) fn generated_origins(&self, file: &Path) -> Option<Origins> {
+        let name = file.file_name()?.to_str()?;
+        if ![UNIT_FILE, STACK_FILE, AUTOINCLUDE_FILE, VALUES_FILE].contains(&name) {
+            return None;
+        }
+        let generator = self.generator(file.parent()?)?;
+        Some(self.of_generated(
+            file,
+            match name {
+                AUTOINCLUDE_FILE => generator.autoinclude,
+                // Each value has its own.
+                VALUES_FILE => Origins::new(),
+                _ => generator.source,
+            },
+        ))
+    }
+
+    /// The content of a values file, each value with the origins that it has in the stack.
+    pub(super) fn with_stack_origins(&self, file: &Path, values: Value) -> Value {
+        let Some(generator) = file.parent().and_then(|folder| self.generator(folder)) else { return values };
+        let fields = values.fields().into_iter().map(|(name, value)| {
+            let origins = self.of_generated(file, generator.values.get(&name).all_origins());
+            (name, value.with(origins))
+        });
+        Value::object(fields)
+    }
+
+    /// The origins as they count for a generated file.
+    fn of_generated(&self, file: &Path, origins: Origins) -> Origins {
+        let is_declared_public = Origin::File(self.shown(file)).is_public(self.source.settings());
+        let mut counted = Origins::new();
+        for origin in origins {
+            match origin {
+                // Stacks are generated for all of their workspaces at once, with the proposer's credentials.
+                Origin::Account => counted.insert(Origin::Identity(ACCOUNT_FUNCTION.to_owned())),
+                _ if is_declared_public && !origin.differs_from_by_hand() => false,
+                _ => counted.insert(origin),
+            };
+        }
+        counted
+    }
+
+    fn generator(&self, folder: &Path) -> Option<Generator> {
+        if let Some(known) = self.generators.borrow().get(folder) {
+            return known.clone();
+        }
+        // A stack can read the files that it generates.
+        self.generators.borrow_mut().insert(folder.to_owned(), None);
+        let generator = self.find_generator(folder);
+        if generator.is_some() {
+            self.found.borrow_mut().generated.insert(folder.to_owned());
+        }
+        self.generators.borrow_mut().insert(folder.to_owned(), generator.clone());
+        generator
+    }
+
+    fn find_generator(&self, folder: &Path) -> Option<Generator> {
+        let generated = folder.ancestors().find(|above| above.ends_with(STACK_FOLDER))?;
+        let file = generated.with_file_name(STACK_FILE);
+        if !file.is_file() || file.with_file_name(STACK_AUTOINCLUDE_FILE).exists() {
+            return None;
+        }
+        let read_before = std::mem::take(&mut self.found.borrow_mut().environment);
+        let generator = self.open(&file).ok().and_then(|stack| {
+            stack.all().find_map(|frame| {
+                let scope = self.scope(frame);
+                let mut blocks = frame.file.body.blocks_of("unit").chain(frame.file.body.blocks_of("stack"));
+                let path = |block: &Block| scope.value(block.body.value("path")?).exact();
+                let block =
+                    blocks.find(|block| path(block).is_some_and(|path| clean(&generated.join(path)) == folder))?;
+                scope.generator(block)
+            })
+        });
+        let found = &mut *self.found.borrow_mut();
+        for name in &found.environment {
+            if matches!(self.source.environment().get(name), EnvValue::Assigned(_)) {
+                let why = format!(
+                    "the stack reads `{name}`, and is generated once for all of its workspaces: take `{name}` out of `env`, and list it under `public_env`"
+                );
+                found.refusals.insert((self.shown(&file), why));
+            }
+        }
+        found.environment.extend(read_before);
+        generator
+    }
+}
+
+impl Scope<'_> {
+    /// `None` if the source of the block is unknown.
+    fn generator(&self, block: &Block) -> Option<Generator> {
+        let own = self.file_origins();
+        let source = self.value(block.body.value("source")?);
+        let mut origins = &source.all_origins() | &own;
+        let text = source.partial();
+        let start = text.split(GAP).next().unwrap_or_default();
+        let is_remote = start.contains("::") || start.contains("://") || start.contains('@') || start.contains(".com/");
+        if !is_remote {
+            let copied = clean(&self.frame.folder.join(source.exact()?.split('?').next()?));
+            // Only a committed copy of a source that is neither there nor an address could exist.
+            if !copied.is_dir() {
+                return None;
+            }
+            let name = if block.kind == "unit" { UNIT_FILE } else { STACK_FILE };
+            origins.extend(self.reader.private(&copied.join(name)));
+            self.reader.found.borrow_mut().stack_sources.insert(copied);
+        }
+        let values = block.body.value("values").map(|values| self.value(values));
+        let values = values.unwrap_or_else(|| Value::object([])).with(own.clone());
+
+        // These names are paths of other units, or are only evaluated in the generated file.
+        let names = BTreeMap::from_iter(["unit", "stack", DEPENDENCY].map(|name| (name.to_owned(), Value::default())));
+        let scope = Scope { names, ..self.clone() };
+        let mut autoinclude = origins.clone();
+        for inner in block.body.blocks_of("autoinclude") {
+            autoinclude.extend(scope.body(&inner.body).all_origins());
+            for dependency in inner.body.blocks_of(DEPENDENCY) {
+                autoinclude.extend(scope.body(&dependency.body).all_origins());
+            }
+        }
+        Some(Generator { values, source: origins, autoinclude })
+    }
+}
