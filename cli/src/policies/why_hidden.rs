@@ -62,7 +62,7 @@ fn in_words(explanation: Option<Explanation>, own_place: &str) -> (String, &'sta
             format!("has a value of {place}, which also makes a secret"),
             "Give the secret a random resource of its own.",
         ),
-        Cause::Computed => (format!("has an encoded value that {place} computes beside a secret"), BY_REFERENCE),
+        Cause::Computed => (format!("has a value that {place} computes beside a secret"), BY_REFERENCE),
         Cause::Undecodable => {
             ("is compressed or nested beyond the limits of decoding".to_owned(), "Put large content into a file.")
         }

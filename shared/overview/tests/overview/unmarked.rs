@@ -158,6 +158,29 @@ fn what_is_computed_from_a_secret_and_cannot_be_read_is_hidden_with_its_copies()
 }
 
 #[test]
+fn a_result_of_an_unknown_provider_beside_a_secret_is_hidden_whatever_its_form() {
+    let results = ["wodniw-elprup", "112,117,114,112,108,101", "echo one\necho jhecyr", "90210417"];
+    let with_query = |kind: &str, query: &str| {
+        let values = json!({
+            "id": "shop-7", "query": {"text": query, "stage": "staging-west"}, "checksum_crc32": "yH8fZw==",
+            "result": {"reversed": results[0], "bytes": results[1], "script": results[2], "sum": 90_210_417, "stage": "staging-west"},
+        });
+        let copy = row("user", Value::Null, json!({"copy": results[0]}));
+        let mut plan = plan(&[source(SECRET), row(kind, Value::Null, values), copy]);
+        let block =
+            json!({"address": format!("{kind}.a"), "mode": "managed", "type": kind, "expressions": {"query": {}}});
+        plan["configuration"] = json!({"root_module": {"resources": [block]}});
+        plan
+    };
+    for kind in ["external", "shell_script", "aws_lambda_invocation"] {
+        reads(&with_query(kind, SECRET), &["shop-7", "staging-west"], &[results[0], results[1], "jhecyr", results[3]]);
+        reads(&with_query(kind, "public"), &[results[0], results[1], "jhecyr", results[3]], &[]);
+    }
+    // AWS returns names and settings, and a checksum is too short to look encoded.
+    reads(&with_query("aws_s3_object", SECRET), &[results[0]], &["yH8fZw=="]);
+}
+
+#[test]
 fn all_spellings_of_a_random_secret_are_hidden_in_plans_and_logs() {
     let random = json!({"hex": "c6d8ee9d66a3bdf2", "b64_std": "xtjunWajvfI=", "id": "xtjunWajvfI", "dec": "14328464575312215538", "byte_length": 8});
     let spellings = ["c6d8ee9d66a3bdf2", "xtjunWajvfI", "14328464575312215538"];

@@ -13,6 +13,24 @@ use crate::value::Value;
 
 /// The digests of code, which no secret of a function's settings enters. `tags_all` has only what people have set.
 const INDEPENDENT: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
+/// The providers whose results are known to be names, settings, copies or encodings, so that their form can decide. Any other one
+/// can return any function of a secret, as `external` does.
+const KNOWN_PROVIDERS: [&str; 12] = [
+    "aws",
+    "awscc",
+    "azuread",
+    "azurerm",
+    "cloudinit",
+    "google",
+    "helm",
+    "kubernetes",
+    "null",
+    "random",
+    "template",
+    "terraform",
+];
+/// It is in the names of attributes such as `checksum_crc32`, whose values are too short to look encoded.
+const SHORT_CHECKSUM: &str = "crc";
 /// The shortest word that can count as scrambled: twelve bytes in base85.
 const MIN_SCRAMBLED: usize = 15;
 /// The longest generated part of a name in AWS.
@@ -27,8 +45,14 @@ pub(super) fn add(
 ) {
     let arguments = LazyCell::new(|| document.map(|document| document.sources().arguments()).unwrap_or_default());
     let dynamic_blocks = document.and_then(|document| document.setup()?.dynamic_blocks.as_ref());
-    let may_have_one = |source: &str| layers::has_encoding(source) || strings_of(source).any(has_scrambled_word);
-    for object in objects.iter().filter(|object| object.sources.iter().any(|source| may_have_one(source))) {
+    let may_have_one = |source: &str| {
+        source.contains(SHORT_CHECKSUM) || layers::has_encoding(source) || strings_of(source).any(has_scrambled_word)
+    };
+    for object in objects {
+        let can_compute = can_compute_anything(&object.kind);
+        if !can_compute && !object.sources.iter().any(|source| may_have_one(source)) {
+            continue;
+        }
         let sides: Vec<Value<'_>> = object.sides().collect();
         let attributes = || sides.iter().flat_map(Value::fields);
         if !attributes().any(|(_, value)| echoes.in_value(value)) {
@@ -38,26 +62,51 @@ pub(super) fn add(
         let expressions = arguments.get(&block).and_then(|source| Value::read(&mut Reader::of(source)).ok());
         let own_name = block.rsplit('.').next().unwrap_or_default();
         let mut values = Values::default();
+        // The results that are hidden whatever their form.
+        let mut opaque = Vec::new();
         for (name, value) in attributes().filter(|(name, _)| !INDEPENDENT.contains(&name.as_ref())) {
             let is_dynamic = dynamic_blocks.map(|all| all.contains(&format!("{}.{own_name}.{name}", object.kind)));
+            let earlier = values.computed.len();
             match &expressions {
                 Some(_) if is_dynamic == Some(true) => values.inputs.push(value),
                 Some(expressions) => values.sort(value, &Vec::from_iter(expressions.field(name)), is_dynamic.is_none()),
                 None => values.add_unknown(value),
             }
+            if name.contains(SHORT_CHECKSUM) || can_compute && expressions.is_some() && name != "id" {
+                opaque.extend(values.computed.iter().skip(earlier).copied());
+            }
         }
         if values.inputs.iter().chain(&values.perhaps_inputs).any(|value| echoes.in_value(value)) {
             masked.at(&object.address);
-            let given = unreadable(&values.inputs);
-            for text in unreadable(&values.computed)
-                .difference(&given)
-                .filter(|text| !masked.is_marked(text))
-                .collect::<Vec<_>>()
-            {
-                masked.add("", text.clone(), Cause::Computed);
+            let mut hidden = &unreadable(&values.computed) - &unreadable(&values.inputs);
+            // A text with a copy of a secret is hidden in part, like any other copy.
+            hidden
+                .extend((&leaves(&opaque) - &leaves(&values.inputs)).into_iter().filter(|text| !echoes.in_text(text)));
+            hidden.retain(|text| !masked.is_marked(text));
+            for text in hidden {
+                masked.add("", text, Cause::Computed);
             }
         }
     }
+}
+
+fn can_compute_anything(kind: &str) -> bool {
+    let provider = kind.split('_').next().unwrap_or(kind);
+    // Outputs and variables have no type.
+    !kind.is_empty() && !KNOWN_PROVIDERS.contains(&provider) || kind == "aws_lambda_invocation"
+}
+
+/// The texts and numbers in these values.
+fn leaves(values: &[&Value<'_>]) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for leaf in values.iter().flat_map(|value| value.leaves()) {
+        match leaf {
+            Value::String(text) => found.insert(text.to_string()),
+            Value::Number(digits) => found.insert((*digits).to_owned()),
+            _ => false,
+        };
+    }
+    found
 }
 
 /// The values of an object, by where they come from.
