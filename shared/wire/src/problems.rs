@@ -132,7 +132,8 @@ impl WorkspaceStatus {
     fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
         let UnappliedMerge { pull_request, run, why } = merge;
         let (remark, steps) = match why {
-            Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| last.why != *why) {
+            // A later merge that waits for this one would send people in a circle.
+            Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {
                 Some(last) => (format!("; the apply of #{} includes it", last.pull_request.number), Vec::new()),
                 None => (", because it misses a review or a check".to_owned(), vec![adviser.open_pull_request()]),
             },
@@ -149,4 +150,8 @@ impl WorkspaceStatus {
         let text = format!("#{} is merged, and not applied{remark}", pull_request.number);
         Problem::of_run("unapplied", run, &text, adviser, steps)
     }
+}
+
+const fn can_be_applied(why: &Unapplied) -> bool {
+    matches!(why, Unapplied::Ready { .. } | Unapplied::InProgress {})
 }
