@@ -20,4 +20,5 @@ pub(crate) mod sections;
 pub(crate) mod sensitive;
 mod sensitive_state;
 mod signed_variables;
+mod tokens;
 pub(crate) mod variables;

@@ -1,5 +1,6 @@
 """What else a newcomer meets after `make up` and `make workspace`."""
 
+import datetime
 import shutil
 import socket
 
@@ -127,3 +128,14 @@ def test_the_provider_reaches_no_other_endpoint(newcomer, tmp_path):
         other.setblocking(False)
         with pytest.raises(BlockingIOError):
             other.accept()
+
+
+def test_a_plan_with_a_token_of_eks_expires_with_it(newcomer, tmp_path):
+    text = 'provider "aws" { region = "eu-central-1" }\ndata "aws_eks_cluster_auth" "shop" { name = "shop" }\nresource "terraform_data" "a" {}\n'
+    run = newcomer.propose(workspace(newcomer, tmp_path / "cluster", text))
+    shown = newcomer.printed[-1][1].decode()
+    assert "with the token of aws_eks_cluster_auth" in shown and "k8s-aws-v1" not in shown, shown
+    plan = newcomer.record(run)["plan"]
+    lifetime = datetime.datetime.fromisoformat(plan["expires_at"]) - datetime.datetime.fromisoformat(plan["received_at"])
+    assert datetime.timedelta(0) < lifetime < datetime.timedelta(minutes=15)
+    newcomer.approve(run)

@@ -104,7 +104,8 @@ pub(crate) fn build_bundle(
     }
     environment::check_engine_workspace(&bundle, workspace)?;
     let is_default = workspace.is_none_or(|workspace| workspace.engine_workspace.is_none());
-    let obstacles = bundle.obstacles().iter().filter(|one| one.blocks || one.code == "engine-workspace" && is_default);
+    let concerns_the_run = |code: &str| code == "eks-token" || code == "engine-workspace" && is_default;
+    let obstacles = bundle.obstacles().iter().filter(|one| one.blocks || concerns_the_run(one.code));
     for remark in obstacles.map(|one| format!("{}: {}", one.place, one.message)).chain(bundle.remarks().iter().cloned())
     {
         console.note(&format!("note: {}", inert(&remark)));

@@ -267,7 +267,8 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
         },
         Status::Expired => {
             let plan = run.plan.as_ref()?;
-            format!("{status}: no decision before {}", moment(plan.expires_at))
+            let cause = plan.expires_with.as_ref().map(|source| format!(", when the token of {} ended", inert(source)));
+            format!("{status}: no decision before {}{}", moment(plan.expires_at), cause.unwrap_or_default())
         }
         _ => return None,
     })

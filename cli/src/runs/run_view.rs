@@ -284,7 +284,8 @@ fn add_plan(sheet: &mut Sheet, view: &RunView, plan: &PlanRecord, now: Timestamp
         sheet.row("", &people.collect::<Vec<_>>().join(", "));
     }
     let expired = if plan.expires_at <= now { " (past)" } else { "" };
-    sheet.row("expires", &format!("{}{expired}", moment(plan.expires_at)));
+    let cause = plan.expires_with.as_ref().map(|source| format!(", with the token of {}", inert(source)));
+    sheet.row("expires", &format!("{}{expired}{}", moment(plan.expires_at), cause.unwrap_or_default()));
     if let Some(lock) = &plan.state_lock.orphan {
         let text = sheet.tone(Tone::Wait, &state_lock::holder(lock, now));
         sheet.row("state lock", &text);

@@ -4,12 +4,13 @@ use std::ffi::OsString;
 
 use plangate_approval::Approvers;
 use plangate_base::record_format::Feature;
+use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
 use plangate_bundle::FolderSnapshot;
 use plangate_plan::projection::Redactions;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
-use plangate_records::protocol::receipt::Planned;
+use plangate_records::protocol::receipt::{Planned, ShortLivedToken};
 use plangate_records::state::StateIdentity;
 use serde::Deserialize;
 
@@ -23,7 +24,7 @@ use crate::phases::copies::Copies;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, bundle_limits, check_stopped};
 use crate::phases::sensitive_state;
-use crate::phases::{approvers, hidden_places, local_exec, secrets, sections, sensitive};
+use crate::phases::{approvers, hidden_places, local_exec, secrets, sections, sensitive, tokens};
 use crate::providers::new_packages::NewPackages;
 use crate::state;
 
@@ -64,6 +65,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let file = prepared.folder.out().join("plan.tfplan");
     let source = prepared.folder.source();
     let files = FolderSnapshot::take(&source)?;
+    let started = crate::now()?;
     let (exit_code, artifact) = run(context, prepared, &file)?;
 
     let after = state::identity(context.cloud, &context.order.state, limits.document_bytes)?;
@@ -86,6 +88,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     local_exec::check(prepared.configuration.local_execs(), &document)?;
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
+    let token = short_lived_token(context, &document, started)?;
     let copies = copies.found_in(&prepared.credentials.secrets(), &document);
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
     let document = sections::add(document, context.order, prepared, &copies, &former, &context.config.region)?;
@@ -100,7 +103,20 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     context.log.text(&format!("plangate: planned; plan file {}, plan document {}", artifact.digest, document.digest));
     let lock_file = prepared.lock_file.clone();
     let reads = prepared.reads.used.iter().cloned().collect();
-    Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads })
+    Ok(Planned { exit_code, artifact, document, plan_format, lock_file, state: before, approvers: None, reads, token })
+}
+
+/// The token with which the plan expires. Before format 4 a receipt cannot have it, so only the log names it.
+fn short_lived_token(
+    context: &mut PhaseContext<'_>,
+    document: &[u8],
+    started: Timestamp,
+) -> Result<Option<ShortLivedToken>> {
+    let Some(token) = tokens::first_to_expire(document, started)? else { return Ok(None) };
+    context
+        .log
+        .text(&format!("plangate: the token of `{}` in this plan lasts until {}", token.data_source, token.expires_at));
+    Ok(if context.invocation.record_format.allows(Feature::TokenExpiry) { Some(token) } else { None })
 }
 
 /// The engine's plan file, with its three kinds of exit told apart.

@@ -49,6 +49,7 @@ pub enum Feature {
     MaskingFindings,
     Stops,
     WaysOut,
+    TokenExpiry,
 }
 
 impl Feature {
@@ -72,6 +73,7 @@ impl Feature {
             Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
             Self::Stops => (RecordFormat::V4, "a stop"),
             Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
+            Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

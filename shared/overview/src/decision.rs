@@ -253,7 +253,11 @@ fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
         Fact::new("approval", format!("applies exactly this plan, {}", waiting.time_of_apply(run)), Weight::Plain)
     };
     let lock = Fact::new("lock", format!("held by this run; {queue}"), weight);
-    let expires = Fact { at: Some(expires_at), ..Fact::new("expires", "", Weight::Plain) };
+    let expires = match run.plan.as_ref().and_then(|plan| plan.expires_with.as_ref()) {
+        Some(source) => Fact::new("expires", format!("with the token of {},", inert(source)), Weight::Notice),
+        None => Fact::new("expires", "", Weight::Plain),
+    };
+    let expires = Fact { at: Some(expires_at), ..expires };
     [lock, expires, approval]
         .into_iter()
         .chain(waiting.hours.and_then(|now| now.sentence(expires_at)).map(hours))

@@ -286,6 +286,9 @@ pub struct PlanRecord {
     pub received_at: Timestamp,
     /// The time at which the plan expires (`R13`).
     pub expires_at: Timestamp,
+    /// The type of the data source with whose token the plan expires, if that is earlier than the workspace allows.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub expires_with: Option<String>,
 }
 
 /// What is known of a plan phase that failed, from its receipt (`R5`).

@@ -32,6 +32,7 @@ pub(crate) fn receipt(run: &Run, phase: Phase) -> Receipt {
         state: plan.state,
         approvers: plan.approvers,
         reads: Vec::new(),
+        token: None,
     };
     let applied = Applied {
         exit_code: apply.exit_code.unwrap(),

@@ -8,7 +8,7 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Phase;
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
-use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt};
+use plangate_records::protocol::receipt::{PhaseFailure, Planned, RECEIPT_LIMIT, Receipt, ShortLivedToken};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, FailedPlan, PlanRecord, Run, failure};
 
@@ -25,7 +25,7 @@ use crate::workspaces::outputs;
 use crate::workspaces::state_tracker::compare_state;
 
 /// Records the plan of a run from its receipt, or ends the run if the plan failed. The plan expires as the workspace says, and
-/// after `longest_expiry` seconds at the latest (`R13`): the workspace may be older than that limit.
+/// after `longest_expiry` seconds at the latest (`R13`): the workspace may be older than that limit. A token in the plan can end earlier.
 ///
 /// # Errors
 /// `Ended` if the plan failed, `NoReceipt` if its task has left no receipt, or AWS does not answer.
@@ -79,6 +79,12 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         .map_err(|error| failure(FailureReason::ReceiptInvalid, error.to_string()))?;
     let (receipt, planned) = verify_plan(run, receipt)?;
     let expiry = run.pinned.as_ref().map_or(0, |pinned| pinned.spec.plan_expiry_seconds.min(longest_expiry));
+    let mut expires_at = now.plus_seconds(expiry);
+    let mut expires_with = None;
+    if let Some(token) = planned.token.filter(|token| token.expires_at < expires_at) {
+        expires_at = token.expires_at.max(now);
+        expires_with = Some(ShortLivedToken::new(&token.data_source, expires_at).data_source);
+    }
     let not_offered =
         || failure(FailureReason::ReceiptInvalid, "the plan has read outputs that its order does not have");
     let reads = outputs::recorded(run, &planned.reads).ok_or_else(not_offered)?;
@@ -99,7 +105,8 @@ fn plan_of(run: &Run, object: &Object, longest_expiry: u32, now: Timestamp) -> R
         approvers: planned.approvers,
         reads,
         received_at: now,
-        expires_at: now.plus_seconds(expiry),
+        expires_at,
+        expires_with,
     })
 }
 

@@ -4,6 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase, PlanExit};
 use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::ShortLivedToken;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Choice, Run, failure};
@@ -429,6 +430,24 @@ async fn an_approval_outlived_by_its_plan_is_not_applied() {
     world.decide("bob", &run, Choice::Approve, at(7)).await.unwrap();
     assert!(world.authorize(&run, at(4000)).await.is_err());
     assert_eq!(outcome(&world, &run).await, (Status::Failed, Some("plan-expired")));
+}
+
+#[tokio::test]
+async fn a_plan_lives_no_longer_than_its_token() {
+    for (token_ends, expires_at, source) in
+        [(840, 840, Some("aws_eks_cluster_auth")), (2, 5, Some("aws_eks_cluster_auth")), (43_200, 3605, None)]
+    {
+        let world = World::with(|spec| spec["plan_expiry_seconds"] = 3600.into()).await;
+        let run = world.propose(Kind::Applicable, 1).await;
+        world.admit(&run).await.unwrap();
+        world.prepare(&run).await.unwrap();
+        let token = ShortLivedToken { data_source: "aws_eks_cluster_auth`\n".to_owned(), expires_at: at(token_ends) };
+        *world.token.lock().unwrap() = Some(token);
+        world.runner_plans(&run, CREATES, PlanExit::Changes);
+        crate::steps::intake::intake(&world.context(at(5)), &run, 86_400).await.unwrap();
+        let plan = world.run(&run).await.plan.unwrap();
+        assert_eq!((plan.expires_at, plan.expires_with.as_deref()), (at(expires_at), source));
+    }
 }
 
 #[tokio::test]

@@ -23,7 +23,7 @@ use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
 use plangate_records::protocol::receipt::{
     Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
-    ResultSchema, StateLockEvidence,
+    ResultSchema, ShortLivedToken, StateLockEvidence,
 };
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Proposer, Run, Surface, failure};
@@ -129,6 +129,8 @@ pub(crate) struct World {
     pub(crate) told: Mutex<Vec<Measurement>>,
     /// The list of approvers that the runner finds, if there is one.
     pub(crate) approvers: Mutex<Option<ApproversSummary>>,
+    /// The token that the runner finds in a plan.
+    pub(crate) token: Mutex<Option<ShortLivedToken>>,
 }
 
 #[async_trait]
@@ -232,6 +234,7 @@ impl World {
             options: Mutex::default(),
             told: Mutex::default(),
             approvers: Mutex::default(),
+            token: Mutex::default(),
         };
         let id = world.workspace.to_string();
         world.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1" })).await;
@@ -437,6 +440,7 @@ impl World {
             state,
             approvers: self.approvers.lock().unwrap().clone(),
             reads: Vec::new(),
+            token: self.token.lock().unwrap().clone(),
         });
         self.write_receipt(&receipt);
     }

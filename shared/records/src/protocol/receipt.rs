@@ -116,6 +116,29 @@ pub struct Planned {
     /// The workspaces whose outputs the plan has read.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub reads: Vec<WorkspaceId>,
+    /// The token in the plan that ends first.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub token: Option<ShortLivedToken>,
+}
+
+/// A token that a data source has put into a plan. The apply uses the same one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "receipt.v1.token")]
+pub struct ShortLivedToken {
+    /// The type of the data source, such as `aws_eks_cluster_auth`. Its address could have a secret as a key.
+    pub data_source: String,
+    /// The time until which an apply can start.
+    pub expires_at: Timestamp,
+}
+
+impl ShortLivedToken {
+    /// A token of a data source of this type. The plan's code chooses the type, so only what a type usually has is kept.
+    #[must_use]
+    pub fn new(data_source: &str, expires_at: Timestamp) -> Self {
+        let letters = data_source.chars().filter(|letter| letter.is_ascii_alphanumeric() || "_-".contains(*letter));
+        Self { data_source: letters.take(100).collect(), expires_at }
+    }
 }
 
 /// The result of an apply phase.

@@ -308,6 +308,7 @@ impl Team {
                 state: before,
                 approvers: None,
                 reads: Vec::new(),
+                token: None,
             });
         } else {
             let claim = Claim {
