@@ -33,7 +33,7 @@ inputs:
     required: false
     default: ""
   engine-version:
-    description: The engine to install, like `opentofu 1.11.5`. By default that one, if the action installs plangate and finds no engine.
+    description: The engine to install, like `opentofu 1.12.6`. By default that one, if the action installs plangate and finds no engine.
     required: false
     default: ""
   cli:

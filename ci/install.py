@@ -3,7 +3,7 @@
     python3 install.py COMMAND...
 
     PLANGATE_RELEASE          the address of a release's files. With `#DIGEST`, the SHA-256 of its SHA256SUMS, nobody can replace them
-    PLANGATE_ENGINE_VERSION   like `opentofu 1.11.5` or `terraform 1.11.4`
+    PLANGATE_ENGINE_VERSION   like `opentofu 1.12.6` or `terraform 1.11.4`
     PLANGATE_ENGINE_MIRROR    an address with the files of the engine's release and its maker's key, in place of the maker's servers
     PLANGATE_ENGINE_SIGNER    the fingerprint of another key than the maker's, for a mirror with builds of your own
 
@@ -28,7 +28,7 @@ import urllib.parse
 import urllib.request
 import zipfile
 
-DEFAULT_ENGINE = "opentofu 1.11.5"
+DEFAULT_ENGINE = "opentofu 1.12.6"
 VERSION = r"\d+\.\d+\.\d+(-[a-z0-9.]+)?"
 LARGEST = 1 << 30
 

@@ -3,9 +3,10 @@
     python3 -m local.tools engine       OpenTofu, as target/tools/bin/tofu
     python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
+    python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, in target/tools/github
 
-The programs come from conda-forge if micromamba is installed, and otherwise, except for Terragrunt, from their makers.
+The programs come from conda-forge if micromamba is installed, and otherwise, except for Terragrunt and Terraform, from their makers.
 The descriptions are npm packages of GitHub. npm fetches them if it is installed, so that its settings count.
 """
 
@@ -28,6 +29,7 @@ from collections.abc import Iterator
 
 FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
 ENGINE, MIRROR, TERRAGRUNT = FOLDER / "bin/tofu", FOLDER / "mirror", FOLDER / "terragrunt/terragrunt"
+TERRAFORM = FOLDER / "terraform/terraform"
 
 VERSION = "1.11.5"
 RELEASE = f"https://github.com/opentofu/opentofu/releases/download/v{VERSION}"
@@ -47,7 +49,8 @@ PROVIDERS = {
     "time": ("0.14.0", "h520bb56_0", "7109d7bf6bd1d8f0962588dc3b790219e0b3d8fd30e3b647e565b3a01f7175bd"),
     "tls": ("4.3.0", "h520bb56_0", "6cf6b386b319d106f2cd9608628446bef2ecb1146f31108b1a9d4eb23e45ec87"),
 }
-# The same for Terragrunt.
+# The same for Terragrunt and Terraform.
+TERRAFORM_BUILD = ("1.15.5", "h76a2195_0", "04860f1c428f0e9fd6003ff2d8393532051eaa3e8c5ae89e1000c7df9ca0b320")
 TERRAGRUNT_BUILD = ("1.0.6", "ha8f183a_0", "0cce1ec2f4041c776642fe7aa273541627a949e24465e97de4a7a924d9b8f05d")
 
 DESCRIPTIONS, NPM = FOLDER / "github", "https://registry.npmjs.org"
@@ -109,15 +112,23 @@ def install_providers() -> None:
 
 def install_terragrunt() -> None:
     """Installs TERRAGRUNT, unless it is there."""
-    version, build, digest = TERRAGRUNT_BUILD
-    if _has(TERRAGRUNT.parent, version):
+    _install_program(TERRAGRUNT, *TERRAGRUNT_BUILD)
+
+
+def install_terraform() -> None:
+    """Installs TERRAFORM, unless it is there."""
+    _install_program(TERRAFORM, *TERRAFORM_BUILD)
+
+
+def _install_program(path: pathlib.Path, version: str, build: str, digest: str) -> None:
+    if _has(path.parent, version):
         return
     if not _has_conda_forge():
         raise ToolError("only the build of conda-forge for x86_64 is pinned, and it needs micromamba")
-    print(f"installing Terragrunt {version} as {TERRAGRUNT}", file=sys.stderr)
-    with _replacing(TERRAGRUNT.parent, version) as (work, new):
-        program = _from_conda_forge(work, ["--no-deps", f"terragrunt={version}={build}"]) / "bin/terragrunt"
-        shutil.copy(_verified(program, digest), new / TERRAGRUNT.name)
+    print(f"installing {path.name.capitalize()} {version} as {path}", file=sys.stderr)
+    with _replacing(path.parent, version) as (work, new):
+        program = _from_conda_forge(work, ["--no-deps", f"{path.name}={version}={build}"]) / "bin" / path.name
+        shutil.copy(_verified(program, digest), new / path.name)
 
 
 def install_descriptions() -> None:
@@ -192,6 +203,7 @@ def main() -> None:
         "engine": (install_engine, "Install one yourself (https://opentofu.org/docs/intro/install), and set PLANGATE_ENGINE to its path"),
         "providers": (install_providers, "Fill a mirror yourself, and set PLANGATE_PROVIDER_MIRROR to it (CONTRIBUTING.md)"),
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
+        "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
         "descriptions": (install_descriptions, "Install npm, and give it a registry that this machine reaches"),
     }
     parser = argparse.ArgumentParser(prog="python3 -m local.tools", description=__doc__.splitlines()[0])
