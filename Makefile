@@ -79,7 +79,7 @@ provider: prerequisites
 WORKERS ?= 3
 REAL_WORKERS ?= 2
 # These need the real providers or Terragrunt.
-REAL_TESTS := tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_moving_units.py
+REAL_TESTS := tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_surroundings.py tests/e2e/test_terraform.py tests/e2e/test_moving_units.py
 PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests $(addprefix --ignore ,$(REAL_TESTS) tests/upgrade)
 
 .PHONY: test-stack
@@ -97,7 +97,8 @@ IGNORED_RUNNER_TEST := cargo test --locked --workspace --test runner -- --ignore
 skip = echo "SKIPPED: $1"; test "$(NO_SKIPS)" != 1
 REAL_ENGINE = $(or $(PLANGATE_ENGINE),$(TOOLS)/bin/tofu)
 REAL = PLANGATE_ENGINE="$(REAL_ENGINE)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" \
-	PLANGATE_TERRAGRUNT="$(or $(PLANGATE_TERRAGRUNT),$(TOOLS)/terragrunt/terragrunt)" $(OFFLINE)
+	PLANGATE_TERRAGRUNT="$(or $(PLANGATE_TERRAGRUNT),$(TOOLS)/terragrunt/terragrunt)" \
+	PLANGATE_TERRAFORM="$(or $(PLANGATE_TERRAFORM),$(TOOLS)/terraform/terraform)" $(OFFLINE)
 
 .PHONY: real-tools
 real-tools: setup
@@ -105,8 +106,9 @@ real-tools: setup
 	@$(if $(PLANGATE_PROVIDER_MIRROR),,$(PYTHON) -m local.tools providers)
 
 .PHONY: test-real
-test-real: setup build real-tools descriptions ## take configurations through the stack with OpenTofu, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
+test-real: setup build real-tools descriptions ## take configurations through the stack with OpenTofu, Terraform, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
+	@$(if $(PLANGATE_TERRAFORM),,$(PYTHON) -m local.tools terraform)
 	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile $(REAL_TESTS)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) the_engine_is_another_user,$(call skip,only root can start the engine as another user))

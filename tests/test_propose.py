@@ -28,6 +28,9 @@ if "reassemble" in sys.argv:
     code, answer = json.loads((here / "variant").read_text())
     print(json.dumps(answer))
     sys.exit(code)
+if "env" in sys.argv:
+    print((here / "public").read_text())
+    sys.exit()
 if "repo" in sys.argv:
     code, answer = json.loads((here / "repository").read_text())
     print(json.dumps(answer) if answer else "")
@@ -106,6 +109,21 @@ def test_the_program_gets_what_private_modules_need_and_no_other_secret(job):
     for _, environment in job.calls:
         assert needed.items() <= environment.items()
         assert not {"secret", job.forge.comment_token, job.forge.request_token} & set(environment.values())
+
+
+def test_the_program_gets_public_variables_and_the_names_of_all_others(job):
+    (job.folder / "plangate.yaml").write_text("")
+    (job.folder / "public").write_text(json.dumps({"public_env": ["STAGE", "EMPTY", "UNSET", "CLONE_URL", "AWS_ROLE_ARN"]}))
+    passed = {"STAGE": "production", "EMPTY": "", "TF_CLI_ARGS_plan": "-var a=1", "PLANGATE_TERRAGRUNT": "/tg", "PLANGATE_PROVIDER_MIRROR": "/mirror"}
+    others = {"TF_VAR_replicas": "3", "TG_SOURCE": "../x", "CLONE_URL": f"https://x:{job.forge.comment_token}@forge.example"}
+    code, said = job.run((0, "planned"), PLANGATE_FOLDER=str(job.folder / "app"), AWS_ROLE_ARN="other", TF_CLI_ARGS="", **passed, **others)
+    assert (code, job.commands) == (0, ["repo", "propose", "show"]), said
+    assert "CLONE_URL of `public_env` has a token of the job" in said
+    assert "STAGE" not in job.calls[0][1]
+    environment = job.calls[1][1]
+    withheld = set(environment["PLANGATE_WITHHELD_ENV"].split())
+    assert passed.items() <= environment.items() and environment["AWS_ROLE_ARN"].endswith(":role/propose")
+    assert set(others) <= withheld and not withheld & {*passed, "PATH", "UNSET", "TF_CLI_ARGS"}
 
 
 def test_a_comment_is_repeated_when_a_limit_allows_it(job):

@@ -8,6 +8,7 @@ import pytest
 
 from gate import gate_of_its_own
 from layers import AUTHOR, REVIEWER, Layers, example
+from local import deploy
 from local.deploy import find_engine
 from local.github import GitHub
 from local.stack import ACCOUNT
@@ -146,6 +147,12 @@ class Checkout:
 
 def unpacked(archive):
     return subprocess.run(["zstd", "--decompress", "--stdout"], input=archive, capture_output=True, check=True).stdout.decode(errors="replace")
+
+
+def bundle_of(run):
+    """The unpacked bytes of a run's bundle."""
+    workspace = run.workspace
+    return unpacked(workspace.world.object(f"bundles/{workspace.id}/{run.record['bundle']['digest'].removeprefix('sha256:')}.tar.zst"))
 
 
 def values(changes):
@@ -316,6 +323,89 @@ def test_a_unit_that_has_computed_with_an_output_is_rendered_again_when_it_chang
     checkout.network.applied().settled()
     again = checkout.app.run(checkout.world.person("alice").cli("propose", "--again", run.id).json["run"]["id"])
     assert "render it again" in again.ended_well("failed", "outputs-changed").record["failure"]["detail"]
+
+
+def test_a_unit_gets_the_account_of_its_workspace_and_no_identity_of_the_proposer(checkout, added):
+    # Its STS knows the proposer, who is in the gate's account.
+    added["AWS_ENDPOINT_URL"] = checkout.world.stack.endpoint
+    estate = {phase: f"arn:aws:iam::444455556666:role/plangate/estate/{phase}/{checkout.app.id}-{phase}" for phase in ("plan", "apply")}
+    generated = 'generate "a" {\npath = "a.tf"\nif_exists = "overwrite"\ncontents = <<-E\n  # of ${get_aws_account_id()}, not get_aws_account_id()\n  E\n}'
+    mocks = "mock_outputs = { vpc = get_aws_account_id() }"
+    checkout.write({"live/app/terragrunt.hcl": unit('{ text = "logs-${get_aws_account_id( )}" }', mocks, more=generated)})
+    changes, run = checkout.planned()
+    assert values(changes)["text"] == f"logs-{ACCOUNT}"
+    assert f"# of {ACCOUNT}, not get_aws_account_id()" in bundle_of(run)
+    checkout.app.change(estate={f"{phase}_role": role for phase, role in estate.items()})
+    assert '"logs-444455556666"' in bundle_of(checkout.app.propose("--plan-only"))
+
+    checkout.declare({"public_inputs": ["text"]})
+    checkout.write({"live/app/terragrunt.hcl": unit("{}", more=generated.replace("account_id()}", "caller_identity_arn()}"))})
+    assert "`get_aws_caller_identity_arn()`, which would give the proposer's identity" in checkout.refusal()
+    checkout.write({"live/app/terragrunt.hcl": unit("{ text = get_aws_caller_identity_arn() }")})
+    assert "`get_aws_caller_identity_arn()`, which would give the proposer's identity" in checkout.refusal()
+
+
+def test_an_autoinclude_counts_like_the_lines_of_its_unit(layered, added):
+    hidden = added["SHOP_TOKEN"] = "made-up-123"
+    layered.write({"live/app/terragrunt.hcl": unit('{ text = get_env("SHOP_TOKEN"), untyped = "own" }'),
+                   "live/app/terragrunt.autoinclude.hcl": 'dependency "net" { config_path = "../network" }\ninputs = { text = dependency.net.outputs.vpc }'})
+    changes, run = layered.planned()
+    assert (values(changes)["text"], values(changes)["untyped"]) == ("vpc-real", "own") and hidden not in bundle_of(run)
+    layered.write({"live/app/terragrunt.autoinclude.hcl": 'prevent_destroy = true\ninputs = { text = "auto", untyped = get_env("SHOP_TOKEN") }'})
+    assert "secret for `untyped`" in layered.refusal()
+    content = layered.bundle()[1]
+    assert hidden not in content and '"prevent_destroy":true' in content and '"text":"auto"' in content
+
+
+def test_a_later_terragrunt_is_refused_for_what_the_tested_one_does_not_have(checkout, added, tmp_path):
+    program = tmp_path / "terragrunt"
+    program.write_text(f'#!/bin/sh\nif [ "$1" = --version ]; then echo "terragrunt version $STATED"; else exec {TERRAGRUNT} "$@"; fi\n')
+    program.chmod(0o755)
+    added.update(PLANGATE_TERRAGRUNT=str(program), STATED="v1.0.6")
+    checkout.write({"live/app/terragrunt.override.hcl": 'inputs = { text = get_env("HOME") }'})
+    checkout.bundle()
+    for stated, named in (("latest", "yours, which states no version,"), ("v1.2.0-rc1", "1.2.0")):
+        added["STATED"] = stated
+        assert f"does not know what {named} does with the file `live/app/terragrunt.override.hcl`" in checkout.refusal()
+    (checkout.top / "live/app/terragrunt.override.hcl").unlink()
+    checkout.bundle()
+    checkout.write({"live/app/terragrunt.hcl": unit("{}", "expansion { count = 2 }", more="vault {}")})
+    assert "`expansion` in live/app/terragrunt.hcl:10, `vault` in live/app/terragrunt.hcl:13" in checkout.refusal()
+
+
+def test_the_units_of_a_stack_are_generated_and_touched_by_its_changes(checkout, added):
+    hidden = added["SHOP_TOKEN"] = "made-up-123"
+    stack = ('locals { token = get_env("SHOP_TOKEN") }\nunit "orders" {\nsource = "${get_repo_root()}/units/app"\npath = "orders"\n'
+             'values = { text = "%s", token = local.token, caller = "x" }\n}\n')
+    template = 'include { path = find_in_parent_folders("root.hcl") }\nterraform { source = "${get_repo_root()}/modules//app" }\ninputs = %s\n'
+    checkout.write({".gitignore": ".terragrunt-stack\n", "live/terragrunt.stack.hcl": stack % "first", "README.md": "",
+                    "units/app/terragrunt.hcl": template % "{ text = values.text }",
+                    "plangate.yaml": json.dumps({"folders": {"live/.terragrunt-stack/orders": checkout.app.id}})})
+    checkout.git("add", ".")
+    checkout.git("commit", "-qm", "Add a stack")
+
+    def planned(files):
+        """The input `text` in the plan of a commit with these files, if it touches the unit."""
+        checkout.write(files)
+        checkout.git("commit", "-qam", "Change")
+        command = [deploy.binary("plangate", "dev"), "--json", "repo", "plan", "--since", "HEAD^", "--interval", "0.2"]
+        done = subprocess.run(command, cwd=checkout.top, env=checkout.world.person("alice").environment, capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        (workspace,) = json.loads(done.stdout)["workspaces"]
+        if not workspace["affected"]:
+            return None
+        assert hidden not in bundle_of(checkout.app.run(workspace["run"]))
+        return values(json.loads(checkout.world.object(f"documents/{checkout.app.id}/{workspace['run']}.json"))["resource_changes"])["text"]
+
+    assert planned({"live/terragrunt.stack.hcl": stack % "second"}) == "second", "a fresh checkout has no unit yet"
+    assert planned({"README.md": "Shop"}) is None
+    assert planned({"units/app/terragrunt.hcl": template % "{ text = upper(values.text) }"}) == "SECOND"
+
+    checkout.app.folder = checkout.top / "live/.terragrunt-stack/orders"
+    checkout.write({"live/terragrunt.stack.hcl": stack % "third"})
+    assert values(checkout.planned()[0])["text"] == "THIRD", "the unit of the last commit is outdated"
+    checkout.write({"units/app/terragrunt.hcl": template % "{ text = values.token }"})
+    assert "the environment variable `SHOP_TOKEN`" in checkout.refusal() and hidden not in checkout.bundle()[1]
 
 
 def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):

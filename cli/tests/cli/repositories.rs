@@ -1,5 +1,6 @@
 //! `repo`: the workspaces of a repository with three environments and two modules, and those that a change touches.
 
+mod environment;
 mod targets;
 
 use std::path::Path;

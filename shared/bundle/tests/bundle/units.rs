@@ -179,3 +179,93 @@ fn what_would_not_work_as_with_terragrunt_is_refused_by_name() {
         assert!(said.contains(expected) && said.is_empty() == expected.is_empty(), "{unit}: {said}");
     }
 }
+
+#[test]
+fn an_autoinclude_is_read_like_the_unit_and_wins_over_it() {
+    let top = folder(&[("unit/main.tf", "variable \"a\" {}"), ("unit/terragrunt.hcl", "inputs = { a = 1 }")]);
+    let hook = "terraform {\n before_hook \"h\" {\n execute = [\"true\"]\n commands = [\"apply\"]\n }\n}";
+    for (text, expected) in [
+        ("inputs = { a = get_env(\"PATH\") }", "the workspace needs `secrets` for `a`"),
+        (hook, "error the hook `h` would not run for `apply`"),
+        ("include { path = \"terragrunt.hcl\" }", "error `unit/terragrunt.autoinclude.hcl` has an `include`"),
+    ] {
+        write(top.path(), "unit/terragrunt.autoinclude.hcl", text);
+        assert!(said(top.path(), &json!(null)).contains(expected), "{text}");
+    }
+    write(top.path(), "unit/terragrunt.hcl", "inputs = { a = get_env(\"PATH\") }");
+    write(top.path(), "unit/terragrunt.autoinclude.hcl", "inputs = { a = 1 }");
+    assert_eq!(said(top.path(), &json!(null)), "");
+
+    write(top.path(), "unit/terragrunt.hcl", "include { path = \"../root.hcl\" }");
+    write(top.path(), "root.hcl", "");
+    write(top.path(), "terragrunt.autoinclude.hcl", "");
+    assert!(said(top.path(), &json!(null)).contains("the included file has a `terragrunt.autoinclude.hcl`"));
+}
+
+#[test]
+fn each_identity_function_that_reaches_the_plan_is_named() {
+    let top = folder(&[("unit/main.tf", "variable \"a\" {}")]);
+    let generate = |call| format!("generate \"g\" {{\n path = \"g.tf\"\n contents = \"# ${{{call}}}\"\n}}");
+    for (unit, expected) in [
+        (
+            "inputs = { a = \"x-${get_aws_account_id()}\" }".to_owned(),
+            "note `get_aws_account_id()` gives the account of the workspace",
+        ),
+        (generate("get_aws_account_id()"), "note `get_aws_account_id()` gives"),
+        (
+            "inputs = { a = get_aws_caller_identity_arn() }".to_owned(),
+            "`get_aws_caller_identity_arn()`, which would give the proposer's",
+        ),
+        (generate("get_aws_account_alias()"), "error the file that `g` generates depends on `get_aws_account_alias()`"),
+        (
+            "terraform { source = \"s3::x/${get_aws_account_alias()}\" }".to_owned(),
+            "error the `source` depends on `get_aws_account_alias()`",
+        ),
+    ] {
+        write(top.path(), "unit/terragrunt.hcl", &unit);
+        let said = said(top.path(), &json!({"public_inputs": ["a"]}));
+        assert!(said.contains(expected), "{unit}: {said}");
+    }
+}
+
+#[test]
+fn a_generated_value_has_the_origins_that_it_has_in_its_stacks() {
+    let inner = "unit \"app\" {\n source = \"${get_repo_root()}/units/app\"\n path = \"app\"\n values = values\n}";
+    let outer = "locals { home = get_env(\"PATH\") }\nstack \"eu\" {\n source = \"../stacks/region\"\n path = \"eu\"\n \
+                 values = { size = 2, token = local.home, account = get_aws_account_id() }\n}";
+    let values = "size = 2\ntoken = \"hidden\"\naccount = \"999988887777\"\n";
+    let unit = "terraform { source = \"${get_repo_root()}/modules/app\" }\n\
+                inputs = { size = values.size, token = values.token, account = values.account }";
+    let generated = "live/.terragrunt-stack/eu/.terragrunt-stack/app";
+    let top = folder(&[
+        (".gitignore", ".terragrunt-stack\n"),
+        ("live/terragrunt.stack.hcl", outer),
+        ("stacks/region/terragrunt.stack.hcl", inner),
+        ("units/app/terragrunt.hcl", unit),
+        ("modules/app/main.tf", "variable \"size\" {}\nvariable \"token\" {}\nvariable \"account\" {}"),
+        ("live/.terragrunt-stack/eu/terragrunt.stack.hcl", inner),
+        ("live/.terragrunt-stack/eu/terragrunt.values.hcl", values),
+        (&format!("{generated}/terragrunt.hcl"), unit),
+        (&format!("{generated}/terragrunt.values.hcl"), values),
+    ]);
+    assert!(Command::new("git").args(["init", "-q"]).current_dir(top.path()).status().unwrap().success());
+    let limits = Limits::default();
+    let source = Source::of_repository(top.path(), generated, &limits).unwrap();
+    let notes = String::from_iter(examine(&source, &limits).into_iter().map(|one| one.message + "\n"));
+    assert!(notes.contains("`token`, because the input depends on the environment variable `PATH`"), "{notes}");
+    assert!(notes.contains("`account`, because the input depends on `get_aws_account_id()`"), "{notes}");
+    assert!(!notes.contains("`size`"), "{notes}");
+
+    let usage = UsageReader::new(top.path(), &limits).unwrap().read(&source).unwrap();
+    for path in
+        ["live/terragrunt.stack.hcl", "stacks/region/terragrunt.stack.hcl", "units/app/new.tf", "modules/app/main.tf"]
+    {
+        assert!(usage.includes(path), "{path}");
+    }
+    assert!(!usage.includes("units/other/terragrunt.hcl"));
+
+    // Without its block, the unit is only an ignored folder.
+    write(top.path(), "live/terragrunt.stack.hcl", "");
+    assert!(examine(&source, &limits).iter().any(|one| one.message.contains("`size`")));
+    assert!(UsageReader::new(top.path(), &limits).unwrap().read(&source).unwrap().includes("README.md"));
+}

@@ -71,7 +71,7 @@ pub(super) struct Findings {
     pub(super) commands: Origins,
     /// The first byte and the end of each `get_aws_account_id()`, by its file.
     pub(super) account_calls: BTreeMap<PathBuf, BTreeSet<(usize, usize)>>,
-    /// The folders that a known block of a stack generates, and the local folders that they are copies of.
+    /// The folders that stacks generate from files that git has, and the local folders that they are copies of.
     pub(super) generated: BTreeSet<PathBuf>,
     pub(super) stack_sources: BTreeSet<PathBuf>,
     /// Whether a function can use AWS credentials.

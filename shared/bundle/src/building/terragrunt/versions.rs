@@ -90,9 +90,9 @@ impl Unit {
             return Err(BundleError::unit(format!("`{AUTOINCLUDE_FILE}` needs Terragrunt {TESTED} or later")));
         }
         if !unknown.is_empty() && version.is_none_or(|version| version > TESTED) {
+            let yours = version.map_or("yours, which states no version,".to_owned(), |version| version.to_string());
             return Err(BundleError::unit(format!(
-                "plangate is tested with Terragrunt {TESTED}, and does not know what a later one does with {}: remove that, or set \
-                 PLANGATE_TERRAGRUNT to {TESTED}",
+                "plangate is tested with Terragrunt {TESTED}, and does not know what {yours} does with {}: remove or rename that",
                 unknown.join(", ")
             )));
         }

@@ -25,6 +25,8 @@ pub(super) struct Generator {
     /// The origins of its `source`, and of the file that is copied from there.
     source: Origins,
     autoinclude: Origins,
+    /// Whether a change of the repository shows each change of the stack file and of a local source.
+    is_in_git: bool,
 }
 
 impl Reader<'_> {
@@ -78,7 +80,7 @@ impl Reader<'_> {
         // A stack can read the files that it generates.
         self.generators.borrow_mut().insert(folder.to_owned(), None);
         let generator = self.find_generator(folder);
-        if generator.is_some() {
+        if generator.as_ref().is_some_and(|generator| generator.is_in_git) {
             self.found.borrow_mut().generated.insert(folder.to_owned());
         }
         self.generators.borrow_mut().insert(folder.to_owned(), generator.clone());
@@ -148,6 +150,7 @@ impl Scope<'_> {
                 autoinclude.extend(scope.body(&dependency.body).all_origins());
             }
         }
-        Some(Generator { values, source: origins, autoinclude })
+        let is_in_git = !origins.iter().any(|origin| matches!(origin, Origin::File(_)));
+        Some(Generator { values, source: origins, autoinclude, is_in_git })
     }
 }

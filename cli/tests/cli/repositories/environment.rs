@@ -1,0 +1,50 @@
+//! What a job for a pull request may pass on, and configurations that git does not have.
+
+use serde_json::json;
+
+use super::{SETTINGS, plan, planning, proposed, pull_request, repo, shop};
+use crate::gate::write;
+
+#[test]
+fn a_pull_request_cannot_make_a_variable_of_the_job_public() {
+    let repository = shop();
+    let top = repository.folder.path();
+    write(top, "plangate.yaml", &format!("{SETTINGS}public_env: [STAGE, OLD]\n"));
+    repository.commit("Declare the stage");
+    let job = pull_request(&repository, |top| {
+        write(
+            top,
+            "plangate.yaml",
+            &format!("{SETTINGS}public_env: [STAGE]\nterragrunt: {{public_env: [DEPLOY_KEY]}}\n"),
+        );
+    });
+    let list = |folder, job| repo(None, &repository, folder, &["env", "--json", "environments/not/there"], job);
+    let variables = job.variables();
+    let said = list(top, &variables);
+    assert_eq!(said.json(), json!({"public_env": ["STAGE"]}));
+    assert!(said.err.contains("`DEPLOY_KEY` of `public_env` is passed on as soon as the target branch lists it"));
+    assert_eq!(list(top, &[]).json(), json!({"public_env": ["DEPLOY_KEY", "STAGE"]}));
+
+    repository.git(&["branch", "merged"]);
+    let places = tempfile::tempdir().unwrap();
+    let origin = format!("file://{}", top.display());
+    repository.git_in(places.path(), &["clone", "-q", "--depth", "1", "--branch", "merged", &origin, "shallow"]);
+    let shallow = places.path().join("shallow");
+    let said = list(&shallow, &variables);
+    assert!(said.json() == json!({"public_env": []}) && said.err.contains("set `fetch-depth: 2`"), "{said:?}");
+}
+
+#[test]
+fn a_workspace_with_a_module_that_git_ignores_is_planned_for_every_change() {
+    let repository = shop();
+    let top = repository.folder.path();
+    write(top, ".gitignore", "vendor/\n");
+    write(top, "Makefile", "VERSION = 1\n");
+    write(top, "vendor/cache/main.tf", "resource \"terraform_data\" \"cache\" {}\n");
+    write(top, "environments/test/cache.tf", "module \"cache\" { source = \"../../vendor/cache\" }\n");
+    repository.commit("Fetch a module");
+    let job = pull_request(&repository, |top| write(top, "Makefile", "VERSION = 2\n"));
+    let gate = planning(Some(true));
+    let said = plan(&gate, &repository, &["--no-wait"], &job.variables());
+    assert_eq!(proposed(&gate), ["shop-test"], "{said:?}");
+}
