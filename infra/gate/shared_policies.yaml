@@ -165,7 +165,8 @@ OutcomePolicy:
         Action: states:SendTaskSuccess
         Resource: "*"
 
-# The reviewer's models: only those of the parameter ReviewModelArns. The Converse API needs bedrock:InvokeModel.
+# The reviewer's models: only those of the parameter ReviewModelArns. The Converse API needs bedrock:InvokeModel on the model, and on the
+# account's default project.
 ReviewModelsPolicy:
   Type: AWS::IAM::ManagedPolicy
   Condition: HasReviewModels
@@ -180,3 +181,7 @@ ReviewModelsPolicy:
         Effect: Allow
         Action: bedrock:InvokeModel
         Resource: !Ref ReviewModelArns
+      - Sid: AskInTheDefaultProject
+        Effect: Allow
+        Action: bedrock:InvokeModel
+        Resource: !Sub arn:${AWS::Partition}:bedrock:${AWS::Region}:${AWS::AccountId}:project/default

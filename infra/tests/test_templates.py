@@ -140,7 +140,8 @@ def reviewers_are_asked_by_review_alone(found):
             if not harmless and (owner not in ("ReviewRole", "TestReviewerRole") or arns(statement["Resource"]) != ["arn:aws:lambda:eu-central-1:111122223333:function:plangate-review-ws-*"]):
                 yield f"{owner} calls {arns(statement['Resource'])}"
         if any(action.startswith("bedrock:") for action in actions):
-            if (owner, actions, texts(statement["Resource"])) != ("ReviewModelsPolicy", ["bedrock:InvokeModel"], ["${ReviewModelArns}"]):
+            named = (["${ReviewModelArns}"], ["arn:${AWS::Partition}:bedrock:${AWS::Region}:${AWS::AccountId}:project/default"])
+            if (owner, actions) != ("ReviewModelsPolicy", ["bedrock:InvokeModel"]) or texts(statement["Resource"]) not in named:
                 yield f"{owner} asks {texts(statement['Resource'])}"
     if texts(properties(found, "ReviewModelsPolicy")["Roles"]) != ["${ReviewRole}", "${TestReviewerRole}"] or found["Parameters"]["ReviewModelArns"]["Default"] != "":
         yield "models are asked by others, or without having been named"

@@ -50,6 +50,7 @@ pub enum Feature {
     Stops,
     WaysOut,
     TokenExpiry,
+    CutPrompts,
 }
 
 impl Feature {
@@ -74,6 +75,7 @@ impl Feature {
             Self::Stops => (RecordFormat::V4, "a stop"),
             Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
             Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
+            Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

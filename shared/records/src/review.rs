@@ -99,10 +99,21 @@ coded_enum! {
         RulesFailed = "rules-failed",
         /// plangate is not allowed to connect to the model's address.
         AddressForbidden = "address-forbidden",
+        /// By its count of tokens, the server has not given the whole prompt to the model, or it has reported no count.
+        PromptCut = "prompt-cut",
     }
 }
 
 impl Cause {
+    /// The cause that a record before format 4 has instead.
+    #[must_use]
+    pub const fn in_format_3(self) -> Self {
+        match self {
+            Self::PromptCut => Self::CutOff,
+            other => other,
+        }
+    }
+
     /// The cause that a record of format 1 has instead. Functions of release 0.1 know no others.
     #[must_use]
     pub const fn in_format_1(self) -> Self {

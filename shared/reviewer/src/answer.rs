@@ -17,6 +17,8 @@ pub struct Answer {
     pub model: Option<String>,
     /// What was used, where the answer tells.
     pub tokens: Option<Tokens>,
+    /// Why the model has refused, if the provider gives a reason.
+    pub remark: Option<String>,
 }
 
 /// A part of an answer. A binding leaves out the model's thinking, because it is not part of what the model says.

@@ -84,7 +84,11 @@ impl Model for Anthropic {
             Form::ForcedTool => tool(json!({ "type": "tool", "name": TOOL_NAME, "disable_parallel_tool_use": true })),
             Form::Tool => tool(json!({ "type": "auto", "disable_parallel_tool_use": true })),
         };
-        let headers = vec![("x-api-key", self.key.bare()), ("anthropic-version", VERSION)];
+        let mut headers = vec![("authorization", self.key.bearer()), ("anthropic-version", VERSION)];
+        // A gateway may know only the older header.
+        if self.address != ADDRESS {
+            headers.push(("x-api-key", self.key.bare()));
+        }
         let answer =
             post(self.network, join(&self.address, "/v1/messages"), headers, merged(request, form), within).await?;
         Ok(read(&answer, terms.form)?)
@@ -98,6 +102,8 @@ struct Message<'a> {
     kind: String,
     model: Option<String>,
     stop_reason: Option<String>,
+    #[serde(default)]
+    stop_details: Value,
     #[serde(borrow)]
     content: Vec<Block<'a>>,
     usage: Option<Usage>,
@@ -131,7 +137,9 @@ fn read(bytes: &[u8], form: Form) -> Result<Answer, Cause> {
         Tokens { input: usage.input_tokens.saturating_add(cached), output: usage.output_tokens }
     });
     let model = message.model.clone();
-    Ok(Answer { verdict: verdict(message, form), model, tokens })
+    let category = message.stop_details.get("category").and_then(Value::as_str);
+    let remark = category.map(|category| format!("the category of the refusal is {category}"));
+    Ok(Answer { verdict: verdict(message, form), model, tokens, remark })
 }
 
 fn verdict(message: Message<'_>, form: Form) -> Result<String, Cause> {

@@ -157,15 +157,20 @@ pub async fn ask(
         // A binding that forgets the time is left behind.
         let called = tokio::time::timeout(left + LEAST_TIME, model.call(&prompt, terms, left)).await;
         let failure = match called.unwrap_or_else(|_| Err(Cause::TimedOut.into())) {
-            Ok(Answer { verdict, model: told, tokens }) => {
+            Ok(Answer { verdict, model: told, tokens, remark }) => {
                 if let (Some(told), Some(record)) = (told, &mut report.model) {
                     record.answered = Some(told);
                 }
-                (report.tokens, report.provider_message) = (tokens, None);
+                report.tokens = tokens;
+                report.provider_message =
+                    remark.and_then(|remark| Failure::from(Cause::Refused).saying(&remark, None).message);
+                // Without a count, nothing shows that the model has read the policy and the first resources.
+                let is_whole = tokens.is_some_and(|tokens| prompt.was_read_whole(tokens.input));
                 let used = tokens.map_or(0, Tokens::total).saturating_add(spent);
                 break match verdict {
                     Ok(_) if used > u64::from(budgets.tokens) => Err(Cause::TokenBudget),
                     Ok(_) if passed() > within => Err(Cause::TimedOut),
+                    Ok(_) | Err(Cause::CutOff) if !is_whole => Err(Cause::PromptCut),
                     verdict => verdict,
                 };
             }

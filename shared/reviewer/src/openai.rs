@@ -138,7 +138,7 @@ fn read(bytes: &[u8], form: Form) -> Result<Answer, Cause> {
         Err(choices) if choices.is_empty() => Err(Cause::NoCall),
         Err(_) => Err(Cause::SeveralCalls),
     };
-    Ok(Answer { verdict, model, tokens })
+    Ok(Answer { verdict, model, tokens, remark: None })
 }
 
 fn verdict(choice: Choice, form: Form) -> Result<String, Cause> {

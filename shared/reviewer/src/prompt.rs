@@ -32,6 +32,12 @@ const PIECES: [&str; 9] = [
 /// How often another boundary is drawn where one stands in what is reviewed. One draw has 128 bits.
 const DRAWS: u32 = 4;
 
+/// English has about 4.5 bytes in a token, and JSON about 3.
+const MOST_BYTES_A_TOKEN: u64 = 6;
+/// People give a context a multiple of this many tokens, and a server may keep a few of them free.
+const CONTEXT_STEP: u64 = 1024;
+const CONTEXT_SLACK: u64 = 4;
+
 /// One call's text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Prompt {
@@ -89,6 +95,18 @@ impl Prompt {
     #[must_use]
     pub fn tokens(&self) -> u64 {
         (self.system.len() + self.user.len() + SCHEMA.len()) as u64 / 2
+    }
+
+    /// Whether a server that reports `read` input tokens has given all of the text to its model. Ollama cuts the beginning off a long
+    /// prompt, and answers with success.
+    ///
+    /// Of 60,000 bytes, 4,096 tokens are far too few. Of 18,000 bytes they could be all, but a context has such a size, and a whole
+    /// prompt hardly ever ends exactly there.
+    #[must_use]
+    pub fn was_read_whole(&self, read: u64) -> bool {
+        let bytes = (self.system.len() + self.user.len()) as u64;
+        let fills_a_context = read.saturating_add(CONTEXT_SLACK) % CONTEXT_STEP <= CONTEXT_SLACK;
+        read.saturating_mul(MOST_BYTES_A_TOKEN) >= bytes && !fills_a_context
     }
 }
 

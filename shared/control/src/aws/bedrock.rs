@@ -93,10 +93,15 @@ impl Model for Bedrock {
 
 /// The verdict's tool. Without a choice, the model decides whether it calls the tool.
 fn tool(choice: Option<ToolChoice>) -> Result<ToolConfiguration, BuildError> {
+    // Amazon Nova does not support this keyword at the top. The verdict is checked for further fields anyway.
+    let mut schema = verdict_schema();
+    if let Some(keywords) = schema.as_object_mut() {
+        keywords.remove("additionalProperties");
+    }
     let tool = ToolSpecification::builder()
         .name(TOOL_NAME)
         .description(tool_description())
-        .input_schema(ToolInputSchema::Json(document(&verdict_schema())))
+        .input_schema(ToolInputSchema::Json(document(&schema)))
         .build()?;
     ToolConfiguration::builder().tools(Tool::ToolSpec(tool)).set_tool_choice(choice).build()
 }
@@ -146,7 +151,7 @@ fn read(answer: &ConverseOutput, form: Form) -> Answer {
             + count(usage.cache_write_input_tokens().unwrap_or_default()),
         output: count(usage.output_tokens()),
     });
-    Answer { verdict: verdict(answer, form), model: None, tokens }
+    Answer { verdict: verdict(answer, form), model: None, tokens, remark: None }
 }
 
 fn verdict(answer: &ConverseOutput, form: Form) -> Result<String, Cause> {

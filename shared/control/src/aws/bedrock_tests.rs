@@ -64,7 +64,9 @@ async fn the_tool_is_forced_and_its_call_is_the_answer() {
     assert_eq!(fields, ["inferenceConfig", "messages", "system", "toolConfig"]);
     assert_eq!(body["toolConfig"]["toolChoice"], json!({"tool": {"name": "verdict"}}));
     assert_eq!(body["toolConfig"]["tools"].as_array().unwrap().len(), 1);
-    assert_eq!(body["toolConfig"]["tools"][0]["toolSpec"]["inputSchema"]["json"], verdict_schema());
+    let mut schema = body["toolConfig"]["tools"][0]["toolSpec"]["inputSchema"]["json"].clone();
+    assert_eq!(schema.as_object_mut().unwrap().insert("additionalProperties".to_owned(), false.into()), None);
+    assert_eq!(schema, verdict_schema());
     assert_eq!(body["inferenceConfig"], json!({"maxTokens": 900}));
     let text = body["messages"][0]["content"][0]["text"].as_str().unwrap();
     assert!(text.contains("prose") && text.contains("BEGIN projection"));

@@ -72,6 +72,9 @@ pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &
     let reviewer = reviewers.of(&row.run.workspace, run, &pinned.spec.reviewer);
     let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy };
     let mut report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
+    if !context.format.allows(Feature::CutPrompts) {
+        report.answer = report.answer.map_err(Cause::in_format_3);
+    }
     if !context.format.allows(Feature::ReviewDetails) {
         report.provider_message = None;
         report.answer = report.answer.map_err(Cause::in_format_1);

@@ -75,9 +75,14 @@ pub fn next_step(binding: &ReviewerBinding, cause: Cause, said: &str) -> Option<
             "run `make install`, because the workspace's review function must be of the same release"
         }
         Cause::RequestRefused => refused(binding, said),
-        Cause::Refused
-        | Cause::CutOff
-        | Cause::AnswerTooLarge
+        Cause::PromptCut => {
+            "give the model a context of 65,536 tokens (Ollama: `OLLAMA_CONTEXT_LENGTH`), and use a server that reports `usage`"
+        }
+        Cause::Refused => {
+            "the provider has refused the content: read its message, then reword `review_policy` or choose another model"
+        }
+        Cause::CutOff => "raise `budgets.tokens` and the model's context, or choose a model that thinks less",
+        Cause::AnswerTooLarge
         | Cause::AnswerMalformed
         | Cause::NoCall
         | Cause::SeveralCalls
@@ -153,6 +158,13 @@ mod tests {
         ] {
             let told = next_step(binding, Cause::RequestRefused, said).unwrap();
             assert!(told.contains(step), "{said}: {told}");
+        }
+    }
+
+    #[test]
+    fn a_refusal_and_a_cut_are_not_blamed_on_the_form_of_the_answer() {
+        for cause in [Cause::Refused, Cause::CutOff, Cause::PromptCut] {
+            assert!(!next_step(&ReviewerBinding::AlwaysEscalate, cause, "").unwrap().contains("schema"), "{cause}");
         }
     }
 

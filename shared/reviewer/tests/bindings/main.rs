@@ -5,6 +5,7 @@
 mod answers;
 mod injections;
 mod providers;
+mod real_server;
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -69,10 +70,42 @@ async fn a_verdict_comes_back_as_it_was_said_with_all_that_is_recorded() {
         assert_eq!(report.tokens, Some(Tokens { input: 1200, output: 80 }));
         assert_eq!((report.attempts, report.prompt), (1, Some(prompt_record())));
         let [request] = server.seen().try_into().unwrap();
-        let head = format!("{} {:?}", request.target, request.headers);
-        assert_eq!(head.matches(KEY).count(), 1, "the key is in its header: {head}");
-        assert!(!request.json().to_string().contains(KEY));
+        assert_eq!(request.header("authorization"), Some(format!("Bearer {KEY}").as_str()));
+        assert_eq!(request.header("x-api-key") == Some(KEY), matches!(shape, Shape::Anthropic));
+        assert!(!request.target.contains(KEY) && !request.json().to_string().contains(KEY));
     }
+}
+
+#[tokio::test]
+async fn a_verdict_on_a_prompt_that_the_server_has_cut_does_not_count() {
+    let projection = format!(r#"{{"resources":"{}"}}"#, "word ".repeat(2800));
+    let long = Submission { projection: projection.as_bytes(), ..SUBMISSION };
+    for shape in Shape::ALL {
+        let mut uncounted = shape.json_answer(VERDICT);
+        uncounted.as_object_mut().unwrap().remove("usage");
+        for (reply, expected) in [
+            (shape.used(5500), Ok(READ)),
+            (shape.used(4097), Ok(READ)),
+            (shape.used(4096), Err(&Cause::PromptCut)),
+            (shape.used(4092), Err(&Cause::PromptCut)),
+            (shape.used(2500), Err(&Cause::PromptCut)),
+            (Reply::new(200, uncounted.to_string()), Err(&Cause::PromptCut)),
+        ] {
+            let server = Server::scripted(&[reply]);
+            let report = ask(&*model(shape, &server.address()), &long, &BUDGETS, &Still::default()).await;
+            assert_eq!((report.answer.as_deref(), report.attempts), (expected, 1), "{shape:?}: {:?}", report.tokens);
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_category_of_a_refusal_is_recorded() {
+    let mut answer = Shape::Anthropic.json_answer("");
+    answer["stop_reason"] = "refusal".into();
+    answer["stop_details"] = serde_json::json!({"type": "refusal", "category": "cyber\n", "explanation": null});
+    let (report, _) = asked(Shape::Anthropic, &[Reply::new(200, answer.to_string())], BUDGETS).await;
+    assert_eq!(report.answer, Err(Cause::Refused));
+    assert_eq!(report.provider_message.as_deref(), Some("the category of the refusal is cyber"));
 }
 
 /// What a model is given: two texts, the form of the verdict, and a bound; no document, no outcome, no threshold.

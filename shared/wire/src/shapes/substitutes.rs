@@ -32,6 +32,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("budget-used", "automatic-approval-off"),
     ("interrupted", "unavailable"),
     ("address-forbidden", "unavailable"),
+    ("prompt-cut", "cut-off"),
 ];
 
 /// The most general failure, refusal, cause of a review, surface, origin, kind of run, effect and severity.

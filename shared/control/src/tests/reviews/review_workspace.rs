@@ -53,7 +53,7 @@ async fn asked(reviewer: serde_json::Value, projection: &[u8], of: &WorkspaceId)
 
 fn server() -> Server {
     let text = json!({"type": "text", "text": VERDICT});
-    let anthropic = json!({"type": "message", "model": "m", "stop_reason": "end_turn", "content": [text], "usage": {"input_tokens": 9, "output_tokens": 9}});
+    let anthropic = json!({"type": "message", "model": "m", "stop_reason": "end_turn", "content": [text], "usage": {"input_tokens": 1200, "output_tokens": 9}});
     Server::scripted(&[Reply::new(200, anthropic.to_string())])
 }
 
