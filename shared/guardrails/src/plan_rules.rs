@@ -156,12 +156,14 @@ fn check_counts(document: &PlanDocument<'_>, max: &MaxChanges, findings: &mut Ve
     let changes = || actions().filter(|actions| !matches!(actions, Actions::NoOp | Actions::Open));
     let counts = count(changes());
     let total = changes().count() as u64;
+    // With `destroy = false`, a replacement also adds an object. The counts of a projection leave it out, and cannot change.
+    let beside_old = changes().filter(|actions| actions.replaces() && actions.forgets()).count() as u64;
     let limits = [
         (max.total, total),
-        (max.create, counts.create),
+        (max.create, counts.create + beside_old),
         (max.update, counts.update),
         (max.delete, counts.delete),
-        (max.replace, counts.replace),
+        (max.replace, counts.replace + beside_old),
     ];
     if limits.iter().any(|(max, count)| max.is_some_and(|max| *count > max)) {
         findings.push(Finding::plan(Reason::ChangeCountExceeded));

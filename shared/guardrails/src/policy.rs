@@ -84,7 +84,7 @@ pub struct MaxChanges {
     /// All entries except no-ops, so reads and forgets count too. A replacement is one change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub total: Option<u64>,
-    /// Created resources.
+    /// Created resources, also by a replacement that forgets the old one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub create: Option<u64>,
     /// Resources that are changed in place.

@@ -129,6 +129,19 @@ fn every_kind_of_change_is_counted() {
 }
 
 #[test]
+fn a_replacement_that_forgets_the_old_object_counts_as_a_replacement_and_as_a_creation() {
+    let none = MaxChanges::default();
+    for actions in [r#"["forget","create"]"#, r#"["create","forget"]"#] {
+        let document = plan(&row("random_pet", &format!(r#""actions":{actions}"#)), "");
+        let with = |max_changes| reasons(&document, &Policy { max_changes, ..lenient() });
+        assert_eq!(with(MaxChanges { replace: Some(0), ..none }), ["change-count-exceeded"], "{actions}");
+        assert_eq!(with(MaxChanges { create: Some(0), ..none }), ["change-count-exceeded"], "{actions}");
+        let one = MaxChanges { total: Some(1), create: Some(1), replace: Some(1), update: Some(0), delete: Some(0) };
+        assert!(with(one).is_empty(), "{actions}");
+    }
+}
+
+#[test]
 fn a_plan_that_is_not_understood_is_never_eligible() {
     let lenient = lenient();
     let dance = plan(&row("random_pet", r#""actions":["dance"]"#), "");
