@@ -130,7 +130,7 @@ class Bench:
         """Runs `init` as the runner does."""
         settings = {"bucket": BUCKET, "key": KEY, "region": "eu-central-1", "use_lockfile": "true", "encrypt": "true"}
         arguments = [f"-backend-config={name}={value}" for name, value in settings.items()]
-        return self.run("init", "-input=false", "-json", "-get=false", "-lockfile=readonly", *arguments)
+        return self.run("init", "-input=false", "-json", "-get=false", *arguments)
 
     def plan(self) -> int:
         """Runs `plan` as the runner does; returns its exit code."""

@@ -445,7 +445,7 @@ def test_a_document_is_under_the_documents_key_or_not_at_all(gate):
 def test_plan_reads_the_state_and_cannot_write_it(gate):
     s3, bucket = gate.client(f"plangate-{OURS}-plan", "s3"), gate.ours["StateBucket"]
     assert s3.get_object(Bucket=bucket, Key="state/terraform.tfstate")["Body"].read() == b"state"
-    for key in ("state/terraform.tfstate", "state/terraform.tfstate.tflock", f"sealed/{RUN}/errored.tfstate"):
+    for key in ("state/terraform.tfstate", "state/terraform.tfstate.tflock", "state/plangate-applied.lock.hcl", f"sealed/{RUN}/errored.tfstate"):
         assert refused(s3.put_object, Bucket=bucket, Key=key, Body=b"x")
     assert refused(s3.delete_object, Bucket=bucket, Key="state/terraform.tfstate")
     assert refused(s3.put_object, Bucket=bucket, Key=f"artifacts/{RUN}/plan.tfplan", Body=b"swapped")
@@ -475,6 +475,8 @@ def test_apply_locks_and_writes_the_state(gate):
     s3.put_object(**lock, **key, Body=b"{}", IfNoneMatch="*")
     s3.put_object(Bucket=bucket, Key="state/terraform.tfstate", Body=b"state", **key)
     s3.delete_object(**lock)
+    s3.put_object(Bucket=bucket, Key="state/plangate-applied.lock.hcl", Body=b"")
+    gate.client(f"plangate-{OURS}-plan", "s3").get_object(Bucket=bucket, Key="state/plangate-applied.lock.hcl")
     assert s3.get_object(Bucket=bucket, Key=f"artifacts/{RUN}/plan.tfplan")["Body"].read() == b"plan"
     assert refused(s3.put_object, Bucket=bucket, Key="state/terraform.tfstate", Body=b"state", ServerSideEncryption="AES256")
     assert refused(s3.delete_object, Bucket=bucket, Key="state/terraform.tfstate")

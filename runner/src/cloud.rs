@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::io::Read;
+use std::fs::OpenOptions;
+use std::io::{Read, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 use std::time::SystemTime;
 
@@ -267,7 +269,8 @@ pub fn store_receipt(
 /// # Errors
 /// The file cannot be written, or the service fails.
 pub fn overwrite(cloud: &dyn Cloud, place: Place<'_>, bytes: &[u8], scratch: &Path) -> Result<()> {
-    std::fs::write(scratch, bytes).map_err(io("write a file for an upload"))?;
+    let file = OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(scratch);
+    file.and_then(|mut file| file.write_all(bytes)).map_err(io("write a file for an upload"))?;
     let file = LocalFile { path: scratch, digest: Digest::of(bytes), bytes: bytes.len() as u64 };
     cloud.replace(place, file, &Stop::default())
 }

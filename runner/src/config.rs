@@ -37,6 +37,9 @@ pub struct Config {
     /// contain its path do not change from run to run.
     #[serde(default)]
     pub own_disk: bool,
+    /// The system's temporary folder, if each task has its own. With `own_disk`, the default is `/tmp`.
+    #[serde(default)]
+    pub temporary_folder: Option<PathBuf>,
     /// Programs of the image that configurations may start, besides the engines and their providers.
     #[serde(default)]
     pub programs: Vec<ImageProgram>,
@@ -176,6 +179,8 @@ impl Config {
         require("work_root", self.work_root.is_absolute(), "an absolute path")?;
         let mirror = self.provider_mirror.as_ref().is_none_or(|path| path.is_absolute());
         require("provider_mirror", mirror, "an absolute path or null")?;
+        let temporary = self.temporary_folder.as_ref().is_none_or(|path| path.is_absolute());
+        require("temporary_folder", temporary, "an absolute path or null")?;
         require("engine_user", self.engine_user.is_none_or(|user| user.uid != 0), "a user other than root")?;
         let accepted = self.order_keys.iter().any(|key| key.state == KeyState::Accepted);
         require("order_keys", accepted, "a list with at least one accepted key")?;

@@ -38,6 +38,8 @@ pub(crate) struct Credentials {
     leases: Vec<Lease>,
     /// The parameters and identity tokens.
     secrets: RefCell<Vec<Secret>>,
+    /// The secrets of all leases so far.
+    leased: RefCell<Vec<Secret>>,
 }
 
 /// A file with credentials that expire.
@@ -91,6 +93,7 @@ impl Credentials {
         context.log.learn(secrets.chain(credentials.secrets.get_mut().iter()))?;
         for (grant, file, one) in issued {
             folder.give(&file, &one.content)?;
+            credentials.leased.get_mut().extend(one.secrets.iter().cloned());
             let usable = one.usable();
             credentials.leases.push(Lease {
                 grant,
@@ -202,6 +205,7 @@ impl Credentials {
                 if matches!(lease.grant, Grant::Token(_)) {
                     self.secrets.borrow_mut().extend(issued.secrets.iter().cloned());
                 }
+                self.leased.borrow_mut().extend(issued.secrets.iter().cloned());
                 folder.give_anew(&lease.file, &issued.content)?;
                 lease.due.set(Instant::now() + issued.usable());
                 Ok(())
@@ -215,6 +219,11 @@ impl Credentials {
     /// The secrets that the environment has had so far.
     pub(crate) fn secrets(&self) -> Vec<Secret> {
         self.secrets.borrow().clone()
+    }
+
+    /// These, and the secrets of all sessions.
+    pub(crate) fn all(&self) -> Vec<Secret> {
+        [self.secrets(), self.leased.borrow().clone()].concat()
     }
 }
 

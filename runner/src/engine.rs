@@ -1,6 +1,7 @@
 //! Running the engine: argv directly, an environment from nothing, a process group of its own, perhaps another user,
 //! bounded in time and output, and stopped the way that lets it save its state.
 
+pub(crate) mod abilities;
 pub(crate) mod leftovers;
 pub(crate) mod lines;
 mod missing;

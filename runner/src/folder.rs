@@ -1,7 +1,7 @@
 //! The folder of a run: fresh, at the same place in both phases, closed to everybody else, gone at the end.
 //!
-//! `source` is the engine's working directory, `data` its TF_DATA_DIR, `home` and `out` are its own; `given` holds what
-//! the runner hands it, which it may read and not change.
+//! `source` is the engine's working directory, `data` its TF_DATA_DIR, `home`, `tmp` and `out` are its own; `given` holds
+//! what the runner hands it, which it may read and not change.
 
 use std::fs::{self, DirBuilder, File};
 use std::io::{Read, Write};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{AtFlags, CWD, Gid, Mode, OFlags, Uid, chownat, open};
 
-use crate::config::EngineUser;
+use crate::config::{Config, EngineUser};
 use crate::error::{Result, RunnerError, io};
 
 /// A run's folder. Dropping it removes it with all that is in it.
@@ -26,7 +26,7 @@ impl Folder {
     /// # Errors
     /// It cannot be made, or is there already: then another task is at work.
     pub(crate) fn create(work_root: &Path, name: &str, user: Option<EngineUser>) -> Result<Self> {
-        fs::create_dir_all(work_root).map_err(io("create the work folder"))?;
+        DirBuilder::new().recursive(true).mode(0o700).create(work_root).map_err(io("create the work folder"))?;
         if user.is_some() {
             // The engine's user passes through; it can list nothing.
             fs::set_permissions(work_root, fs::Permissions::from_mode(0o711))
@@ -40,7 +40,7 @@ impl Folder {
             _ => io("create the run's folder")(error),
         })?;
         let folder = Self { root, user };
-        for owned in [folder.data(), folder.home(), folder.out()] {
+        for owned in [folder.data(), folder.home(), folder.tmpdir(), folder.out()] {
             DirBuilder::new().mode(0o700).create(&owned).map_err(io("create a folder of the run"))?;
             folder.hand_over(&owned)?;
         }
@@ -68,10 +68,16 @@ impl Folder {
         self.root.join("data")
     }
 
-    /// The engine's home and temporary folder.
+    /// The engine's home.
     #[must_use]
     pub(crate) fn home(&self) -> PathBuf {
         self.root.join("home")
+    }
+
+    /// The engine's `TMPDIR`.
+    #[must_use]
+    pub(crate) fn tmpdir(&self) -> PathBuf {
+        self.root.join("tmp")
     }
 
     /// Where the engine writes its plan.
@@ -140,6 +146,14 @@ impl Folder {
         Ok(path)
     }
 
+    /// Makes the engine's user the owner of a file or folder, but not of its content.
+    ///
+    /// # Errors
+    /// The platform refuses.
+    pub(crate) fn hand_over_entry(&self, path: &Path) -> Result<()> {
+        self.user.map_or(Ok(()), |user| chown(path, Some(user.uid), user.gid))
+    }
+
     /// Makes the engine's user the owner of a file or folder and of everything in it.
     ///
     /// # Errors
@@ -164,6 +178,17 @@ impl Drop for Folder {
             let _ = fs::remove_dir_all(&self.root);
         }
     }
+}
+
+/// The system's temporary folder, if it is the task's own. One that everybody can write is shared, whatever the settings claim.
+pub(crate) fn system_temporary(config: &Config) -> Option<PathBuf> {
+    let folder = match &config.temporary_folder {
+        Some(folder) => folder.clone(),
+        None if config.own_disk => PathBuf::from("/tmp"),
+        None => return None,
+    };
+    let is_shared = fs::metadata(&folder).ok()?.permissions().mode() & 0o002 != 0;
+    if is_shared { None } else { Some(folder) }
 }
 
 fn chown(path: &Path, uid: Option<u32>, gid: u32) -> Result<()> {

@@ -72,8 +72,8 @@ fn task() -> Result<ExitCode> {
     rustix::process::set_dumpable_behavior(DumpableBehavior::NotDumpable)
         .map_err(|error| RunnerError::unusable(format!("cannot protect the memory of the runner: {error}")))?;
     let stop = Stop::on_signals()?;
-    // Engines write their files for everybody to read.
-    rustix::process::umask(Mode::RWXG | Mode::RWXO);
+    // The engine inherits the usual umask, because packages keep the modes of their files. The runner sets the modes of its own files.
+    rustix::process::umask(Mode::WGRP | Mode::WOTH);
     engine::leftovers::inherit()?;
     let config = settings()?;
     let variables =

@@ -6,10 +6,8 @@ use std::time::Duration;
 
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
-use plangate_bundle::restore_written;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{HiddenPlaces, Projection, Redactions};
-use plangate_records::config::workspace::{Engine, EngineName};
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
 use plangate_records::protocol::order::ApprovedPlan;
@@ -18,16 +16,16 @@ use plangate_records::state::StateIdentity;
 
 use crate::cloud::{Fetched, Place, Protection, Put, store, store_verified};
 use crate::engine::output::print_held;
-use crate::engine::{Ended, Output, Stopped};
+use crate::engine::{Ended, Output, Stopped, abilities};
 use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
-use crate::phases::prepare::{Prepared, bundle_limits, variable_argument};
+use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::{Publisher, publish};
 use crate::phases::sensitive_state;
 use crate::phases::signed_variables::GivenValues;
-use crate::phases::{approvers, hidden_places, secrets, sections, sensitive};
+use crate::phases::{approvers, hidden_places, secrets, sections, sensitive, written_files};
 use crate::{order, state};
 
 /// How long the engine waits for the state's own lock, which nobody else of the gate holds.
@@ -78,11 +76,9 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let compared = if is_signed { Some(approvers::check_plan_file(context, &prepared, &artifact)?) } else { None };
     let given = if is_signed { Some(GivenValues::of(context, &prepared)?) } else { None };
     prepared.initialise(context)?;
+    prepared.pinned.check_plan_file(&artifact)?;
 
-    for path in restore_written(&artifact, &prepared.folder.source(), &bundle_limits(&context.config.limits))? {
-        context.log.text(&format!("plangate: restored {path}, which was created during the plan"));
-    }
-    prepared.folder.hand_over(&prepared.folder.source())?;
+    written_files::restore(context, &prepared.folder, &artifact)?;
     let plan = prepared.folder.give("plan.tfplan", compared.as_ref().unwrap_or(&artifact))?;
     let document = prepared.show(context, &plan)?;
     prepared.reads.learn(context.order, &document)?;
@@ -98,7 +94,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let again = prepared.variables.for_apply(ephemeral, prepared.dialect, &document, context.log)?;
     let variables = if again.is_empty() {
         None
-    } else if accepts_variables(&context.order.engine) {
+    } else if abilities::applies_with_variables(&context.order.engine) {
         Some(prepared.folder.give("apply.tfvars.json", &again.file())?)
     } else {
         // This engine has no ephemeral variables. Those of an `encryption` block can only come from its environment.
@@ -117,16 +113,6 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let of_configuration = sensitive::of_configuration(&prepared.configuration);
     let publisher = Publisher { document, redactions: withhold, of_configuration };
     Ok(Ready { prepared, plan, variables, before: now, copies, publisher })
-}
-
-/// Whether the engine accepts a variable file together with a plan file.
-fn accepts_variables(engine: &Engine) -> bool {
-    let mut numbers = engine.version.split('.').map(|number| number.parse::<u32>().unwrap_or(u32::MAX));
-    let version = (numbers.next().unwrap_or_default(), numbers.next().unwrap_or_default());
-    match engine.name {
-        EngineName::Terraform => version >= (1, 10),
-        EngineName::Opentofu => version >= (1, 11),
-    }
 }
 
 /// The artifact, if it is still the object that was recorded.
@@ -175,7 +161,12 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         return Outcome { applied: None, failure: Some(error) };
     }
     publisher.announce(context, &prepared.folder);
+    remember_providers(context, prepared);
     let mut arguments: Vec<OsString> = ["apply", "-input=false", "-json", LOCK_TIMEOUT].map(OsString::from).into();
+    if context.order.options.destroy && abilities::reports_forgetting_as_error(&context.order.engine) {
+        // The approved plan shows each object that is forgotten.
+        arguments.push("-suppress-forget-errors".into());
+    }
     arguments.extend(variables.as_deref().map(variable_argument));
     arguments.push(plan.into());
     context.log.text("plangate: apply");
@@ -238,6 +229,16 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         context.log.text(&format!("plangate: the result was not stored: {error}"));
     }
     Outcome { applied: Some(applied), failure }
+}
+
+/// Leaves later plans the lock file. It comes before the engine, because an apply that crashes can have created resources too.
+fn remember_providers(context: &mut PhaseContext<'_>, prepared: &Prepared) {
+    let kept = retry(context, "cannot store the lock file", |context| prepared.pinned.keep(context, &prepared.folder));
+    if let Err(error) = kept {
+        context.log.text(&format!(
+            "plangate: warning: keep each provider in `required_providers` until its last resource is gone: {error}"
+        ));
+    }
 }
 
 /// Leaves later plans the secrets of the environment that `state` has. `former` are those of the plan.
@@ -401,25 +402,6 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
                 _ => "`apply` failed",
             };
             Some(RunnerError::failed(FailureReason::ApplyErrored, format!("{why}; {}", ended.describe())))
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn older_engines_get_no_variables_with_a_plan_file() {
-        use EngineName::{Opentofu, Terraform};
-        for (name, version, accepts) in [
-            (Terraform, "1.9.8", false),
-            (Terraform, "1.10.0", true),
-            (Opentofu, "1.10.9", false),
-            (Opentofu, "1.11.0-beta1", true),
-            (Opentofu, "2.0.0", true),
-        ] {
-            assert_eq!(accepts_variables(&Engine { name, version: version.to_owned() }), accepts, "{name:?} {version}");
         }
     }
 }

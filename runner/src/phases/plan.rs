@@ -5,7 +5,6 @@ use std::ffi::OsString;
 use plangate_approval::Approvers;
 use plangate_base::record_format::Feature;
 use plangate_base::types::{PlanExit, PlanOptions};
-use plangate_bundle::FolderSnapshot;
 use plangate_plan::projection::Redactions;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
@@ -21,8 +20,9 @@ use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::plan_document::{self, ResourceChanges};
-use crate::phases::prepare::{Prepared, bundle_limits, check_stopped};
+use crate::phases::prepare::{Prepared, check_stopped};
 use crate::phases::sensitive_state;
+use crate::phases::written_files::Snapshots;
 use crate::phases::{approvers, hidden_places, local_exec, secrets, sections, sensitive};
 use crate::providers::new_packages::NewPackages;
 use crate::state;
@@ -62,8 +62,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     sensitive_state::learn(context.log, &state)?;
     drop(state);
     let file = prepared.folder.out().join("plan.tfplan");
-    let source = prepared.folder.source();
-    let files = FolderSnapshot::take(&source)?;
+    let files = Snapshots::take(context.config, &prepared.folder)?;
     let (exit_code, artifact) = run(context, prepared, &file)?;
 
     let after = state::identity(context.cloud, &context.order.state, limits.document_bytes)?;
@@ -72,10 +71,6 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
         return Err(RunnerError::failed(FailureReason::StateMovedDuringPlan, detail));
     }
     state::check_artifact(&artifact, &before, limits.document_bytes)?;
-    let left = limits.artifact_bytes.saturating_sub(artifact.len() as u64);
-    let artifact = files
-        .seal(&source, artifact, left, &bundle_limits(limits))
-        .map_err(|error| RunnerError::from(error).because(FailureReason::PlanErrored))?;
 
     // What is shown is the copy that is stored, not what the engine could still write to.
     let copy = prepared.folder.give("plan.tfplan", &artifact)?;
@@ -87,7 +82,13 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
     let copies = copies.found_in(&prepared.credentials.secrets(), &document);
+    let artifact = files.seal(context, prepared, artifact, &document)?;
+    let artifact = prepared.pinned.added_to(artifact)?;
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
+    if artifact.len() as u64 > limits.artifact_bytes {
+        let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
+        return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+    }
     let document = sections::add(document, context.order, prepared, &copies, &former, &context.config.region)?;
 
     let sealed = &context.order.sealed;

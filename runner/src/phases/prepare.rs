@@ -11,20 +11,21 @@ use plangate_plan::setup::EngineWarnings;
 use plangate_records::failure::FailureReason;
 use serde::Deserialize;
 
-use crate::cloud::Place;
+use crate::cloud::{Place, Secret};
 use crate::config::{self, EngineBinary};
 use crate::credentials::Credentials;
-use crate::engine::{Ended, Engine, Output, PATH, Stopped};
+use crate::engine::{Ended, Engine, Output, PATH, Stopped, abilities};
 use crate::error::{Result, RunnerError};
-use crate::folder::{Folder, read_plain};
+use crate::folder::{Folder, read_plain, system_temporary};
 use crate::phase_context::PhaseContext;
+use crate::phases::pinned_providers::PinnedProviders;
 use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
 use crate::phases::{backend, cli_config, inputs, sensitive};
 use crate::providers;
 use crate::providers::Installed;
-use crate::providers::kept_packages::KeptPackages;
+use crate::providers::kept_packages::{KeptPackages, label};
 use crate::providers::package_hash::file_digest;
 
 /// The name of the engine's own configuration file.
@@ -40,12 +41,16 @@ pub(crate) struct Prepared {
     pub(crate) dialect: Dialect,
     /// What its providers get.
     pub(crate) credentials: Credentials,
+    /// The tokens for private registries and mirrors.
+    pub(crate) registry_tokens: Vec<Secret>,
     /// The variable files that the engine gets.
     pub(crate) variables: Variables,
     /// The outputs of other workspaces that it can read.
     pub(crate) reads: Reads,
     /// The dependency lock (`R11`).
     pub(crate) lock_file: LockFile,
+    /// The providers that the engine may use.
+    pub(crate) pinned: PinnedProviders,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
     /// The providers that the workspace's bucket had.
     pub(crate) kept: KeptPackages,
@@ -87,6 +92,10 @@ impl Prepared {
         let inputs = inputs::bind(context, &source, &configuration, &mut reads)?;
         let lock_file = source.lock_file_digest().map_or(LockFile::None, LockFile::Present);
         context.evidence.lock_file = Some(lock_file.clone());
+        let pinned = PinnedProviders::read(context, &configuration, &source.planned())?;
+        if let Some(temporary) = system_temporary(context.config) {
+            folder.hand_over_entry(&temporary)?;
+        }
         folder.hand_over(&folder.source())?;
         folder.hand_over(&folder.data().join("modules"))?;
 
@@ -116,16 +125,18 @@ impl Prepared {
             engine,
             dialect,
             credentials,
+            registry_tokens: tokens.values().cloned().collect(),
             variables,
             reads,
             lock_file,
+            pinned,
             configuration,
             kept,
             platform,
             warnings: EngineWarnings::default(),
         };
         prepared.platform = prepared.check_version(context, &binary)?;
-        let lock = prepared.configuration.lock();
+        let lock = prepared.pinned.lock();
         prepared.kept = KeptPackages::fetch(context, lock, &prepared.platform, &prepared.folder)?;
         prepared.folder.give_anew(CLI_CONFIG, cli_config(&prepared.kept).as_bytes())?;
         Ok(prepared)
@@ -163,11 +174,12 @@ impl Prepared {
     /// `init`, then the lock file and the backend as the engine really has them. Gives the providers that the engine got from elsewhere than
     /// the workspace's bucket.
     pub(crate) fn initialise(&mut self, context: &mut PhaseContext<'_>) -> Result<Vec<Installed>> {
-        let mut arguments: Vec<OsString> =
-            ["init", "-input=false", "-json", "-get=false", "-lockfile=readonly"].map(OsString::from).into();
+        self.pinned.write(&self.folder)?;
+        let mut arguments: Vec<OsString> = ["init", "-input=false", "-json", "-get=false"].map(OsString::from).into();
         arguments.extend(backend::arguments(context.order).map(OsString::from));
-        let needs_variables = self.dialect == Dialect::OpenTofu || self.configuration.computes_sources();
-        arguments.extend(self.variable_arguments().filter(|_| needs_variables));
+        if abilities::reads_variables_early(&context.order.engine) || self.configuration.computes_sources() {
+            arguments.extend(self.variable_arguments());
+        }
         let began = Instant::now();
         let for_all_commands = self.engine.environment.len();
         self.engine.environment.extend(self.kept.skipped_by_init());
@@ -184,13 +196,14 @@ impl Prepared {
                 format!("`init` ended with {}", ended.describe()),
             ));
         }
-        let installed = match self.configuration.lock() {
-            Some(lock) => {
-                self.kept.link(lock, &self.platform, &self.folder)?;
-                providers::check(lock, &self.folder.data(), &self.platform, self.dialect, &self.kept.mirror)?
-            }
-            None => Vec::new(),
-        };
+        self.pinned.settle(&self.configuration, self.dialect, &self.folder)?;
+        for entry in self.pinned.of_last_apply().providers() {
+            let label = label(&entry.source, &entry.version);
+            context.log.text(&format!("{label}: only the state needs it; pinned by the last apply"));
+        }
+        let lock = self.pinned.lock();
+        self.kept.link(lock, &self.platform, &self.folder)?;
+        let installed = providers::check(lock, &self.folder.data(), &self.platform, self.dialect, &self.kept.mirror)?;
         let origin = cli_config::origin(context.config.provider_mirror.as_deref(), context.order.providers.as_ref());
         for Installed { source, version, bytes, .. } in &installed {
             context.log.text(&format!("plangate: provider {source} {version}: from {origin}, {bytes} bytes unpacked"));
@@ -212,7 +225,9 @@ impl Prepared {
     /// `show -json` of a plan file: its document.
     pub(crate) fn show(&self, context: &mut PhaseContext<'_>, plan: &Path) -> Result<Vec<u8>> {
         let mut arguments: Vec<OsString> = ["show", "-json"].map(OsString::from).into();
-        arguments.extend(self.early_variables());
+        if abilities::reads_variables_early(&context.order.engine) {
+            arguments.extend(self.variable_arguments());
+        }
         arguments.push(plan.into());
         let ended = self.run(context, "show", &arguments, Output::Keep(context.config.limits.document_bytes))?;
         let failed = |detail: String| Err(RunnerError::failed(FailureReason::PlanErrored, detail));
@@ -249,11 +264,6 @@ impl Prepared {
         let (cloud, order) = (context.cloud, context.order);
         self.engine
             .run_while(arguments, output, context.log, &|log| self.credentials.renew(cloud, order, &self.folder, log))
-    }
-
-    /// OpenTofu reads variables before it plans too, for instance for the encryption of plans and states.
-    fn early_variables(&self) -> impl Iterator<Item = OsString> {
-        self.variable_arguments().filter(|_| self.dialect == Dialect::OpenTofu)
     }
 
     /// The arguments that name the variable files.
@@ -319,7 +329,7 @@ fn environment(
     let mut all: Vec<(OsString, OsString)> = [
         ("PATH", Path::new(PATH)),
         ("HOME", &home),
-        ("TMPDIR", &home),
+        ("TMPDIR", &folder.tmpdir()),
         ("TF_DATA_DIR", &data),
         ("TF_CLI_CONFIG_FILE", cli_config),
         ("TF_IN_AUTOMATION", Path::new("1")),

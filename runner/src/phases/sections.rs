@@ -41,7 +41,9 @@ pub(crate) fn add(
     let mut sections = section(ORIGIN_SECTION, &origin)?;
     sections.extend(section(FORMER_SECTION, former)?);
     let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
-    sections.extend(section(SETUP_SECTION, &PlanSetup { warnings, replaced_states, ..configuration.setup() })?);
+    let setup = configuration.setup();
+    let providers = prepared.pinned.versions(&setup.providers);
+    sections.extend(section(SETUP_SECTION, &PlanSetup { providers, warnings, replaced_states, ..setup })?);
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);
     }

@@ -53,12 +53,12 @@ impl KeptPackages {
     /// The phase has to end.
     pub(crate) fn fetch(
         context: &mut PhaseContext<'_>,
-        lock: Option<&LockFile>,
+        lock: &LockFile,
         platform: &str,
         folder: &Folder,
     ) -> Result<Self> {
         let mut kept = Self { mirror: folder.mirror(), ..Self::default() };
-        let wanted = lock.map(LockFile::providers).unwrap_or_default();
+        let wanted = lock.providers();
         // What the image has costs no download.
         if wanted.is_empty() || context.config.provider_mirror.is_some() {
             return Ok(kept);

@@ -1,6 +1,7 @@
 //! The program itself, as a task starts it: an executable with its settings beside it, and nothing else.
 
 use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -15,7 +16,7 @@ use serde_json::{Value, json};
 
 use crate::http::serve;
 use crate::memory::Memory;
-use crate::stage::{EXCHANGE, Stage, WS, copy_program, projection};
+use crate::stage::{EXCHANGE, SEALED, STATE_KEY, Stage, WS, copy_program, projection};
 
 /// The engine of this machine and its version: `PLANGATE_ENGINE`, else `tofu`, else `terraform` from PATH.
 pub(crate) fn engine() -> (PathBuf, Value) {
@@ -35,11 +36,26 @@ pub(crate) fn engine() -> (PathBuf, Value) {
     (binary, entry)
 }
 
+/// That engine behind a script in `folder`. Each task hashes its engine, which takes a second for the real one.
+pub(crate) fn quick_engine(folder: &Path) -> (PathBuf, Value) {
+    let (binary, mut entry) = engine();
+    let script = format!("#!/bin/sh\nGOGC=400 exec '{}' \"$@\"\n", binary.display());
+    let (draft, path) = (folder.join("draft"), folder.join(binary.file_name().unwrap()));
+    fs::write(&draft, &script).unwrap();
+    fs::set_permissions(&draft, fs::Permissions::from_mode(0o755)).unwrap();
+    copy_program(&draft, &path);
+    entry["path"] = json!(path);
+    entry["sha256"] = json!(Digest::of(script.as_bytes()).hex());
+    (path, entry)
+}
+
 /// A stage whose tasks are processes.
 pub(crate) struct Program {
     pub(crate) stage: Stage,
     /// Whether the credentials come from the container's endpoint and not from variables.
     pub(crate) from_container: bool,
+    /// The umask that the task inherits.
+    pub(crate) umask: u32,
     memory: Arc<Memory>,
     run: String,
     printed: String,
@@ -55,6 +71,15 @@ impl Program {
         Self::over(stage)
     }
 
+    /// The same with the engine of this machine behind a script, in a workspace without a state.
+    pub(crate) fn without_state() -> Self {
+        let mut program = Self::new(engine());
+        let (_, entry) = quick_engine(program.stage.folder.path());
+        program.stage.settings["engines"] = json!([entry]);
+        program.memory.delete(SEALED, STATE_KEY);
+        program
+    }
+
     /// That stage, its services behind an address.
     pub(crate) fn over(mut stage: Stage) -> Self {
         let memory = Arc::clone(&stage.memory);
@@ -66,6 +91,7 @@ impl Program {
             run: stage.order["run"].as_str().unwrap().to_owned(),
             stage,
             from_container: false,
+            umask: 0o077,
             memory,
             printed: String::new(),
         }
@@ -103,6 +129,7 @@ impl Program {
         }
         *self.memory.caller.lock().unwrap() =
             format!("arn:aws:sts::123456789012:assumed-role/{WS}-{phase}/0123456789abcdef");
+        self.stage.empty_temporary_folder();
         let folder = self.stage.folder.path().join("bin");
         fs::write(folder.join("runner.json"), self.stage.settings.to_string()).unwrap();
         let credentials = if self.from_container {
@@ -118,8 +145,10 @@ impl Program {
                 ("AWS_SESSION_TOKEN", "token".to_owned()),
             ]
         };
-        let mut command = Command::new(folder.join("plangate-runner"));
+        let mut command = Command::new("/bin/sh");
         command
+            .args(["-c", &format!("umask {:03o}; exec \"$0\"", self.umask)])
+            .arg(folder.join("plangate-runner"))
             .env_clear()
             .envs(credentials)
             .env("PLANGATE_WORKSPACE", WS)
@@ -155,6 +184,23 @@ impl Program {
         self.apply_showing(planned, projection(&document))
     }
 
+    /// Plans the bundle of the order as the run with this number. The plan must succeed.
+    pub(crate) fn plan_run(&mut self, number: u32) -> Planned {
+        self.another_run(&format!("run-{number:026}"));
+        let receipt = self.plan();
+        assert_eq!(receipt.failure, None, "{}", self.log("plan"));
+        receipt.planned.unwrap()
+    }
+
+    /// Applies what was planned. The apply must succeed.
+    pub(crate) fn apply_well(&mut self, planned: &Planned) {
+        assert_eq!(self.apply(planned).failure, None, "{}", self.log("apply"));
+    }
+
+    pub(crate) fn document(&self, planned: &Planned) -> Value {
+        serde_json::from_slice(&self.memory.get(EXCHANGE, &planned.document.key).unwrap().bytes).unwrap()
+    }
+
     /// Turns to the apply of what was planned, approved as `shown`.
     pub(crate) fn approve(&mut self, planned: &Planned, shown: Digest) {
         self.stage.order["phase"] = json!("apply");
@@ -172,7 +218,7 @@ impl Program {
 }
 
 /// The order's times are the real clock's here.
-fn of_today(stage: &mut Stage) {
+pub(crate) fn of_today(stage: &mut Stage) {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
     stage.order["issued_at"] = json!(Timestamp::from_unix_seconds(now.try_into().unwrap()).unwrap());
     stage.order["expires_at"] = json!("2100-01-01T00:00:00Z");
@@ -209,7 +255,7 @@ fn a_sigterm_reaches_the_engine_and_the_task_still_leaves_its_receipt() {
     rustix::process::kill_process(pid, rustix::process::Signal::TERM).unwrap();
     let receipt = program.finish(child);
     assert_eq!(receipt.failure.unwrap().reason, FailureReason::PlanErrored);
-    assert_eq!(fs::read_to_string(at.join("umask")).unwrap().trim(), "0077", "an engine's files are its own");
+    assert_eq!(fs::read_to_string(at.join("umask")).unwrap().trim(), "0022", "packages keep the modes of files");
     let stray = fs::read_to_string(at.join("stray")).unwrap();
     assert!(!PathBuf::from(format!("/proc/{}", stray.trim())).exists(), "a process outlived the task");
     assert!(!program.stage.run_folder().exists());

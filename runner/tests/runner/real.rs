@@ -159,8 +159,8 @@ fn what_a_plan_refuses_is_named() {
             FailureReason::LockFileInvalid,
         ),
         (
-            "a lock entry that nothing needs",
-            &[("main.tf", "terraform {}\n"), (".terraform.lock.hcl", &right)],
+            "a provider without a lock entry",
+            &[("main.tf", PROVIDER), (".terraform.lock.hcl", "")],
             FailureReason::LockFileInvalid,
         ),
         (

@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io::{Cursor, Write};
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Arc, Mutex};
@@ -228,6 +228,17 @@ impl Stage {
         fs::read_to_string(self.folder.path().join("engine/calls")).unwrap_or_default()
     }
 
+    /// What the tasks have in place of `/tmp`.
+    pub(crate) fn temporary_folder(&self) -> PathBuf {
+        self.folder.path().join("tmp")
+    }
+
+    /// Makes it as a new task finds it.
+    pub(crate) fn empty_temporary_folder(&self) {
+        let _ = fs::remove_dir_all(self.temporary_folder());
+        fs::DirBuilder::new().mode(0o700).create(self.temporary_folder()).unwrap();
+    }
+
     /// Where the run's folder would stand.
     pub(crate) fn run_folder(&self) -> PathBuf {
         self.folder.path().join("work").join(RUN)
@@ -327,7 +338,7 @@ fn settings(folder: &tempfile::TempDir, signer: &EcdsaKeyPair) -> Value {
     json!({
         "schema": "plangate.runner.v1", "region": "eu-central-1", "exchange_bucket": EXCHANGE,
         "document_key": DOCUMENT_KEY, "endpoint_url": null, "engines": [], "provider_mirror": null,
-        "work_root": folder.path().join("work"), "engine_user": null,
+        "work_root": folder.path().join("work"), "temporary_folder": folder.path().join("tmp"), "engine_user": null,
         "order_keys": [{"key_id": ORDER_KEY, "public_key_pem": pem, "state": "accepted"}],
         "limits": {"plan_seconds": 60, "apply_seconds": 60, "bundle_files": 100, "bundle_bytes": 1_000_000,
                    "document_bytes": 1_000_000, "artifact_bytes": 1_000_000, "log_bytes": 1_000_000,

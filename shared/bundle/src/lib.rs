@@ -43,4 +43,4 @@ pub use verifying::inputs::Inputs;
 pub use verifying::planned::{PlanFileError, ReadyBundle};
 pub use verifying::remote_states::{LOCATIONS_FILE, output_file_name, output_files};
 pub use verifying::unpack::{VerifiedBundle, unpack_verified};
-pub use verifying::written::{FolderSnapshot, restore_written};
+pub use verifying::written::{Area, FolderSnapshot, Written, restore_written, seal_written};

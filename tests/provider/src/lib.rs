@@ -4,7 +4,8 @@
 //! and the computed and sensitive `token`. It lives in the state alone, unless a test sets `file` (each apply adds
 //! a line to it), `needs` (apply reads that file), `fail` or `fail_plan` (apply or plan fails, and the error repeats the name),
 //! `hold_until` or `hold_apply_until` (plan and apply, or apply alone, wait until that file exists; `<file>.waiting` appears
-//! when they begin to). Its data source `sample_file` writes `content` to `path`.
+//! when they begin to). Its data source `sample_file` writes `content` to `path`, and `sample_program` gives the output of a
+//! `command` as `result`.
 //!
 //! The same program stands in for the two providers that `examples/function` requires ([`Mirror::add_stand_ins`]).
 //!
@@ -18,6 +19,9 @@ use std::process::Command;
 
 /// The provider's full address.
 pub const SOURCE: &str = "registry.terraform.io/plangate/sample";
+
+/// Its address after [`Mirror::move_to_private_registry`].
+pub const PRIVATE_SOURCE: &str = "example.test/plangate/sample";
 
 /// Its one version.
 pub const VERSION: &str = "0.1.0";
@@ -35,6 +39,7 @@ const PROGRAM: &str = "terraform-provider-sample";
 #[derive(Debug, Clone)]
 pub struct Mirror {
     dir: PathBuf,
+    source: &'static str,
 }
 
 impl Mirror {
@@ -46,7 +51,7 @@ impl Mirror {
     pub fn lay_out(dir: &Path) -> io::Result<Self> {
         let built = build()?;
         // Engines may run elsewhere than the tests do.
-        let mirror = Self { dir: std::path::absolute(dir)? };
+        let mirror = Self { dir: std::path::absolute(dir)?, source: SOURCE };
         let to = mirror.program();
         fs::create_dir_all(to.parent().unwrap_or(dir))?;
         fs::copy(built, to)?;
@@ -69,6 +74,19 @@ impl Mirror {
         Ok(())
     }
 
+    /// Gives the provider an address that all engines keep. OpenTofu looks in its own registry for a provider of Terraform's that
+    /// only the state names.
+    ///
+    /// # Errors
+    ///
+    /// When the mirror cannot be written.
+    pub fn move_to_private_registry(self) -> io::Result<Self> {
+        let moved = self.dir.join(PRIVATE_SOURCE);
+        fs::create_dir_all(&moved)?;
+        fs::rename(self.dir.join(self.source), moved)?;
+        Ok(Self { source: PRIVATE_SOURCE, ..self })
+    }
+
     /// The mirror's folder.
     #[must_use]
     pub fn dir(&self) -> &Path {
@@ -78,7 +96,7 @@ impl Mirror {
     /// The provider's program in the mirror.
     #[must_use]
     pub fn program(&self) -> PathBuf {
-        let folder = self.dir.join(SOURCE).join(VERSION).join(platform());
+        let folder = self.dir.join(self.source).join(VERSION).join(platform());
         folder.join(format!("{PROGRAM}_v{VERSION}"))
     }
 
@@ -100,7 +118,7 @@ impl Mirror {
             .args(["providers", "lock", "-no-color"])
             .arg(format!("-fs-mirror={}", self.dir.display()))
             .arg(format!("-platform={}", platform()))
-            .arg(SOURCE)
+            .arg(self.source)
             .current_dir(configuration)
             .env("CHECKPOINT_DISABLE", "1")
             .output()?;

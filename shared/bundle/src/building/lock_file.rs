@@ -61,7 +61,7 @@ impl Locker<'_> {
         };
         let is_tofu = is_tofu || !dialects(&tree).contains(&Dialect::Terraform);
         let dialect = engine.unwrap_or(if is_tofu { Dialect::OpenTofu } else { Dialect::Terraform });
-        let mut required = walk_captured(&tree, dialect, limits)?.providers;
+        let required = walk_captured(&tree, dialect, limits)?.providers;
         let entry = |address: &str| locked.iter().find(|entry| entry.source == address);
         let other = |address: &String| address.replacen(dialect.default_registry(), dialect.other_registry(), 1);
         // The refusal of the other engine's file explains how to keep its versions.
@@ -69,11 +69,18 @@ impl Locker<'_> {
         if is_foreign || required.keys().all(|address| entry(address).is_some_and(|entry| self.suffices(entry))) {
             return Ok(None);
         }
+        let mut all = required.clone();
         for entry in &locked {
-            required.entry(entry.source.clone()).or_default().insert(entry.version.clone());
+            all.entry(entry.source.clone()).or_default().insert(entry.version.clone());
         }
+        let mut used = all.clone();
+        used.retain(|address, _| required.contains_key(address));
         starts();
-        let completed = self.lock(&required, &present)?;
+        // The state may need an entry that the configuration does not. If its package is gone, that entry is no reason to fail.
+        let completed = match self.lock(&all, &present) {
+            Err(_) if used != all => self.lock(&used, &present)?,
+            completed => completed?,
+        };
         let entries = LockFile::entries(&completed, limits)?;
         for new in &entries {
             // `providers lock` trusts what it downloads, also where the file names other archives.

@@ -182,15 +182,16 @@ impl CheckedConfiguration {
         self.secrets.iter().flat_map(|(name, literals)| literals.texts().map(|text| (name.as_str(), text)))
     }
 
-    /// Checks that the lock file belongs to this engine. Providers of the other engine's registry are other packages, and
-    /// an engine that may not write the file refuses it with their entries.
+    /// Checks that the lock file belongs to this engine. Providers of the other engine's registry are other packages, so
+    /// their entries pin nothing.
     fn check_lock_engine(&self, dialect: Dialect) -> Result<(), BundleError> {
         let (own, other) = (dialect.default_registry(), dialect.other_registry());
         let entries = self.lock.iter().flat_map(|lock| lock.providers()).map(|entry| entry.source.as_str());
         let unused = entries.filter(|source| !self.providers.contains(*source));
+        let is_locked = |source: &str| self.lock.as_ref().is_some_and(|lock| lock.entry(source).is_some());
         let replaced = |source: &&str| {
-            let name = source.strip_prefix(other);
-            name.is_some_and(|name| self.providers.contains(&format!("{own}{name}")))
+            let counterpart = source.strip_prefix(other).map(|name| format!("{own}{name}"));
+            counterpart.is_some_and(|address| self.providers.contains(&address) && !is_locked(&address))
         };
         match { unused }.find(replaced) {
             Some(provider) => {
@@ -213,7 +214,7 @@ impl CheckedConfiguration {
         let copies = own_copies(tree, &mut walked.modules, limits)?;
         let lock = tree
             .read(&tree.in_planned(LOCK_FILE_NAME), limits)?
-            .map(|bytes| LockFile::read(&bytes, limits))
+            .map(|bytes| LockFile::read(&bytes, &|source| walked.providers.contains_key(source), limits))
             .transpose()?;
         if let (None, Some(provider)) = (&lock, walked.providers.keys().next()) {
             return Err(BundleError::LockFileMissing { provider: provider.clone(), engine: None });

@@ -345,6 +345,10 @@ fn facts_of_hcl(body: &Body) -> Facts {
                     note_typed(inner, &mut facts);
                 }
             }
+            ("import", _) => {
+                let address = |name| block.body.value(name).map(Expression::address);
+                facts.uses.extend(imported_provider(address("to"), address("provider")));
+            }
             (kind, Some(_)) if TYPED_BLOCKS.contains(&kind) => note_typed(block, &mut facts),
             _ => {}
         }
@@ -358,6 +362,16 @@ fn note_typed(block: &Block, facts: &mut Facts) {
         block.body.value("provider").map(|provider| before(&provider.address(), '.')).filter(|name| !name.is_empty());
     let implied = || block.labels.first().map(|label| before(label.as_str(), '_'));
     facts.uses.extend(named.or_else(implied));
+}
+
+/// The provider that an `import` block needs even if its resource is missing: `random` for `to = random_id.a`. For a resource in a
+/// module, the module names it.
+fn imported_provider(target: Option<String>, named: Option<String>) -> Option<String> {
+    let kind = before(&target?, '.');
+    if kind.is_empty() || kind == "module" {
+        return None;
+    }
+    Some(named.map_or_else(|| before(&kind, '_'), |provider| before(&provider, '.')))
 }
 
 fn before(text: &str, end: char) -> String {
@@ -413,6 +427,13 @@ fn facts_of_json(json: &Json) -> Facts {
             "check" => {
                 for (_, check) in value.members() {
                     check.all("data").for_each(|data| note_json_types(data, &mut facts));
+                }
+            }
+            "import" => {
+                let address = |text: &str| text.trim_start_matches("${").trim_end_matches('}').trim().to_owned();
+                for block in value.objects() {
+                    let field = |name| block.all(name).find_map(Json::text).map(address);
+                    facts.uses.extend(imported_provider(field("to"), field("provider")));
                 }
             }
             _ if TYPED_BLOCKS.contains(&kind) => note_json_types(value, &mut facts),

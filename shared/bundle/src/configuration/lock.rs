@@ -1,6 +1,9 @@
 //! The dependency lock file (`R11`).
 
+use std::fmt;
+
 use crate::configuration::config::parse_hcl;
+use crate::hcl::quoting::quoted;
 use crate::hcl::syntax::Expression;
 use crate::{BundleError, Limits};
 
@@ -14,7 +17,7 @@ pub struct LockedProvider {
     pub source: String,
     /// The one version that may be used.
     pub version: String,
-    /// The hashes of its packages, at least one of them an `h1:`.
+    /// The hashes of its packages. The runner accepts a package only by an `h1:` hash.
     pub hashes: Vec<String>,
 }
 
@@ -25,14 +28,49 @@ impl LockedProvider {
     }
 }
 
-/// A lock file, read and complete: every entry has a version and an `h1` hash. Whether one of the hashes is that of
-/// the task's platform only the engine can tell, with the package at hand.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// The entries of a lock file. Whether one of the hashes is that of the task's platform only the engine can tell, with the package
+/// at hand. It prints as a lock file.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LockFile {
     providers: Vec<LockedProvider>,
 }
 
+impl FromIterator<LockedProvider> for LockFile {
+    fn from_iter<I: IntoIterator<Item = LockedProvider>>(providers: I) -> Self {
+        Self { providers: providers.into_iter().collect() }
+    }
+}
+
+impl fmt::Display for LockFile {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for provider in &self.providers {
+            writeln!(f, "provider {} {{", quoted(&provider.source))?;
+            writeln!(f, "  version = {}", quoted(&provider.version))?;
+            writeln!(f, "  hashes = [")?;
+            for hash in &provider.hashes {
+                writeln!(f, "    {},", quoted(hash))?;
+            }
+            writeln!(f, "  ]\n}}")?;
+        }
+        Ok(())
+    }
+}
+
 impl LockFile {
+    /// Reads a lock file, complete or not.
+    ///
+    /// # Errors
+    /// `configuration-unparseable`.
+    pub fn parse(bytes: &[u8], limits: &Limits) -> Result<Self, BundleError> {
+        Ok(Self { providers: Self::entries(bytes, limits)? })
+    }
+
+    /// The entry of the provider with this full address.
+    #[must_use]
+    pub fn entry(&self, source: &str) -> Option<&LockedProvider> {
+        self.providers.iter().find(|provider| provider.source == source)
+    }
+
     /// Its providers, in the order of the file.
     #[must_use]
     pub fn providers(&self) -> &[LockedProvider] {
@@ -45,10 +83,11 @@ impl LockFile {
         self.providers.iter().find(is_single).map(|provider| provider.source.as_str())
     }
 
-    /// Reads a lock file.
-    pub(crate) fn read(bytes: &[u8], limits: &Limits) -> Result<Self, BundleError> {
+    /// Reads a lock file in which each entry that `is_used` accepts has an `h1` hash.
+    pub(crate) fn read(bytes: &[u8], is_used: &dyn Fn(&str) -> bool, limits: &Limits) -> Result<Self, BundleError> {
         let providers = Self::entries(bytes, limits)?;
-        match providers.iter().find(|provider| provider.hashes_of("h1:").next().is_none()) {
+        let mut used = providers.iter().filter(|provider| is_used(&provider.source));
+        match used.find(|provider| provider.hashes_of("h1:").next().is_none()) {
             Some(provider) => Err(BundleError::LockFileWithoutH1 { provider: provider.source.clone(), engine: None }),
             None => Ok(Self { providers }),
         }
@@ -90,11 +129,11 @@ mod tests {
     use super::*;
 
     fn read(text: &str) -> Result<LockFile, BundleError> {
-        LockFile::read(text.as_bytes(), &Limits::default())
+        LockFile::read(text.as_bytes(), &|_| true, &Limits::default())
     }
 
     #[test]
-    fn every_entry_needs_an_h1_hash() {
+    fn every_used_entry_needs_an_h1_hash() {
         let entry = |hashes: &str| {
             format!(
                 "# made by the engine\nprovider \"registry.terraform.io/plangate/sample\" {{\n  version = \"0.1.0\"\n{hashes}\n}}\n"
@@ -105,8 +144,20 @@ mod tests {
         assert_eq!(good.providers()[0].hashes, ["h1:abc=", "zh:00"]);
         for bad in ["", "  hashes = []", "  hashes = [\"zh:00\"]", "  hashes = [\"h1:\"]", "  hashes = \"h1:abc=\""] {
             assert_eq!(read(&entry(bad)).unwrap_err().reason(), "lock-file-without-h1", "{bad}");
+            assert!(LockFile::read(entry(bad).as_bytes(), &|_| false, &Limits::default()).is_ok(), "{bad}");
         }
         assert!(read("").unwrap().providers().is_empty());
+    }
+
+    #[test]
+    fn a_printed_lock_file_reads_back_as_itself() {
+        let entry = |source: &str| LockedProvider {
+            source: source.to_owned(),
+            version: "1.0.0".to_owned(),
+            hashes: vec!["h1:abc=".to_owned(), "zh:\"]\n${x}".to_owned()],
+        };
+        let lock = LockFile::from_iter([entry("example.test/a/b"), entry("example.test/a/c")]);
+        assert_eq!(read(&lock.to_string()).unwrap(), lock);
     }
 
     #[test]

@@ -13,7 +13,7 @@ use zip::{ZipArchive, ZipWriter};
 
 use crate::configuration::manifest::{EngineManifest, Installed};
 use crate::content::names::check_path;
-use crate::verifying::written::PREFIX;
+use crate::verifying::written::Area;
 use crate::{BundleError, CheckedConfiguration, Dialect, Limits};
 
 /// The list of modules in a plan file.
@@ -97,12 +97,16 @@ impl ReadyBundle<'_> {
             if name == MANIFEST {
                 continue;
             }
-            if let Some(path) = name.strip_prefix(PREFIX) {
+            if let Some(path) = name.strip_prefix(Area::Configuration.prefix())
+                && !path.ends_with('/')
+            {
                 let path = check_path(path.as_bytes(), self.limits)?;
                 let disk = self.folder.join(&path);
                 if disk.symlink_metadata().is_ok() && !is_same(&mut member, &disk)? {
                     return Err(PlanFileError::FileReplaced { path });
                 }
+            }
+            if Area::ALL.iter().any(|area| name.starts_with(area.prefix())) {
                 continue;
             }
             if let Some(path) = name.strip_prefix(MODULE) {
@@ -195,6 +199,8 @@ mod tests {
             ("tfconfig/m-/main.tf", MAIN),
             ("tfconfig/m-/~plangate_override.tf.json", BACKEND),
             ("tfconfig/m-m/main.tf", "locals {}\n"),
+            ("plangate/tmp/main.tf", "in another folder than the bundle's file"),
+            ("plangate/written/build/", ""),
             ("plangate/written/new.zip", "made by the plan"),
             ("plangate/written/old.zip", "in the bundle"),
         ])
@@ -239,7 +245,7 @@ mod tests {
     #[test]
     fn a_plan_of_the_bundle_is_given_to_the_engine_without_the_files_that_it_wrote() {
         let names = checked(&honest()).unwrap();
-        let expected: Vec<&str> = honest().into_keys().filter(|name| !name.starts_with(PREFIX)).collect();
+        let expected: Vec<&str> = honest().into_keys().filter(|name| !name.starts_with("plangate/")).collect();
         assert_eq!(names, expected);
     }
 

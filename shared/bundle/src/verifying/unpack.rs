@@ -305,14 +305,14 @@ fn make_parents(into: &Path, path: &str) -> Result<(), BundleError> {
 }
 
 /// The mode of a folder in the bundle.
-const FOLDER: u32 = 0o755;
+pub(crate) const FOLDER: u32 = 0o755;
 
 /// The mode of a file in the bundle, and of one that the plan wrote.
 pub(crate) const fn file_mode(executable: bool) -> u32 {
     if executable { 0o755 } else { 0o644 }
 }
 
-fn make_folder(disk: &Path, mode: u32) -> Result<(), BundleError> {
+pub(crate) fn make_folder(disk: &Path, mode: u32) -> Result<(), BundleError> {
     DirBuilder::new().mode(mode).create(disk).map_err(BundleError::io("create", disk))?;
     fs::set_permissions(disk, Permissions::from_mode(mode)).map_err(BundleError::io("create", disk))
 }

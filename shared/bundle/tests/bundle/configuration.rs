@@ -53,6 +53,8 @@ fn only_the_rules_of_the_workspaces_engine_count() {
     let error = build_for(OpenTofu, &files).unwrap_err();
     assert_eq!(error.reason(), "lock-file-of-other-engine");
     assert!(error.to_string().contains("`tofu init`"), "{error}");
+    let both = format!("{lock}\n{}", lock.replace("registry.terraform.io", "registry.opentofu.org"));
+    assert!(build_for(OpenTofu, &[random, (LOCK_FILE_NAME, &both)]).is_ok(), "the other engine's entry is only unused");
     let error = build_for(OpenTofu, &[random]).unwrap_err().to_string();
     assert!(error.contains("tofu providers lock -platform=linux_amd64 -platform=linux_arm64"), "{error}");
 

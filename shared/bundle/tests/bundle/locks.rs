@@ -52,4 +52,28 @@ fn a_completed_lock_file_keeps_committed_versions_and_marks_the_others() {
     assert_eq!(chosen(source.clone(), &both), ("1.0.0".to_owned(), true, 2));
     assert_eq!(std::fs::read(with.path().join(LOCK_FILE_NAME)).unwrap(), lock);
     assert_eq!(complete(&source.with_lock_file(both), "linux_arm64"), None);
+
+    let unused = format!("{text}\nprovider \"example.test/long/gone\" {{\n  version = \"1.0.0\"\n}}\n");
+    let (with, _) = repository(&[("main.tf", &main(">= 1")), (LOCK_FILE_NAME, &unused)]);
+    let source = Source::alone(with.path());
+    let lock = complete(&source, "linux_arm64").unwrap();
+    assert_eq!(chosen(source, &lock), ("1.0.0".to_owned(), true, 2), "an unused entry needs no package");
+}
+
+#[test]
+fn an_import_block_needs_the_provider_of_its_target() {
+    let (_, dialect) = engine();
+    for (name, content, expected) in [
+        ("main.tf", "import {\n to = random_id.a[each.key]\n id = 1\n}", Some("random")),
+        ("main.tf", "import {\n to = random_id.a\n id = 1\n provider = other.west\n}", Some("other")),
+        ("main.tf", "import {\n to = module.m[0].random_id.a\n id = 1\n}", None),
+        ("main.tf", "import {\n to = terraform_data.a\n id = 1\n}", None),
+        ("main.tf.json", r#"{"import": [{"to": "random_id.a", "id": "1"}]}"#, Some("random")),
+    ] {
+        let files = folder(&[(name, content), (LOCK_FILE_NAME, "")]);
+        let bundle = Bundle::build(files.path(), &Limits::default()).unwrap();
+        let configuration = unpack(&bundle, &folder(&[])).check_configuration(dialect).unwrap();
+        let provider = configuration.providers().first().and_then(|address| address.rsplit('/').next());
+        assert_eq!(provider, expected, "{content}");
+    }
 }

@@ -11,6 +11,9 @@ pub const COPIES_KEY: &str = "state/plangate-copies.json";
 /// In the sealed bucket: the places of the state that were hidden at the last apply.
 pub const HIDDEN_PLACES_KEY: &str = "state/plangate-hidden.json";
 
+/// In the sealed bucket: the lock file of the last apply. Only the apply role writes below `state/`.
+pub const APPLIED_LOCK_KEY: &str = "state/plangate-applied.lock.hcl";
+
 /// What the keys of bundles begin with.
 pub const BUNDLES: &str = "bundles/";
 

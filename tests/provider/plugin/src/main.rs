@@ -1,10 +1,11 @@
 //! `plangate/sample`, the provider of plangate's tests: a resource that lives in the state alone, unless a test asks
-//! for more, and a data source that writes a file. Started under the name of `hashicorp/aws` or `hashicorp/archive`, the program
-//! stands in for that provider.
+//! for more, and data sources that write a file or start a program. Started under the name of `hashicorp/aws` or
+//! `hashicorp/archive`, the program stands in for that provider.
 
 mod archive;
 mod aws;
 mod file;
+mod program;
 mod thing;
 
 use std::collections::HashMap;
@@ -17,6 +18,7 @@ use tf_provider::value::ValueEmpty;
 use tf_provider::{Diagnostics, DynamicDataSource, DynamicResource, Provider, map, serve};
 
 use crate::file::File;
+use crate::program::Program;
 use crate::thing::Thing;
 
 /// The provider; it has no settings.
@@ -37,7 +39,7 @@ impl Provider for Sample {
     }
 
     fn get_data_sources(&self, _: &mut Diagnostics) -> Option<HashMap<String, Box<dyn DynamicDataSource>>> {
-        Some(map! { "file" => File })
+        Some(map! { "file" => File, "program" => Program })
     }
 }
 
