@@ -130,6 +130,8 @@ give_token_file() {
 commands=$(field environment)
 eval "$commands"
 run_engine() (
+  # Packages keep the modes of their files. The folder above stays closed to others.
+  umask 022
   for variable in ${environment[@]+"${environment[@]}"}; do export "${variable?}"; done
   ${identity[@]+"${identity[@]}"} "$engine" "$@"
 )
@@ -185,15 +187,20 @@ if [ -n "$secrets" ]; then
   plangate break-glass secrets "$work/secrets.json" "$work/run" > "$work/secrets.tfvars.json"
   variables+=(-var-file="$work/secrets.tfvars.json")
 fi
-# OpenTofu needs the variables before the plan too, Terraform does not.
-early=()
-case $wanted in OpenTofu*) early=(${variables[@]+"${variables[@]}"}) ;; esac
+# OpenTofu needs the variables before the plan too, and so does Terraform since 1.15.
+early=(${variables[@]+"${variables[@]}"})
+case $wanted in 'Terraform v1.'[0-9].* | 'Terraform v1.1'[0-4].*) early=() ;; esac
 
 step "6. Initialise with the same S3 backend and state lock as the runner"
 settings=$(field backend)
 backend=()
 while IFS= read -r setting; do backend+=("-backend-config=$setting"); done <<< "$settings"
-run_engine init -input=false -get=false -lockfile=readonly "${backend[@]}" ${early[@]+"${early[@]}"}
+# `init` may drop unused entries of the lock file, but no provider may run that the bundle does not pin.
+providers() { sed -n 's/^ *provider *"\([^"]*\)".*/\1/p' .terraform.lock.hcl 2> /dev/null || true; }
+pinned=$(providers)
+run_engine init -input=false -get=false "${backend[@]}" ${early[@]+"${early[@]}"}
+added=$(providers | grep -vxF "$pinned" || true)
+[ -z "$added" ] || stop "the bundle's lock file lacks $added: print the script again with --run and an earlier run that has it"
 IFS=$'\t' read -r bucket key <<< "$(field state)"
 version() { aws s3api head-object --bucket "$bucket" --key "$key" --query VersionId --output text 2> /dev/null || printf 'none\n'; }
 before=$(version)
