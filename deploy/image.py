@@ -22,6 +22,8 @@ from .release import ROOT, Release, digest
 from .settings import Settings, load, save
 
 USER, HOME, RUNNER = 65532, "/var/lib/plangate", "/plangate/runner"
+# The folders that a task can write: the volumes of infra/gate/runner.yaml.
+VOLUMES = (HOME, "/tmp")
 FOLDER = ROOT / "target/image"
 LIMITS = {
     "plan_seconds": 3000, "apply_seconds": 3000, "bundle_files": 10_000, "bundle_bytes": 100 << 20, "document_bytes": 256 << 20,
@@ -60,7 +62,7 @@ def lay_out(context, runner, architecture, engines, certificates, configure, pro
     """
     root, loaders = context / "rootfs", None if has_base else programs
     shutil.rmtree(root, ignore_errors=True)
-    for folder in ("plangate", "etc/ssl/certs", "opt/engines", HOME[1:]):
+    for folder in ("plangate", "etc/ssl/certs", "opt/engines", HOME[1:], "tmp"):
         (root / folder).mkdir(parents=True)
     (root / HOME[1:] / ".keep").touch()
     _program(runner, root / RUNNER[1:], architecture, loaders, "build the release for musl (rustup target add, apt-get install musl-tools, make package)")
@@ -118,10 +120,10 @@ def write(account: Account, settings: Settings, release: Release, outputs: dict[
     image = oci.Image(context / "oci", architecture.replace("x86_64", "amd64"))
     if "base" in settings.image:
         base.add(image, settings.image["base"], account)
-    # The task's volume gets the owner of this folder, because the image declares it as a volume.
-    image.add(context / "rootfs", {HOME: USER})
+    # The task's volumes get the owner of these folders, because the image declares them as volumes.
+    image.add(context / "rootfs", dict.fromkeys(VOLUMES, USER))
     labels = {"org.opencontainers.image.title": "plangate-runner", "org.opencontainers.image.version": release.manifest["version"], "plangate.engines": named}
-    image.finish({"User": f"{USER}:{USER}", "Entrypoint": [RUNNER], "WorkingDir": HOME, "Volumes": {HOME: {}}, "Labels": labels})
+    image.finish({"User": f"{USER}:{USER}", "Entrypoint": [RUNNER], "WorkingDir": HOME, "Volumes": {path: {} for path in VOLUMES}, "Labels": labels})
     return image
 
 

@@ -20,7 +20,7 @@ import sys
 
 from deploy import image, key_import, private_key, release
 
-from . import profiles, programs, tools
+from . import own_tmp, profiles, programs, tools
 from .slack import CHANNEL
 from .stack import ACCOUNT, REGION, ROOT, Stack, StackError
 
@@ -51,12 +51,18 @@ class Engine:
     sha256: str
 
 
+def installed_engines() -> list[str]:
+    """The paths that `find_engine` chooses from, the best one first."""
+    wanted = os.environ.get("PLANGATE_ENGINE")
+    candidates = [wanted] if wanted else ["tofu", "terraform", str(tools.ENGINE)]
+    return [path for path in map(shutil.which, candidates) if path is not None]
+
+
 def find_engine():
     """The engine to use: PLANGATE_ENGINE (a name or a path), else `tofu`, else `terraform`, else the one that the set-up has installed."""
+    if paths := installed_engines():
+        return describe_engine(paths[0])
     wanted = os.environ.get("PLANGATE_ENGINE")
-    for candidate in [wanted] if wanted else ["tofu", "terraform", str(tools.ENGINE)]:
-        if (path := shutil.which(candidate)) is not None:
-            return describe_engine(path)
     raise StackError(f"no engine found: {wanted or 'tofu or terraform'} is not on PATH; install OpenTofu (https://opentofu.org) or Terraform")
 
 
@@ -208,7 +214,8 @@ def build_image(stack, outputs, engines, profile, provider_mirror=None, limits=N
     directory.mkdir(exist_ok=True)
     work = stack.directory / "work"
     work.mkdir(mode=0o711, exist_ok=True)
-    user = other_user([work, *(engine.path for engine in engines), *([provider_mirror] if provider_mirror else [])])
+    needed = [work, *(engine.path for engine in engines), *([provider_mirror] if provider_mirror else [])]
+    user = other_user(needed)
     # A file of its own: a build that replaces the binary must not touch a task that runs.
     fresh = directory / "runner.new"
     fresh.hardlink_to(programs.own_copy(binary("plangate-runner", profile), stack.directory / "programs"))
@@ -217,6 +224,9 @@ def build_image(stack, outputs, engines, profile, provider_mirror=None, limits=N
     configuration = image.configuration(
         outputs, REGION, [dataclasses.asdict(engine) for engine in engines], image.order_keys(outputs, stack.client("kms"), retired), limits,
         endpoint_url=stack.endpoint, provider_mirror=str(provider_mirror) if provider_mirror else None, work_root=str(work), engine_user=user)
+    # The runners of earlier releases refuse this setting. An engine of the image can be a script that starts an installed one.
+    if not os.environ.get("PLANGATE_PROGRAMS") and own_tmp.provide(stack.directory, [*needed, *installed_engines()]):
+        configuration["temporary_folder"] = str(own_tmp.TMP)
     (directory / "runner.json").write_text(json.dumps(configuration, indent=2) + "\n")
     return directory
 

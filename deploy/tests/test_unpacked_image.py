@@ -85,6 +85,7 @@ def test_a_plan_runs_in_the_unpacked_image_as_its_user_with_a_read_only_root(tmp
         subprocess.run(["umoci", "unpack", "--image", f"{written.folder}:{oci.TAG}", tmp_path / "bundle"], check=True)
         process, root = json.loads((tmp_path / "bundle/config.json").read_text())["process"], tmp_path / "bundle/rootfs"
         assert (process["user"]["uid"], process["user"]["gid"], process["args"]) == (65532, 65532, [image.RUNNER])
+        assert ((root / "tmp").stat().st_uid, (root / "tmp").stat().st_mode & 0o777) == (65532, 0o755)
         for folder in ("proc", "dev", "open"):
             (root / folder).mkdir()
         (root / "open").chmod(0o777)
@@ -94,10 +95,10 @@ def test_a_plan_runs_in_the_unpacked_image_as_its_user_with_a_read_only_root(tmp
         start.write_text(f"""#!/bin/sh
 exec unshare --mount --pid --fork sh -ec '
 mount --bind {root} {root}; mount --bind {root}{image.HOME} {root}{image.HOME}; mount -t proc proc {root}/proc; mount --bind /dev/null {root}/dev/null
-mount -o remount,bind,ro {root}; exec chroot --userspec=65532:65532 {root} {image.RUNNER}'
+mount -t tmpfs -o uid=65532,mode=755 tmpfs {root}/tmp; mount -o remount,bind,ro {root}; exec chroot --userspec=65532:65532 {root} {image.RUNNER}'
 """)
         start.chmod(0o755)
         shop = World(stack, gate).workspace(tmp_path / "shop")
-        command = "test $(id -u) = 65532 && ! (echo >/open/file)"
+        command = "test $(id -u) = 65532 && ! (echo >/open/file) && echo >/tmp/file"
         shop.configure(f'resource "terraform_data" "who" {{\n  provisioner "local-exec" {{\n    command = "{command}"\n  }}\n}}\n', "who.tf")
         shop.applied()

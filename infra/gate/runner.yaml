@@ -49,16 +49,18 @@ TaskDefinition:
     Memory: !Ref RunnerMemory
     RuntimePlatform: {OperatingSystemFamily: LINUX, CpuArchitecture: !If [IsArm, ARM64, X86_64]}
     ExecutionRoleArn: !GetAtt ExecutionRole.Arn
-    Volumes: [{Name: work}]
+    Volumes: [{Name: work}, {Name: tmp}]
     ContainerDefinitions:
     - Name: runner
       Image: !Ref RunnerImage
       Essential: true
       ReadonlyRootFilesystem: true
-      User: "65532:65532" # the image's user, who owns the folder of the volume
+      User: "65532:65532" # the image's user, who owns the folders of the volumes
       StopTimeout: 120
       Environment: [{Name: PLANGATE_RECORD_FORMAT, Value: !Ref RecordFormat}]
-      MountPoints: [{SourceVolume: work, ContainerPath: /var/lib/plangate, ReadOnly: false}]
+      MountPoints:
+      - {SourceVolume: work, ContainerPath: /var/lib/plangate, ReadOnly: false}
+      - {SourceVolume: tmp, ContainerPath: /tmp, ReadOnly: false}
       LinuxParameters:
         InitProcessEnabled: true
         Capabilities: {Drop: [ALL]}

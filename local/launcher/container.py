@@ -6,6 +6,8 @@ to the main process alone. The emulator leaves all of that to Docker, which is n
 Run as `python -I container.py DIRECTORY EXECUTABLE [ARGUMENT...]` with the container's own environment. Standard input
 is the control pipe: a line `TERM` sends SIGTERM to the main process, `KILL` or the end of the pipe kills everything.
 The exit code is the container's, 128 + signal if a signal ended it. DIRECTORY is removed at the end.
+
+On AWS, a task also has a /tmp of its own. Here it gets one if the stack's folder has the file OWN_TMP (local/own_tmp.py).
 """
 
 import ctypes
@@ -15,6 +17,10 @@ import signal
 import sys
 
 PR_SET_CHILD_SUBREAPER = 36
+CLONE_NEWNS, CLONE_NEWUSER = 0x20000, 0x10000000
+MS_BIND, MS_REC, MS_PRIVATE = 0x1000, 0x4000, 0x40000
+# A line for each entry of the machine's /tmp that tasks still see.
+OWN_TMP = "own-tmp"
 # What is sent to the whole group.
 OURS = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 
@@ -48,6 +54,40 @@ def kill_all():
                 continue
 
 
+def checked(result: int) -> None:
+    """Raises the error of a system call that has failed."""
+    if result != 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+
+
+def mount_own_tmp(visible: list[str]) -> None:
+    """Gives this process and its descendants an empty /tmp, with the entries `visible` of the machine's. No other process sees a change."""
+    libc = ctypes.CDLL(None, use_errno=True)
+    libc.mount.argtypes = [ctypes.c_char_p, ctypes.c_char_p, ctypes.c_char_p, ctypes.c_ulong, ctypes.c_char_p]
+    user, group = os.geteuid(), os.getegid()
+    if user == 0:
+        checked(libc.unshare(CLONE_NEWNS))
+    else:
+        # In a user namespace everybody can mount. The ids stay the same, and that right ends with the next `exec`.
+        checked(libc.unshare(CLONE_NEWUSER | CLONE_NEWNS))
+        for name, text in (("setgroups", "deny"), ("uid_map", f"{user} {user} 1"), ("gid_map", f"{group} {group} 1")):
+            with open(f"/proc/self/{name}", "w") as file:
+                file.write(text)
+    checked(libc.mount(None, b"/", None, MS_REC | MS_PRIVATE, None))
+    machine = os.open("/tmp", os.O_PATH)
+    checked(libc.mount(b"tmpfs", b"/tmp", b"tmpfs", 0, b"mode=755"))
+    for name in visible:
+        source, target = f"/proc/self/fd/{machine}/{name}", f"/tmp/{name}"
+        if os.path.isdir(source):
+            os.mkdir(target)
+        elif os.path.isfile(source):
+            open(target, "x").close()
+        else:
+            continue
+        checked(libc.mount(os.fsencode(source), os.fsencode(target), None, MS_BIND | MS_REC, None))
+    os.close(machine)
+
+
 def main():
     directory, command = sys.argv[1], sys.argv[2:]
     # Whoever loses its parent becomes a child of this process.
@@ -62,6 +102,11 @@ def main():
 
     code = 125
     try:
+        # DIRECTORY is STACK/containers/ID.
+        listed = os.path.join(directory, "../..", OWN_TMP)
+        if os.path.exists(listed):
+            with open(listed) as names:
+                mount_own_tmp(names.read().splitlines())
         main_process = start(directory, command)
         import shutil  # for the end, while nobody waits for it
         code = supervise(main_process, wake)

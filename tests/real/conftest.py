@@ -7,7 +7,7 @@ import shlex
 
 import pytest
 
-from local import play
+from local import own_tmp, play
 from tests.real.newcomer import Newcomer, engine
 
 
@@ -30,9 +30,11 @@ def mirror(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def newcomer(mirror):
+    real_mirror = os.environ["PLANGATE_PROVIDER_MIRROR"]
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(play, "NAME", f"real-{os.getpid()}-with-a-path-as-long-as-in-a-deep-clone")
         patch.setenv("PLANGATE_PROVIDER_MIRROR", str(mirror))
         play.up()
         with play.loaded() as stack:
+            own_tmp.provide(stack.directory, [real_mirror])
             yield Newcomer(stack, mirror)
