@@ -87,6 +87,13 @@ fn only_the_stored_lock_file_pins_a_provider_of_the_state() {
     program.memory().put(SEALED, APPLIED_LOCK_KEY, stored.as_bytes(), None);
     assert!(refusal(program.apply(&planned)).contains("other providers"));
 
+    // An entry without a hash pins nothing, although only the state needs it.
+    let without_hash = format!("provider \"{PRIVATE_SOURCE}\" {{\n  version = \"0.1.0\"\n}}\n");
+    program.stage.bundle(&[WITHOUT, (LOCK_FILE_NAME, &without_hash)]);
+    program.another_run("run-00000000000000000000000006");
+    assert!(refusal(program.plan()).contains("no `h1` hash"));
+
+    program.stage.bundle(&[WITHOUT]);
     mirror.swap_program().unwrap();
     program.another_run("run-00000000000000000000000004");
     refusal(program.plan());

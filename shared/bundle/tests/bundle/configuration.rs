@@ -123,9 +123,11 @@ fn without_a_lock_file_its_digest_is_none() {
 }
 
 #[test]
-fn an_entry_without_h1_is_refused_even_if_nothing_needs_it() {
+fn an_entry_without_h1_is_refused_if_the_configuration_needs_it() {
     let lock = "provider \"registry.terraform.io/a/b\" {\n  version = \"1.0.0\"\n}\n";
-    assert_eq!(refusal(&[("main.tf", ""), (LOCK_FILE_NAME, lock)]), "lock-file-without-h1");
+    let main = "terraform {\n  required_providers {\n    b = { source = \"registry.terraform.io/a/b\" }\n  }\n}\n";
+    assert_eq!(refusal(&[("main.tf", main), (LOCK_FILE_NAME, lock)]), "lock-file-without-h1");
+    assert!(build(&folder(&[("main.tf", ""), (LOCK_FILE_NAME, lock)])).is_ok());
 }
 
 #[test]
