@@ -96,9 +96,10 @@ IGNORED_RUNNER_TEST := cargo test --locked --workspace --test runner -- --ignore
 # Says why tests are left out. `.ci/run` sets NO_SKIPS=1, and then this is a failure.
 skip = echo "SKIPPED: $1"; test "$(NO_SKIPS)" != 1
 REAL_ENGINE = $(or $(PLANGATE_ENGINE),$(TOOLS)/bin/tofu)
+REAL_TERRAFORM = $(or $(PLANGATE_TERRAFORM),$(TOOLS)/terraform/terraform)
 REAL = PLANGATE_ENGINE="$(REAL_ENGINE)" PLANGATE_PROVIDER_MIRROR="$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" \
 	PLANGATE_TERRAGRUNT="$(or $(PLANGATE_TERRAGRUNT),$(TOOLS)/terragrunt/terragrunt)" \
-	PLANGATE_TERRAFORM="$(or $(PLANGATE_TERRAFORM),$(TOOLS)/terraform/terraform)" $(OFFLINE)
+	PLANGATE_TERRAFORM="$(REAL_TERRAFORM)" $(OFFLINE)
 
 .PHONY: real-tools
 real-tools: setup
@@ -111,6 +112,7 @@ test-real: setup build real-tools descriptions ## take configurations through th
 	@$(if $(PLANGATE_TERRAFORM),,$(PYTHON) -m local.tools terraform)
 	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile $(REAL_TESTS)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))
+	@PLANGATE_ENGINE="$(REAL_TERRAFORM)" cargo test --locked --workspace --test runner newer_engines
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) the_engine_is_another_user,$(call skip,only root can start the engine as another user))
 
 .PHONY: test-model

@@ -53,6 +53,8 @@ fn only_the_rules_of_the_workspaces_engine_count() {
     let error = build_for(OpenTofu, &files).unwrap_err();
     assert_eq!(error.reason(), "lock-file-of-other-engine");
     assert!(error.to_string().contains("`tofu init`"), "{error}");
+    let both = format!("{lock}\n{}", lock.replace("registry.terraform.io", "registry.opentofu.org"));
+    assert!(build_for(OpenTofu, &[random, (LOCK_FILE_NAME, &both)]).is_ok(), "the other engine's entry is only unused");
     let error = build_for(OpenTofu, &[random]).unwrap_err().to_string();
     assert!(error.contains("tofu providers lock -platform=linux_amd64 -platform=linux_arm64"), "{error}");
 
@@ -121,9 +123,11 @@ fn without_a_lock_file_its_digest_is_none() {
 }
 
 #[test]
-fn an_entry_without_h1_is_refused_even_if_nothing_needs_it() {
+fn an_entry_without_h1_is_refused_if_the_configuration_needs_it() {
     let lock = "provider \"registry.terraform.io/a/b\" {\n  version = \"1.0.0\"\n}\n";
-    assert_eq!(refusal(&[("main.tf", ""), (LOCK_FILE_NAME, lock)]), "lock-file-without-h1");
+    let main = "terraform {\n  required_providers {\n    b = { source = \"registry.terraform.io/a/b\" }\n  }\n}\n";
+    assert_eq!(refusal(&[("main.tf", main), (LOCK_FILE_NAME, lock)]), "lock-file-without-h1");
+    assert!(build(&folder(&[("main.tf", ""), (LOCK_FILE_NAME, lock)])).is_ok());
 }
 
 #[test]
