@@ -70,4 +70,4 @@ def test_const_variables_and_an_ephemeral_resource_from_the_plan_to_the_next_one
     shop.change(variables={"stage": "live", "size": 3})
     shop.applied().settled()
     assert queue(shop) == "live-3"
-    assert shop.propose("--refresh-only").end().status == "no_changes"
+    shop.propose("--refresh-only").ended_well("no_changes")
