@@ -179,14 +179,10 @@ impl DocumentFile {
                 _ => {}
             }
         });
-        for (pointer, text) in written.texts.iter().filter(|(pointer, _)| !numbers.contains(*pointer)) {
-            let value = pointer.strip_prefix("/spec").and_then(|pointer| spec.pointer(pointer));
-            if value.and_then(Value::as_number).is_some_and(|number| number.as_str() != text) {
-                let problem = format!("write `{}` in quotes, because a number does not keep this form", inert(text));
-                return Err(YamlError::new(written.lines.get(pointer).copied(), problem));
-            }
-        }
-        Ok(())
+        let spec = &*spec;
+        written.require_exact_numbers(|pointer| {
+            if numbers.contains(pointer) { None } else { spec.pointer(pointer.strip_prefix("/spec")?) }
+        })
     }
 
     /// The refusal of this document, with the line of the field that it names.

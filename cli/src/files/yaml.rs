@@ -227,6 +227,24 @@ fn written(text: &str, node: Spanned<Node>) -> Result<Written, YamlError> {
 }
 
 impl Written {
+    /// Refuses a number that is not written as it was read, such as `1.10`, `+49` or `0x1F`. `value_at` gives the value at a JSON pointer,
+    /// if its form matters.
+    ///
+    /// # Errors
+    /// The number, with the advice to quote it.
+    pub(crate) fn require_exact_numbers<'v>(
+        &self,
+        value_at: impl Fn(&str) -> Option<&'v Value>,
+    ) -> Result<(), YamlError> {
+        for (pointer, text) in &self.texts {
+            if value_at(pointer).and_then(Value::as_number).is_some_and(|number| number.as_str() != text) {
+                let problem = format!("write `{}` in quotes, because a number does not keep this form", inert(text));
+                return Err(YamlError::new(self.lines.get(pointer).copied(), problem));
+            }
+        }
+        Ok(())
+    }
+
     /// The value of a node. Notes its line and its exact text.
     fn take(&mut self, text: &str, node: Spanned<Node>, pointer: &str) -> Result<Value, YamlError> {
         let (line, span) = (node.referenced.line(), node.defined.span());

@@ -59,6 +59,11 @@ impl SettingsFile {
         let invalid = |error: YamlError| CliError::Usage(format!("`{name}`: {error}"));
         let text = yaml::utf8(to_utf8(bytes.to_vec(), LIMIT)).map_err(invalid)?;
         let settings = yaml::read_as(&text).map_err(invalid)?;
+        for written in yaml::read(&text).map_err(invalid)? {
+            let variable_at =
+                |pointer: &str| if is_in_variables(pointer) { written.value.pointer(pointer) } else { None };
+            written.require_exact_numbers(variable_at).map_err(invalid)?;
+        }
         let places: Places = yaml::read_as(&text).map_err(invalid)?;
         let written =
             places.include.into_iter().flatten().chain(places.folders.into_iter().flatten().map(|(at, _)| at));
@@ -78,6 +83,11 @@ impl SettingsFile {
     pub(crate) fn place(&self, written: &str) -> String {
         self.line(written).map_or_else(|| self.name.clone(), |line| format!("{}:{line}", self.name))
     }
+}
+
+/// Whether a JSON pointer is like `/folders/app/0/variables/size`. All other settings are texts, and keep their form.
+fn is_in_variables(pointer: &str) -> bool {
+    pointer.split('/').skip(3).any(|name| name == "variables")
 }
 
 /// The error for a repository with two files of settings.
@@ -133,6 +143,32 @@ mod tests {
             let error = SettingsFile::parse("plangate.yml", text.as_bytes()).unwrap_err().to_string();
             assert!(parts.iter().all(|part| error.contains(part)) && error.contains("`plangate.yml`"), "{error}");
             assert!(!error.contains("Option"), "advice for programmers: {error}");
+        }
+    }
+
+    #[test]
+    fn variables_refuse_the_same_numbers_as_in_a_workspace_document() {
+        use plangate_records::config::DocumentKind;
+
+        use crate::files::document_file::DocumentFile;
+
+        let refused = ["+4915112345678", "0x1F", "0o17", "1_000", "1.10", "1.0", "1e3", ".5", "[1, {a: +2}]"];
+        let kept = ["0", "-7", "0.5", "123456789012345678901234567890", "007", "'+49'", "1.2.3", "[1, {a: 2.5}]"];
+        for value in refused.into_iter().chain(kept) {
+            let document = format!("id: w\nnamespace: n\nowner: o\nspec:\n  variables: {{a: {value}}}\n");
+            let expected = DocumentFile::parse(&document, DocumentKind::Workspace)
+                .map(|file| file.spec["variables"]["a"].clone())
+                .map_err(|error| format!("`plangate.yaml`: {error}"));
+            assert_eq!(expected.is_err(), refused.contains(&value), "{value}");
+            for start in [" ", "-"] {
+                let text = format!(
+                    "folders:\n  1.10:\n  {start} workspace: w\n    var_files: [2.10]\n    variables: {{a: {value}}}\n"
+                );
+                let found = SettingsFile::parse("plangate.yaml", text.as_bytes())
+                    .map(|file| file.settings.rule("1.10").unwrap().unwrap().assignments[0].variables["a"].clone())
+                    .map_err(|error| error.to_string());
+                assert_eq!(found, expected, "{text}");
+            }
         }
     }
 

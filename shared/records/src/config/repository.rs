@@ -94,7 +94,7 @@ pub struct Assignment {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub var_files: Vec<String>,
     /// Values of variables. They win over `var_files`.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty", deserialize_with = "variables")]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(with = "BTreeMap<String, VariableValue>")]
     pub variables: BTreeMap<String, Value>,
     /// Workspaces, by id or name, that are applied before this one if a change touches both. See docs/guides/layers.md#order.
@@ -154,26 +154,6 @@ fn one_or_several<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Stri
         Some(Names::One(name)) => vec![name],
         Some(Names::Several(names)) => names,
     })
-}
-
-/// Reads the values of variables. YAML reads the version 1.10 as the number 1.1, so such numbers have to be texts. An engine
-/// converts a text to a number where it needs one.
-fn variables<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, Value>, D::Error> {
-    fn fraction(value: &Value) -> Option<&Value> {
-        match value {
-            Value::Number(number) => number.is_f64().then_some(value),
-            Value::Array(values) => values.iter().find_map(fraction),
-            Value::Object(values) => values.values().find_map(fraction),
-            _ => None,
-        }
-    }
-    let variables = BTreeMap::<String, Value>::deserialize(deserializer)?;
-    match variables.iter().find_map(|(name, value)| Some((name, fraction(value)?))) {
-        Some((name, value)) => Err(D::Error::custom(format!(
-            "the variable `{name}` has the number {value}: write numbers with a decimal point in quotes, because they can lose digits"
-        ))),
-        None => Ok(variables),
-    }
 }
 
 /// What the settings say about a folder.
@@ -275,8 +255,8 @@ fn fill(text: &str, captured: &[&str]) -> String {
 }
 
 schema_type!(struct VariableValue = "repository.v1.value", |generator| json_schema!({
-    "description": "A value. Write a number with a decimal point as a text, because YAML can change its digits.",
-    "type": ["string", "integer", "boolean", "null", "array", "object"],
+    "description": "A value. In YAML, a number that would not keep its form, such as `1.10`, needs quotes.",
+    "type": ["string", "number", "boolean", "null", "array", "object"],
     "items": generator.subschema_for::<Self>(),
     "additionalProperties": generator.subschema_for::<Self>(),
 }));
@@ -335,15 +315,13 @@ mod tests {
     }
 
     #[test]
-    fn errors_name_the_field_and_numbers_keep_their_digits() {
+    fn errors_name_the_field() {
         let error = |folders: Value| {
             let settings = serde_json::json!({ "folders": folders });
             serde_json::from_value::<RepositorySettings>(settings).unwrap_err().to_string()
         };
         let unknown = error(serde_json::json!({"a": [{"workspace": "x", "var_file": "a.tfvars"}]}));
         assert!(unknown.contains("unknown field `var_file`, expected one of"), "{unknown}");
-        let number = error(serde_json::json!({"a": {"workspace": "x", "variables": {"versions": [1, 1.5]}}}));
-        assert!(number.contains("the variable `versions` has the number 1.5"), "{number}");
         assert!(error(serde_json::json!({"a": 7})).contains("the name or the id of a workspace"));
     }
 }
