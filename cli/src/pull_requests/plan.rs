@@ -185,6 +185,14 @@ fn notices(
         notices
             .push(format!("`folders` in `{name}` differs from the target branch, and counts as soon as it is merged."));
     }
+    for workspace in workspaces {
+        if let Some(former) = &workspace.former_folder {
+            let (name, former, folder) = (inert(workspace.name()), inert(former), inert(&workspace.folder));
+            notices.push(format!(
+                "The change moves the workspace `{name}` from `{former}` to `{folder}`, which is planned."
+            ));
+        }
+    }
     let deleted = workspaces.iter().filter(|workspace| workspace.is_deleted || !top.join(&workspace.folder).is_dir());
     notices.extend(deleted.map(|workspace| {
         let (folder, name) = (inert(&workspace.folder), inert(workspace.name()));

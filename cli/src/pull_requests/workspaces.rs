@@ -35,6 +35,8 @@ pub(super) struct RepositoryWorkspace {
     pub(super) is_affected: bool,
     /// Whether the change deletes its configuration, and gives it no other folder.
     pub(super) is_deleted: bool,
+    /// Its folder on the target branch, if the change renames that.
+    pub(super) former_folder: Option<String>,
 }
 
 impl RepositoryWorkspace {
@@ -100,25 +102,49 @@ pub(super) fn find(
     };
     let mut found: Vec<RepositoryWorkspace> =
         assigned.into_iter().map(|(folder, assignment)| named(&documents, folder, assignment)).collect();
-    mark_affected(&mut found, top, change)?;
-    // A renamed folder can keep its workspace by the new settings. It is planned once they are merged.
     let next = SettingsFile::read(top)?.map(|file| file.settings).unwrap_or_default();
-    let mut kept = Vec::new();
+    let mut after_merge = Vec::new();
     for folder in &present {
         let assignments = next.rule(folder).ok().flatten().into_iter().flat_map(|rule| rule.assignments);
-        kept.extend(
-            assignments.flat_map(|assignment| named(&documents, folder.clone(), assignment).id).map(|id| (folder, id)),
-        );
+        after_merge.extend(assignments.map(|assignment| named(&documents, folder.clone(), assignment)));
     }
-    found.retain(|one| match &one.id {
-        Ok(id) => !deleted.contains(&one.folder) || kept.iter().all(|(_, other)| other != id),
-        Err(_) if deleted.contains(&one.folder) => true,
-        Err(_) => next.folders == settings.folders || kept.iter().all(|(folder, _)| **folder != one.folder),
-    });
+    after_merge.retain(|workspace| workspace.id.is_ok());
+    if next.folders != settings.folders {
+        // A pattern of the target branch can give a new folder a name that the change corrects.
+        found.retain(|one| one.id.is_ok() || after_merge.iter().all(|other| other.folder != one.folder));
+    }
+    let mut found = follow_renames(found, &deleted, &after_merge);
+    mark_affected(&mut found, top, change)?;
     for workspace in found.iter_mut().filter(|one| deleted.contains(&one.folder)) {
         (workspace.is_affected, workspace.is_deleted) = (workspace.id.is_ok(), true);
     }
     Ok(found)
+}
+
+/// Moves the workspaces of `deleted` folders to those that the change assigns to them.
+///
+/// Other assignments of a change count only after its merge. These give it nothing that it could not get by writing the same files and
+/// values into the old folder. The order stays that of the target branch.
+fn follow_renames(
+    mut found: Vec<RepositoryWorkspace>,
+    deleted: &BTreeSet<String>,
+    after_merge: &[RepositoryWorkspace],
+) -> Vec<RepositoryWorkspace> {
+    let gone: Vec<_> = found.extract_if(.., |one| deleted.contains(&one.folder)).collect();
+    for mut workspace in gone {
+        // With several folders, it stays deleted: none of them is known to be meant.
+        if let [renamed] = Vec::from_iter(after_merge.iter().filter(|one| one.id == workspace.id)).as_slice() {
+            if found.iter().any(|one| one.id == renamed.id && one.folder == renamed.folder) {
+                continue;
+            }
+            workspace.former_folder = Some(std::mem::replace(&mut workspace.folder, renamed.folder.clone()));
+            workspace.assignment.var_files.clone_from(&renamed.assignment.var_files);
+            workspace.assignment.variables.clone_from(&renamed.assignment.variables);
+        }
+        found.push(workspace);
+    }
+    found.sort_by(|one, other| one.folder.cmp(&other.folder));
+    found
 }
 
 fn named(documents: &[Document], folder: String, assignment: Assignment) -> RepositoryWorkspace {
@@ -142,6 +168,7 @@ fn named(documents: &[Document], folder: String, assignment: Assignment) -> Repo
         dependencies: BTreeSet::new(),
         is_affected: false,
         is_deleted: false,
+        former_folder: None,
     }
 }
 
@@ -189,7 +216,7 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
             // It cannot be planned, and its bundle names the cause.
             Err(_) => !change.paths.is_empty(),
         };
-        workspace.is_affected = is_included_anew || is_assigned_anew || is_touched;
+        workspace.is_affected = is_included_anew || is_assigned_anew || is_touched || workspace.former_folder.is_some();
     }
     Ok(())
 }
