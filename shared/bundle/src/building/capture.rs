@@ -14,11 +14,14 @@ use crate::building::questions;
 use crate::building::repository::{Gathered, gather};
 use crate::building::scan::{Rules, scan};
 use crate::configuration::check::{ModuleLocation, relative, walk};
+use crate::configuration::config::{is_configuration_file, parse_hcl};
 use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, EngineManifest, Installed, package};
 use crate::configuration::values;
 use crate::content::names::MODULES;
 use crate::content::tree::{Node, Tree};
 use crate::{BundleError, Dialect, Limits, Source};
+
+const REQUIRED_VERSION: &str = "required_version";
 
 /// The engine that fetches modules.
 #[derive(Clone, Copy)]
@@ -92,6 +95,11 @@ pub fn capture_modules(
             made.map_err(BundleError::io("copy", &link))?;
         }
     }
+    for (path, node) in tree.layout.iter() {
+        if is_configuration_file(path.rsplit('/').next().unwrap_or(path)) && !matches!(node, Node::Folder { .. }) {
+            allow_any_engine(&scratch.path().join(path), limits)?;
+        }
+    }
     // A source can depend on them.
     for file in values::files(&source.workspace_values(limits), &BTreeMap::new(), limits)? {
         let path = scratch.path().join(tree.in_planned(&format!("~{}", file.name)));
@@ -113,6 +121,26 @@ fn copy(tree: &Tree, into: &Path) -> Result<(), BundleError> {
         .map_err(BundleError::io("copy", &to))?;
     }
     Ok(())
+}
+
+/// Lifts `required_version` in the copy of a file. Only the workspace's engine has to fit it, not the one that fetches.
+fn allow_any_engine(file: &Path, limits: &Limits) -> Result<(), BundleError> {
+    // The engine reports a file that it cannot read.
+    let Ok(mut text) = fs::read_to_string(file) else { return Ok(()) };
+    if !text.contains(REQUIRED_VERSION) {
+        return Ok(());
+    }
+    if file.extension().is_some_and(|ending| ending == "json") {
+        // A property with this name is a comment.
+        text = text.replace(&format!("\"{REQUIRED_VERSION}\""), "\"//\"");
+    } else if let Ok(body) = parse_hcl(&file.to_string_lossy(), text.as_bytes(), limits) {
+        let settings = body.blocks_of("terraform").filter_map(|block| block.body.attribute(REQUIRED_VERSION));
+        for constraint in Vec::from_iter(settings).into_iter().rev() {
+            text.replace_range(constraint.span.clone(), "\">= 0.0.0\"");
+        }
+    }
+    // The copy can be read-only, or a link.
+    fs::remove_file(file).and_then(|()| fs::write(file, text)).map_err(BundleError::io("write", file))
 }
 
 /// Runs the engine's `get` in the folder `planned` of the copy `top`. Modules are installed at the top.
