@@ -174,6 +174,16 @@ pub(crate) fn provider(target: &ProviderTarget) -> String {
     format!("provider {}: {target}", inert(&target.provider))
 }
 
+/// The first names of a list, with the number of the others.
+pub(crate) fn some_of(names: &[&str]) -> String {
+    const SHOWN: usize = 5;
+    let first = inert(&names.get(..SHOWN).unwrap_or(names).join(", "));
+    match names.len().saturating_sub(SHOWN) {
+        0 => first,
+        more => format!("{first} and {more} more"),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,8 +2,10 @@
 
 pub(crate) mod adopt;
 mod assignments;
+mod atlantis;
 mod deployment;
 mod discovery;
+mod engines;
 pub(crate) mod init;
 mod json_file;
 mod layers;

@@ -2,7 +2,10 @@
 
 pub(crate) mod ci;
 pub(crate) mod commit_message;
+pub(crate) mod files;
 pub(crate) mod git;
+pub(crate) mod roots;
+pub(crate) mod scripts;
 pub(crate) mod settings;
 
 use std::path::{Path, PathBuf};

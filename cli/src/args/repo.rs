@@ -94,7 +94,8 @@ fn iam_arn(text: &str, kinds: &[&str]) -> Option<String> {
     kinds.iter().any(|kind| resource.starts_with(kind)).then(|| text.trim().to_owned())
 }
 
-fn engine_workspace(text: &str) -> Result<String, String> {
+/// The name of an engine workspace, if plangate can have it.
+pub(crate) fn engine_workspace(text: &str) -> Result<String, String> {
     let is_name =
         (1..=90).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-".contains(&b));
     is_name

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::{Command, Stdio};
 
 use plangate_base::purpose::RepositoryName;
 use plangate_records::config::workspace::{Engine, EngineName};
@@ -15,7 +14,6 @@ use super::readers::Readers;
 use super::selection::Selection;
 use crate::error::CliError;
 use crate::files::text_file::{invalid, read_text};
-use crate::proposals::engine::local_engine;
 
 /// The maximum size of the settings, in bytes.
 const LIMIT: u64 = 4 * 1024 * 1024;
@@ -52,6 +50,10 @@ struct ImageEngine {
 struct KnownWorkspace {
     engine: Engine,
     engine_workspace: Option<String>,
+    #[serde(default)]
+    var_files: Vec<String>,
+    #[serde(default)]
+    parameters: BTreeMap<String, serde_json::Value>,
 }
 
 /// What all workspaces of a repository get.
@@ -61,6 +63,8 @@ pub(super) struct Common<'a> {
     /// Parameters for the stacks of those in `selection`.
     pub(super) parameters: Vec<(&'static str, String)>,
     pub(super) selection: &'a Selection,
+    /// The engines of the workspaces that the settings lack, by their names.
+    pub(super) engines: &'a BTreeMap<String, Engine>,
 }
 
 impl<'p> Deployment<'p> {
@@ -79,6 +83,28 @@ impl<'p> Deployment<'p> {
         Some(known.engine_workspace.as_deref().unwrap_or(plangate_bundle::DEFAULT_WORKSPACE))
     }
 
+    /// The engine of a workspace. `None` if the settings do not have the workspace.
+    pub(super) fn engine(&self, name: &str) -> Option<&Engine> {
+        Some(&self.known.workspaces.get(name)?.engine)
+    }
+
+    /// The variable files that the settings give to a workspace.
+    pub(super) fn var_files(&self, name: &str) -> &[String] {
+        self.known.workspaces.get(name).map_or(&[], |workspace| &workspace.var_files)
+    }
+
+    /// Whether a workspace has another value for a parameter, which it keeps.
+    pub(super) fn has_other_value(&self, name: &str, parameter: &str, value: &str) -> bool {
+        let own = self.known.workspaces.get(name).and_then(|workspace| workspace.parameters.get(parameter));
+        own.is_some_and(|own| own != value)
+    }
+
+    /// Whether the settings list the engines of the image, and not this one.
+    pub(super) fn image_lacks(&self, engine: &Engine) -> bool {
+        let listed = &self.known.image.engines;
+        !listed.is_empty() && listed.iter().all(|one| one.name != engine.name || one.version != engine.version)
+    }
+
     /// Whether `make install` has asked its questions.
     pub(super) const fn is_complete(&self) -> bool {
         self.known.region.is_some()
@@ -92,13 +118,11 @@ impl<'p> Deployment<'p> {
         common: &Common<'_>,
     ) -> Result<Option<String>, CliError> {
         let file = JsonFile::parse(&self.text).map_err(|detail| invalid(self.path, detail))?;
-        let mut engines = self.engines();
         for workspace in workspaces {
             let name = workspace.name();
             let refused = |detail| invalid(self.path, format!("workspace `{name}`: {detail}"));
-            if !self.known.workspaces.contains_key(name) {
-                let engine = engine_for(workspace.root.engine, &mut engines)?;
-                self.add_new(&file, workspace, &engine, common).map_err(refused)?;
+            if let Some(engine) = common.engines.get(name) {
+                self.add_new(&file, workspace, engine, common).map_err(refused)?;
             }
             add_missing(&file, workspace, readers, common).map_err(refused)?;
         }
@@ -137,7 +161,8 @@ impl<'p> Deployment<'p> {
         Some(format!("arn:{partition}:iam::aws:policy/ReadOnlyAccess"))
     }
 
-    fn engines(&self) -> Vec<Engine> {
+    /// The engines of the image, then those of the workspaces.
+    pub(super) fn engines(&self) -> Vec<Engine> {
         let image = self.known.image.engines.iter().map(|one| Engine { name: one.name, version: one.version.clone() });
         image.chain(self.known.workspaces.values().map(|workspace| workspace.engine.clone())).collect()
     }
@@ -162,28 +187,4 @@ fn add_missing(
     let own_readers = readers.reads.iter().filter(|(_, reads)| reads.iter().any(|read| read.workspace == name));
     let own_readers = own_readers.map(|(reader, _)| json!(reader)).collect();
     file.extend(&["workspaces", name], "output_readers", own_readers, |reader| reader)
-}
-
-/// The engine for a folder: one of `engines`, otherwise that of this machine. The one that its files are written for comes first.
-fn engine_for(wanted: Option<EngineName>, engines: &mut Vec<Engine>) -> Result<Engine, CliError> {
-    let fits = |engine: &&Engine| wanted.is_none_or(|name| engine.name == name);
-    if !engines.iter().any(|engine| fits(&engine)) {
-        engines.extend(local_engine(wanted).and_then(|program| version(&program)));
-    }
-    engines.iter().find(fits).or(engines.first()).cloned().ok_or_else(|| {
-        let next = "install `tofu` or `terraform`, set PLANGATE_ENGINE, or name the settings of your installation with `--settings`";
-        CliError::Usage(format!("no engine is known for the workspaces: {next}"))
-    })
-}
-
-fn version(program: &Path) -> Option<Engine> {
-    let mut command = Command::new(program);
-    let output = command.arg("version").env("CHECKPOINT_DISABLE", "1").stdin(Stdio::null()).output().ok()?;
-    String::from_utf8_lossy(&output.stdout).lines().find_map(|line| {
-        let (name, version) = line.split_once(" v")?;
-        Some(Engine {
-            name: serde_json::from_value(name.to_lowercase().into()).ok()?,
-            version: version.trim().to_owned(),
-        })
-    })
 }

@@ -1,4 +1,4 @@
-//! Works out the workspaces of a root module that has none: one for each file with settings of its backend, and each engine workspace.
+//! Works out the workspaces of a root module: one for each project of Atlantis, or else for each backend and each engine workspace.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,6 +7,7 @@ use plangate_bundle::{DEFAULT_WORKSPACE, Unlocated};
 use plangate_records::config::repository::{self, Assignment};
 use relative_path::RelativePath;
 
+use super::atlantis::Project;
 use super::local_workspace::{LocalWorkspace, Setup};
 use super::location::LOCAL_WORKSPACES;
 
@@ -33,51 +34,61 @@ const FILLERS: [&str; 19] = [
     "vars",
 ];
 
-/// What the command line says about new workspaces.
-#[derive(Debug, Default)]
+/// The options for new workspaces.
+#[derive(Debug, Clone, Default)]
 pub(super) struct Hints {
     /// Files, relative to the top.
     pub(super) var_files: Vec<PathBuf>,
     pub(super) backend_files: Vec<PathBuf>,
-    /// `NAME=VALUE`
+    /// Entries that are written as they are, such as `NAME=VALUE`.
     pub(super) backend_settings: Vec<String>,
     pub(super) engine_workspaces: Vec<String>,
 }
 
-/// The workspaces of `folder`, each named after its backend file and its engine workspace. None for a folder that looks like a module,
-/// unless the person has named it.
+impl Hints {
+    /// Whether they select states.
+    pub(super) fn name_states(&self) -> bool {
+        !(self.backend_files.is_empty() && self.backend_settings.is_empty() && self.engine_workspaces.is_empty())
+    }
+
+    /// The files and settings as `plangate.yaml` has them for `folder`.
+    fn assignment(&self, folder: &str) -> Assignment {
+        let paths = |files: &[PathBuf]| files.iter().map(|file| relative(folder, file)).collect::<Vec<_>>();
+        let backend_config = [paths(&self.backend_files), self.backend_settings.clone()].concat();
+        Assignment { var_files: paths(&self.var_files), backend_config, ..Assignment::default() }
+    }
+}
+
+/// The workspaces of the root module in `folder`. The name of each is only the end that separates it from the others.
 ///
 /// # Errors
 /// What is not known, and how to give it.
 pub(super) fn workspaces(
     top: &Path,
     folder: &str,
+    projects: &[&Project],
     hints: &Hints,
     is_named: bool,
 ) -> Result<Vec<LocalWorkspace>, String> {
-    let paths = |files: &[PathBuf]| files.iter().map(|file| relative(folder, file)).collect::<Vec<_>>();
-    let backend_config = [paths(&hints.backend_files), hints.backend_settings.clone()].concat();
-    let given = Assignment { var_files: paths(&hints.var_files), backend_config, ..Assignment::default() };
-    let default = read(top, folder, given, DEFAULT_WORKSPACE)?;
-    let has_state = ["terraform.tfstate", LOCAL_WORKSPACES].iter().any(|name| top.join(folder).join(name).exists());
-    let is_root_module = is_named || has_state || default.root.stands_alone || !default.root.remote_states.is_empty();
-    if !is_root_module {
-        return Ok(Vec::new());
-    }
     if repository::plain(folder) != folder || folder.contains('*') {
         return Err("`plangate.yaml` cannot name a folder with `*` or with a space at an end: rename it".to_owned());
     }
-    let backends = backends(top, default)?;
-    let own_files = value_files(top, Path::new(folder));
+    let is_overruled = is_named && hints.name_states();
+    if !projects.is_empty() && !is_overruled {
+        let found = of_projects(top, projects, hints)?;
+        // Otherwise a workflow on the server completes the backend, perhaps with files that can be found.
+        if found.iter().all(|one| one.unit_sources.is_some() || missing_backend_setting(one).is_none()) {
+            return Ok(found);
+        }
+    }
+    let backends = backends(top, read(top, folder, hints.assignment(folder), DEFAULT_WORKSPACE)?)?;
     let mut found = Vec::new();
     for backend in &backends {
         for engine_workspace in engine_workspaces(top, &backend.workspace, hints, is_named)? {
             let mut assignment = backend.workspace.assignment.clone();
-            let environments = [backend.environment.clone(), words(&engine_workspace).collect::<Vec<_>>().join("-")];
-            for file in own_files.iter().filter(|file| is_variable_file(file)) {
-                let environment = environment_of(file, Path::new(folder));
-                if !environment.is_empty() && environments.contains(&environment) {
-                    assignment.var_files.push(relative(folder, file));
+            for file in variable_files_of(top, folder, &[&backend.environment, &engine_workspace]) {
+                if !assignment.var_files.contains(&file) {
+                    assignment.var_files.push(file);
                 }
             }
             let mut name = Vec::new();
@@ -92,6 +103,54 @@ pub(super) fn workspaces(
         }
     }
     Ok(found)
+}
+
+/// One workspace for each project.
+pub(super) fn of_projects(top: &Path, projects: &[&Project], hints: &Hints) -> Result<Vec<LocalWorkspace>, String> {
+    let mut found = Vec::new();
+    for project in projects {
+        if project.has_unknown_backend {
+            return Err(format!(
+                "the workflow of the project `{}` has a `-backend-config` that is computed, or no file of the repository: name the folder, and give it with `--backend-config`",
+                project.label()
+            ));
+        }
+        let mut assignment = hints.assignment(&project.folder);
+        assignment.var_files.retain(|file| !project.var_files.contains(file));
+        assignment.var_files.splice(0..0, project.var_files.iter().cloned());
+        if !project.backend_config.is_empty() {
+            assignment.backend_config.clone_from(&project.backend_config);
+        }
+        if project.engine_workspace != DEFAULT_WORKSPACE {
+            assignment.workspace.clone_from(&project.engine_workspace);
+        }
+        found.push(read(top, &project.folder, assignment, &project.engine_workspace)?);
+    }
+    Ok(found)
+}
+
+/// The variable files in and below `folder` that are named after one of these environments, relative to it.
+fn variable_files_of(top: &Path, folder: &str, environments: &[&str]) -> Vec<String> {
+    let environments: Vec<String> = environments.iter().map(|name| Vec::from_iter(words(name)).join("-")).collect();
+    let mut found = Vec::new();
+    for file in value_files(top, Path::new(folder)).iter().filter(|file| is_variable_file(file)) {
+        let environment = environment_of(file, Path::new(folder));
+        if !environment.is_empty() && environments.contains(&environment) {
+            found.push(relative(folder, file));
+        }
+    }
+    found
+}
+
+/// The environment in the last entry of `backend_config`: `production` for `../backends/production.tfbackend`.
+pub(super) fn environment_of_backend(assignment: &Assignment) -> String {
+    let Some(entry) = assignment.backend_config.iter().rfind(|entry| !entry.contains('=')) else {
+        return String::new();
+    };
+    let file = Path::new(entry);
+    let in_name = environment_of(file, file.parent().unwrap_or(file));
+    // As in `production/backend.hcl`.
+    if in_name.is_empty() { environment_of(file, Path::new("")) } else { in_name }
 }
 
 fn read(top: &Path, folder: &str, assignment: Assignment, engine_workspace: &str) -> Result<LocalWorkspace, String> {
@@ -121,13 +180,13 @@ fn backends(top: &Path, default: LocalWorkspace) -> Result<Vec<Backend>, String>
             return Err(format!("its backend names no state, because {cause}: give it with `--backend-config`"));
         }
     }
-    Ok(vec![Backend { environment: String::new(), workspace: default }])
+    Ok(vec![Backend { environment: environment_of_backend(&default.assignment), workspace: default }])
 }
 
 /// The backends in the files of the nearest folder that has any.
 fn backends_in_files(top: &Path, default: &LocalWorkspace) -> Result<Vec<Backend>, String> {
     let folder = &default.folder;
-    // A folder above is only asked for what the block lacks.
+    // The folders above are searched only if the block is incomplete.
     let levels = if missing_backend_setting(default).is_some() { usize::MAX } else { 1 };
     let mut found = Vec::new();
     for level in Path::new(folder).ancestors().take(levels) {
@@ -168,7 +227,11 @@ pub(super) fn engine_workspaces(
         || !names.is_empty()
         || backend.config.contains_key("workspace_key_prefix")
         || backend.config.get("workspaces").is_some_and(|workspaces| workspaces.get("name").is_none());
-    if !hints.engine_workspaces.is_empty() && (has_several || is_named) {
+    // With one backend, `env/staging.tfvars` and `env/production.tfvars` show that these are meant for this folder.
+    let has_values = |name: &String| !variable_files_of(top, &workspace.folder, &[name]).is_empty();
+    let mut others = hints.engine_workspaces.iter().filter(|name| *name != DEFAULT_WORKSPACE).peekable();
+    let has_files = workspace.assignment.backend_config.is_empty() && others.peek().is_some() && others.all(has_values);
+    if !hints.engine_workspaces.is_empty() && (has_several || has_files || is_named) {
         return Ok(hints.engine_workspaces.clone());
     }
     if has_several && names.is_empty() {
@@ -199,13 +262,13 @@ fn value_files(top: &Path, folder: &Path) -> Vec<PathBuf> {
         let is_configuration = |name: &String| {
             name.ends_with(".tofu") || name.ends_with(".tf.json") || name.ends_with(".tf") || name == "terragrunt.hcl"
         };
-        if depth > 0 && names.iter().any(is_configuration) && !is_shared(&folder) {
+        if depth > 0 && names.iter().any(is_configuration) && !is_settings_folder(&folder) {
             continue;
         }
         for path in names.iter().map(|name| folder.join(name)) {
             if top.join(&path).is_file() {
                 found.push(path);
-            } else if depth == 0 || depth == 1 && is_shared(&folder) {
+            } else if depth == 0 || depth == 1 && is_settings_folder(&folder) {
                 open.push((path, depth + 1));
             }
         }
@@ -215,24 +278,24 @@ fn value_files(top: &Path, folder: &Path) -> Vec<PathBuf> {
 }
 
 /// Whether a folder has a name like `config` or `environments`.
-fn is_shared(folder: &Path) -> bool {
+fn is_settings_folder(folder: &Path) -> bool {
     folder.file_name().is_some_and(|name| FILLERS.contains(&name.to_string_lossy().as_ref()))
 }
 
-fn is_backend_file(file: &Path) -> bool {
+pub(super) fn is_backend_file(file: &Path) -> bool {
     let ending = file.extension().unwrap_or_default().to_string_lossy();
-    let is_in_folder = file.parent().is_some_and(|folder| is_shared(folder) && says_backend(folder));
+    let is_in_folder = file.parent().is_some_and(|folder| is_settings_folder(folder) && has_backend_in_name(folder));
     ending == "tfbackend"
         || ["hcl", "conf", "config", "tfvars"].contains(&ending.as_ref())
             && !is_automatic(file)
-            && (says_backend(file) || is_in_folder)
+            && (has_backend_in_name(file) || is_in_folder)
 }
 
-fn says_backend(path: &Path) -> bool {
+fn has_backend_in_name(path: &Path) -> bool {
     path.file_name().is_some_and(|name| name.to_string_lossy().contains("backend"))
 }
 
-fn is_variable_file(file: &Path) -> bool {
+pub(super) fn is_variable_file(file: &Path) -> bool {
     let name = file.to_string_lossy();
     name.trim_end_matches(".json").ends_with(".tfvars") && !is_automatic(file) && !is_backend_file(file)
 }
@@ -253,6 +316,6 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = String> {
 }
 
 /// The path from `folder` to `file`. Both are relative to the top.
-fn relative(folder: &str, file: &Path) -> String {
+pub(super) fn relative(folder: &str, file: &Path) -> String {
     RelativePath::new(folder).relative(file.to_string_lossy().as_ref()).into_string()
 }

@@ -79,9 +79,14 @@ impl LocalWorkspace {
         &self.assignment.workspace
     }
 
+    /// The name of its engine workspace, also of the default one.
+    pub(super) fn engine_workspace(&self) -> &str {
+        self.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE)
+    }
+
     /// Where its state is.
     pub(super) fn location(&self) -> Result<String, Unlocated> {
-        let state = self.root.backend.state(self.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE))?;
+        let state = self.root.backend.state(self.engine_workspace())?;
         Ok(location(&state, &self.folder))
     }
 }

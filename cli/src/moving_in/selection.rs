@@ -20,6 +20,11 @@ impl Selection {
         self.0.is_empty() || self.0.iter().any(|named| Path::new(folder).starts_with(named))
     }
 
+    /// Those that have none of `folders` in or below them.
+    pub(super) fn without_any<'s>(&'s self, folders: &'s [String]) -> impl Iterator<Item = &'s PathBuf> {
+        self.0.iter().filter(|named| folders.iter().all(|folder| !Path::new(folder).starts_with(named)))
+    }
+
     /// Whether `folder` itself is one of them.
     pub(super) fn names(&self, folder: &str) -> bool {
         self.0.iter().any(|named| named == Path::new(folder))

@@ -10,11 +10,12 @@ use serde::Serialize;
 use super::order;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::format::{count, inert, table};
+use crate::format::{count, inert, some_of, table};
 use crate::output::console::Console;
 use crate::output::style::Tone;
+use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
-use crate::repository::{assigned_values, included, top};
+use crate::repository::{assigned_values, included, scripts, top};
 
 /// The output of `repo check --json`.
 #[derive(Debug, Default, Serialize)]
@@ -25,9 +26,13 @@ struct Explanation {
     unassigned: Vec<String>,
     /// The number of folders that are only modules.
     modules: usize,
+    /// Folders that nothing calls, and that look like modules or shared files. They are not examined.
+    libraries: Vec<String>,
     problems: Vec<Problem>,
     /// The assigned and the unassigned folders.
     roots: Vec<Root>,
+    /// What Makefiles, scripts and pipelines do with an engine, and plangate does not.
+    scripts: Vec<Problem>,
 }
 
 #[derive(Debug, Serialize)]
@@ -58,7 +63,7 @@ struct AssignedFolder {
     place: String,
 }
 
-/// What has to be corrected.
+/// What has to be corrected or looked at.
 #[derive(Debug, Serialize)]
 struct Problem {
     /// The file, with its line if there is one.
@@ -88,7 +93,9 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     let limits = Limits::default();
     let mut reader = UsageReader::new(top, &limits)?;
     let mut explanation = Explanation::default();
-    let (mut modules, mut without_rule, mut dependencies) = (BTreeSet::new(), Vec::new(), BTreeMap::new());
+    let mut roles = Roles::new(top);
+    let mut without_rule = Vec::new();
+    let mut dependencies = BTreeMap::new();
     let folders = configuration_folders(top, &limits)?;
     let repository = Source::alone(top);
     let source_of = |folder: &str| {
@@ -101,7 +108,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     for folder in &folders {
         let source = source_of(folder)?;
         let usage = reader.read(&source).unwrap_or_default();
-        modules.extend(usage.modules.into_iter().chain(usage.included_units));
+        roles.add(&source, &usage, &limits);
         dependencies.insert(shown(folder), usage.dependencies);
         match file.settings.rule(folder) {
             Ok(Some(rule)) => {
@@ -126,12 +133,20 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
             Err(error) => explanation.problem(file.name.clone(), error),
         }
     }
-    let (used, unassigned): (Vec<_>, Vec<_>) = without_rule.into_iter().partition(|folder| modules.contains(*folder));
-    explanation.modules = used.len();
-    for folder in &unassigned {
-        explanation.roots.push(Root::new(folder, examine(&source_of(folder)?, &limits)));
+    for folder in without_rule {
+        match roles.of(folder) {
+            Role::Called => explanation.modules += 1,
+            Role::Library => explanation.libraries.push(shown(folder).to_owned()),
+            Role::Unclear if roles.has_backends() => explanation.libraries.push(shown(folder).to_owned()),
+            Role::Root | Role::Unclear => {
+                explanation.roots.push(Root::new(folder, examine(&source_of(folder)?, &limits)));
+                explanation.unassigned.push(shown(folder).to_owned());
+            }
+        }
     }
-    explanation.unassigned = unassigned.into_iter().map(|folder| shown(folder).to_owned()).collect();
+    for (blindspot, place) in scripts::blindspots(top) {
+        explanation.scripts.push(Problem { place, message: blindspot.message().to_owned() });
+    }
     explanation.find_idle_rules(file, &folders);
     explanation.find_shared_workspaces();
     explanation.find_wrong_order(&dependencies);
@@ -244,18 +259,12 @@ fn text(explanation: &Explanation, console: &Console) -> String {
         text += "\nFolders with configuration and without a workspace:\n";
         text.extend(explanation.unassigned.iter().map(|folder| format!("  {}\n", inert(folder))));
     }
-    for root in explanation.roots.iter().filter(|root| !root.obstacles.is_empty()) {
-        text += &format!("\n{}\n", inert(&root.folder));
-        for obstacle @ Obstacle { blocks, place, message, .. } in &root.obstacles {
-            let kind = match (blocks, obstacle.needs_edit()) {
-                (true, _) => paint.tone(Tone::Bad, "error"),
-                (false, true) => "edit ".to_owned(),
-                (false, false) => paint.tone(Tone::Dim, "note "),
-            };
-            let place = if *place == root.folder { String::new() } else { format!("{place}: ") };
-            text += &format!("  {kind} {}\n", inert(&(place + message)));
-        }
+    if !explanation.libraries.is_empty() {
+        text += "\nThese look like modules or shared files, and are only examined if they get a workspace:\n";
+        text.extend(explanation.libraries.iter().map(|folder| format!("  {}\n", inert(folder))));
     }
+    text += &obstacles_text(&explanation.roots, console);
+    text += &scripts_text(&explanation.scripts);
     let blocked = explanation.roots.iter().filter(|root| root.is_blocked()).count();
     let ready = explanation.roots.iter().filter(|root| !root.needs_edit).count();
     text += &format!(
@@ -267,6 +276,61 @@ fn text(explanation: &Explanation, console: &Console) -> String {
         text.extend(
             explanation.problems.iter().map(|problem| format!("  {}: {}\n", inert(&problem.place), problem.message)),
         );
+    }
+    text
+}
+
+/// The obstacles of each root module. A note that several have is printed once, after them.
+fn obstacles_text(roots: &[Root], console: &Console) -> String {
+    let is_note = |obstacle: &Obstacle| !obstacle.blocks && !obstacle.needs_edit();
+    let mut shared: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for root in roots {
+        for note in root.obstacles.iter().filter(|obstacle| is_note(obstacle)) {
+            shared.entry(&note.message).or_default().push(&root.folder);
+        }
+    }
+    shared.values_mut().for_each(Vec::dedup);
+    shared.retain(|_, folders| folders.len() > 1);
+    let note = console.paint.tone(Tone::Dim, "note ");
+    let mut text = String::new();
+    for root in roots {
+        let mut lines = String::new();
+        for obstacle in root.obstacles.iter().filter(|one| !is_note(one) || !shared.contains_key(one.message.as_str()))
+        {
+            let kind = match (obstacle.blocks, obstacle.needs_edit()) {
+                (true, _) => console.paint.tone(Tone::Bad, "error"),
+                (false, true) => "edit ".to_owned(),
+                (false, false) => note.clone(),
+            };
+            let place = if obstacle.place == root.folder { String::new() } else { format!("{}: ", obstacle.place) };
+            lines += &format!("  {kind} {}\n", inert(&(place + &obstacle.message)));
+        }
+        if !lines.is_empty() {
+            text += &format!("\n{}\n{lines}", inert(&root.folder));
+        }
+    }
+    let mut shared = Vec::from_iter(shared);
+    shared.sort_by_key(|(_, folders)| std::cmp::Reverse(folders.len()));
+    if !shared.is_empty() {
+        text += "\nIn several root modules (`--json` has each with its file and line):\n";
+    }
+    for (message, folders) in shared {
+        text += &format!("  {note} {}\n        {}\n", inert(message), some_of(&folders));
+    }
+    text
+}
+
+fn scripts_text(scripts: &[Problem]) -> String {
+    let mut places: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for script in scripts {
+        places.entry(&script.message).or_default().push(&script.place);
+    }
+    let mut text = String::new();
+    if !places.is_empty() {
+        text += "\nIn scripts and pipelines, which plangate does not run:\n";
+    }
+    for (message, places) in places {
+        text += &format!("  {message}\n        {}\n", some_of(&places));
     }
     text
 }

@@ -139,6 +139,10 @@ fn each_engine_workspace_and_each_file_of_a_backend_gets_a_workspace() {
     write(repository.folder.path(), "deploy.json", SETTINGS);
     assert_eq!(init(&repository, &["--engine-workspace", "live", "--engine-workspace", "test"]).code, 0);
     assert_eq!(workspaces(&repository), all);
+
+    assert!(init(&repository, &["network", "partial"]).out.contains("No file has changed"));
+    let further = init(&repository, &["partial", "--engine-workspace", "blue"]);
+    assert!(further.code == 0 && further.out.contains("s3://old/env:/blue/partial"), "{further:?}");
 }
 
 #[test]
@@ -217,4 +221,243 @@ fn a_unit_reads_its_dependencies_and_is_read_by_its_remote_state() {
     assert_eq!(Vec::from_iter(all.as_object().unwrap().keys()), ["live-app", "live-dns", "live-network", "plain"]);
     assert_eq!(all["live-app"]["reads"], json!([{"workspace": "live-network"}]), "`dependencies` only orders");
     assert_eq!(all["live-network"]["output_readers"], json!(["live-app", "plain"]));
+}
+
+fn assigned(repository: &Repository, folder: &str) -> Value {
+    let checked = repo(None, repository, repository.folder.path(), &["check", "--json"], &[]).json();
+    let entry = checked["folders"].as_array().unwrap().iter().find(|entry| entry["folder"] == folder);
+    entry.map_or(Value::Null, |entry| entry["workspaces"].clone())
+}
+
+fn requiring(constraints: &str) -> String {
+    format!("terraform {{\n  required_version = \"{constraints}\"\n}}\n")
+}
+
+const ATLANTIS: &str = r#"
+version: 3
+automerge: true
+projects:
+- &common
+  name: Network
+  dir: ./network/
+  terraform_version: v1.11.4
+  autoplan: {when_modified: ["*.tf"]}
+  workflow:
+- <<: *common
+  name: shop_test
+  dir: shop
+  workflow: by-name
+  depends_on: [Network, gone]
+- <<: *common
+  name: shop_live
+  dir: shop
+  workflow: by-hand
+  terraform_version: 1.12
+  terraform_distribution: opentofu
+  execution_order_group: 2
+- {dir: "sites/*", workspace: blue, execution_order_group: 1, terraform_version: 1.5.7}
+- {dir: sites/web, workspace: 2024, execution_order_group: 1}
+- {dir: unit, workspace: unit_lock, workflow: terragrunt}
+- {dir: removed}
+workflows:
+  by-name:
+    plan:
+      steps:
+      - env: {name: STAGE, value: test}
+      - init:
+          extra_args: ["-backend-config", "key=$PROJECT_NAME", "-backend-config=secret_key=hunter2"]
+      - plan:
+          extra_args: ["-var-file ../shared.tfvars", "--var-file=./${STAGE}.tfvars", -var, "token=hunter2", "-lock=false"]
+  by-hand:
+    plan:
+      steps:
+      - run: |
+          rm -rf .terraform && terraform$ATLANTIS_TERRAFORM_VERSION init \
+            -backend-config="live.hcl"
+      - run: {command: "tofu plan -var-file=live.tfvars -var-file=made.tfvars -out $PLANFILE | tee log"}
+    apply:
+      steps: [{run: ./notify hunter2}, apply]
+  spare: {}
+"#;
+
+#[test]
+fn the_projects_of_atlantis_become_workspaces_and_the_rest_of_its_file_is_reported() {
+    let repository = repository(&[
+        ("atlantis.yaml", ATLANTIS),
+        ("network/main.tf", "resource \"terraform_data\" \"a\" {}\n"),
+        ("shared.tfvars", ""),
+        ("shop/main.tf", &backend("bucket = \"old\"")),
+        ("shop/live.hcl", "key = \"live\"\n"),
+        ("shop/live.tfvars", ""),
+        ("shop/test.tfvars", ""),
+        ("sites/web/main.tf", &state("web")),
+        ("sites/web/terraform.tfvars", ""),
+        ("sites/web/env/blue.tfvars", ""),
+        ("sites/web/env/green.tfvars", ""),
+        ("unit/terragrunt.hcl", ""),
+    ]);
+    let said = init(&repository, &[]);
+    assert_eq!(said.code, 0, "{said:?}");
+    let shop = json!([
+        {"workspace": "shop-test", "var_files": ["../shared.tfvars", "test.tfvars"], "backend_config": ["key=shop_test"], "after": ["network"]},
+        {"workspace": "shop-live", "var_files": ["live.tfvars"], "backend_config": ["live.hcl"], "after": ["sites-web-2024", "sites-web-blue"]},
+    ]);
+    assert_eq!(assigned(&repository, "shop"), shop);
+    let blue = json!({"workspace": "sites-web-blue", "var_files": ["env/blue.tfvars"], "after": ["network", "shop-test", "unit"]});
+    assert_eq!(assigned(&repository, "sites/web")[0], blue);
+    let all = workspaces(&repository);
+    assert_eq!(all["network"]["engine"], json!({"name": "terraform", "version": "1.11.4"}));
+    assert_eq!(all["shop-live"]["engine"], json!({"name": "opentofu", "version": "1.12.0"}));
+    assert_eq!(all["sites-web-2024"]["engine_workspace"], "2024");
+    assert_eq!(all["unit"]["engine_workspace"], Value::Null);
+    for part in [
+        "image.engines: it lacks opentofu 1.12.0",
+        "atlantis.yaml: `automerge`\n",
+        "`autoplan` (Network, shop_live, shop_test)",
+        "`depends_on` `gone`",
+        "`terraform_version`, because the workspace has opentofu 1.11.5 (sites/web (blue))",
+        "a `dir` without configuration (removed)",
+        "`-backend-config` for `secret_key`",
+        "`-var` for `token`",
+        "the option `-lock` (shop_test)",
+        "`made.tfvars`, which is no file",
+        "the commands of `run` steps",
+        "`apply` of the workflow (shop_live)",
+        "the workflow `spare`",
+        "the workflow `terragrunt`, which only the server has",
+        "`workspace`, because no step selects it in the engine (unit)",
+        "sites/web/env/green.tfvars: no workspace has it",
+    ] {
+        assert!(said.out.contains(part), "{part}: {}", said.out);
+    }
+    assert_eq!(said.out.matches("no workspace has it").count(), 1, "{}", said.out);
+    assert!(!format!("{said:?}{all}{}", text(&repository, "plangate.yaml")).contains("hunter2"));
+    assert!(init(&repository, &[]).out.contains("No file has changed"));
+
+    // As after an interruption between the two files.
+    write(repository.folder.path(), "deploy.json", SETTINGS);
+    assert_eq!(init(&repository, &[]).code, 0);
+    assert_eq!(workspaces(&repository), all);
+}
+
+#[test]
+fn a_project_whose_backend_is_computed_gets_no_workspace_with_another_state() {
+    let atlantis = "projects: [{dir: app, workflow: w}]\nworkflows:\n  w: {plan: {steps: [{init: {extra_args: ['-backend-config=key=$BRANCH']}}, plan]}}\n";
+    let repository = repository(&[("atlantis.yaml", atlantis), ("app/main.tf", &state("default"))]);
+    let said = init(&repository, &[]);
+    assert!(said.code == 3 && said.out.contains("`-backend-config` that is computed"), "{said:?}");
+    assert_eq!(workspaces(&repository), Value::Null);
+    assert!(init(&repository, &["app", "--backend-config", "key=main"]).out.contains("s3://old/main"));
+    write(repository.folder.path(), "atlantis.yaml", "projects: [{name: a}]");
+    assert!(init(&repository, &[]).err.contains("project 1: it needs a `dir`"));
+}
+
+#[test]
+fn an_option_is_used_or_reported() {
+    let files =
+        [("app/main.tf", state("app")), ("app/env/staging.tfvars", String::new()), ("docs/a.tfvars", String::new())];
+    let files: Vec<(&str, &str)> = files.iter().map(|(path, text)| (*path, text.as_str())).collect();
+    let used = repository(&files);
+    assert_eq!(init(&used, &["--engine-workspace", "staging"]).code, 0);
+    assert_eq!(assigned(&used, "app"), json!([{"workspace": "app-staging", "var_files": ["env/staging.tfvars"]}]));
+
+    let repository = repository(&files);
+    for (arguments, part) in [
+        (&["--engine-workspace", "other"][..], "--engine-workspace other: no workspace has got it"),
+        (&["--var-file", "docs/a.tfvars"], "--var-file docs/a.tfvars: only new workspaces"),
+        (&["--backend-config", "key=other"], "--backend-config key=other: no workspace has its settings"),
+        (&["app", "--backend-config", "key=one", "--backend-config", "key=two"], "--backend-config key=one: "),
+        (&["docs"], "docs: there is no configuration"),
+    ] {
+        let said = init(&repository, arguments);
+        assert!(said.code == 3 && said.out.contains(part), "{part}: {said:?}");
+    }
+    init(&repository, &["--adopter", "arn:aws:iam::111122223333:role/first"]);
+    let said = init(&repository, &["--adopter", "arn:aws:iam::111122223333:role/second"]);
+    assert!(said.code == 0 && said.out.contains("--adopter: these keep their `AdoptPrincipalArns`"), "{said:?}");
+}
+
+#[test]
+fn a_further_backend_gets_a_further_workspace_in_any_layout() {
+    let first = "{workspace: app, backend_config: [../states/dev.hcl]}";
+    for entry in [
+        format!("  app: {first} # ours\n"),
+        format!("  ./app/:\n  # ours\n  - {first}\n"),
+        "  app:\n    workspace: app # ours\n    backend_config:\n    - ../states/dev.hcl\n".to_owned(),
+        format!("  a*: [{first}] # ours\n"),
+    ] {
+        let repository = repository(&[
+            ("plangate.yaml", &format!("folders:\n{entry}  other: other\n")),
+            ("app/main.tf", &backend("bucket = \"old\"")),
+            ("app/production.tfvars", ""),
+            ("other/main.tf", &state("other")),
+            ("states/dev.hcl", "key = \"dev\"\n"),
+            ("states/production.hcl", "key = \"production\"\n"),
+        ]);
+        let arguments = ["--backend-config", "states/production.hcl"];
+        let said = init(&repository, &arguments);
+        assert!(said.code == 0 && said.out.contains("s3://old/production"), "{entry}: {said:?}");
+        let expected = json!([
+            {"workspace": "app", "backend_config": ["../states/dev.hcl"]},
+            {"workspace": "app-production", "backend_config": ["../states/production.hcl"], "var_files": ["production.tfvars"]},
+        ]);
+        assert_eq!(assigned(&repository, "app"), expected, "{entry}");
+        assert_eq!(assigned(&repository, "other"), json!([{"workspace": "other"}]));
+        assert!(text(&repository, "plangate.yaml").contains("# ours"));
+        assert!(init(&repository, &arguments).out.contains("No file has changed"));
+    }
+}
+
+#[test]
+fn the_engine_fits_the_constraints_and_the_lock_file_or_the_folder_is_left_out() {
+    let engines = r#"{"image": {"engines": [{"name": "opentofu", "version": "1.11.5"},
+        {"name": "terraform", "version": "1.15.5"}, {"name": "terraform", "version": "1.12.2"}]}}"#;
+    let lock = |registry: &str| format!("provider \"registry.{registry}/hashicorp/aws\" {{}}\n");
+    let repository = repository(&[
+        ("deploy.json", engines),
+        ("pinned/main.tf", &(state("pinned") + &requiring("~> 1.12.0"))),
+        (
+            "caller/main.tf",
+            &(state("caller") + &requiring(">= 1.12") + "module \"a\" {\n  source = \"../module\"\n}\n"),
+        ),
+        ("module/main.tf", &requiring("!= 1.15.5")),
+        ("overridden/main.tf", &(state("overridden") + &requiring("1.3.0"))),
+        ("overridden/override.tf", &requiring("> 1.13")),
+        ("unit/terragrunt.hcl", "terraform {\n  source = \"../module\"\n}\n"),
+        ("unit/.terraform.lock.hcl", &lock("terraform.io")),
+        ("conflict/main.tf", &(state("conflict") + &requiring("~> 1.12"))),
+        ("conflict/.terraform.lock.hcl", &lock("opentofu.org")),
+    ]);
+    let said = init(&repository, &[]);
+    let cause = "conflict: no engine fits: it needs opentofu (by its lock file or `.tofu` files) from 1.10 on with `required_version` `~> 1.12`";
+    assert!(said.code == 3 && said.out.contains(cause), "{said:?}");
+    let all = workspaces(&repository);
+    let versions =
+        ["pinned", "caller", "overridden", "unit", "conflict"].map(|name| all[name]["engine"]["version"].as_str());
+    assert_eq!(versions, [Some("1.12.2"), Some("1.12.2"), Some("1.15.5"), Some("1.12.2"), None]);
+    assert_eq!(assigned(&repository, "conflict"), Value::Null);
+}
+
+#[test]
+fn shared_files_and_unused_modules_are_no_root_modules() {
+    let unit = "generate \"provider\" {\n  path = \"provider.tf\"\n  contents = file(\"../common/provider.tf\")\n}\n";
+    let resource = "resource \"terraform_data\" \"a\" {}\n";
+    let repository = repository(&[
+        ("live/app/terragrunt.hcl", unit),
+        ("live/common/provider.tf", "provider \"aws\" {}\n"),
+        ("modules/spare/main.tf", "provider \"aws\" {}\nmodule \"a\" {\n  source = \"./gone\"\n}\n"),
+        ("modules/root/main.tf", &state("root")),
+        ("library/main.tf", resource),
+        ("production/main.tf", &("provider \"aws\" {}\n".to_owned() + resource)),
+        ("shared/versions.tf", "provider \"aws\" {}\n"),
+        ("staging/backend.tf", &state("staging")),
+    ]);
+    let top = repository.folder.path();
+    std::os::unix::fs::symlink("../production/main.tf", top.join("staging/main.tf")).unwrap();
+    std::os::unix::fs::symlink("../shared/versions.tf", top.join("staging/versions.tf")).unwrap();
+    let others = json!(["library", "live/common", "modules/spare", "shared"]);
+    let checked = repo(None, &repository, top, &["check", "--json"], &[]);
+    assert_eq!((checked.code, &checked.json()["libraries"]), (0, &others));
+    assert_eq!(checked.json()["unassigned"], json!(["live/app", "modules/root", "production", "staging"]));
+    assert_eq!(init(&repository, &["--json"]).json()["modules"], others);
 }

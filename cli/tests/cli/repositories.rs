@@ -473,7 +473,50 @@ fn a_deleted_or_renamed_folder_fails_unless_the_new_one_keeps_the_workspace() {
         assert_eq!([said.code != 0, has_failed, is_told], [!is_kept; 3], "{said:?}");
         let unknown = gate.seen_at("PUT", "/v1/pull-requests")[0].json()["unknown_folders"].take();
         assert_eq!(unknown, json!((is_renamed && !is_kept).then_some(["environments/pilot"])));
+        assert_eq!(proposed(&gate), if is_kept { vec!["shop-test"] } else { vec![] });
     }
+}
+
+#[test]
+fn only_the_workspace_of_a_deleted_folder_follows_the_settings_of_a_pull_request() {
+    for (entries, planned, fails) in [
+        ("  live: {workspace: production, var_files: [a.tfvars]}\n  other: shop-test\n", &["production"][..], false),
+        ("  live: production\n  other: production\n", &[], true),
+    ] {
+        let (repository, gate) = (shop(), planning(Some(true)));
+        let job = pull_request(&repository, |top| {
+            std::fs::remove_dir_all(top.join("environments/production")).unwrap();
+            write(top, "live/main.tf", "variable \"count_of_nodes\" {}\n");
+            write(top, "live/a.tfvars", "count_of_nodes = 4\n");
+            write(top, "other/main.tf", "");
+            write(top, "plangate.yaml", &format!("folders:\n  environments/*: shop-*\n{entries}"));
+        });
+        let said = plan(&gate, &repository, &[], &job.variables());
+        assert_eq!(proposed(&gate), planned, "{said:?}");
+        assert_eq!(said.code != 0, fails, "{said:?}");
+        assert_eq!(said.err.contains("`production` from `environments/production` to `live`"), !fails, "{said:?}");
+    }
+}
+
+#[test]
+fn check_prints_equal_notes_once_and_points_at_scripts() {
+    let repository = Repository::empty();
+    let top = repository.folder.path();
+    for number in 1..=7 {
+        write(top, &format!("app{number}/main.tf"), "resource \"random_pet\" \"a\" {}\n");
+    }
+    let makefile = "# terraform apply -target=a\nhelp:\n\t@echo terraform plan\ncanary:\n\t$(TF) -chdir=a apply \\\n\t  --target module.a\nimage:\n\tdocker build --target a terraform\n";
+    write(top, "Makefile", makefile);
+    write(top, "ci/clean.sh", "./before.sh && tofu init\nterraform workspace delete \"$1\"\n");
+    let said = repo(None, &repository, top, &["check"], &[]);
+    assert_eq!((said.code, said.out.matches("there is no lock file").count()), (0, 1), "{said:?}");
+    assert!(said.out.contains("app1, app2, app3, app4, app5 and 2 more"), "{said:?}");
+    assert!(said.out.contains("plans the whole folder\n        Makefile:5\n"), "{said:?}");
+    let answer = repo(None, &repository, top, &["check", "--json"], &[]).json();
+    let places: Vec<&Value> = answer["scripts"].as_array().unwrap().iter().map(|script| &script["place"]).collect();
+    assert_eq!(places, ["Makefile:5", "ci/clean.sh:1", "ci/clean.sh:2"]);
+    let note = answer["roots"][6]["obstacles"][0].as_object().unwrap();
+    assert_eq!(Vec::from_iter(note.keys()), ["blocks", "code", "message", "place"]);
 }
 
 #[test]

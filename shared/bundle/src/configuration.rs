@@ -18,3 +18,4 @@ pub(crate) mod provider_blocks;
 pub(crate) mod references;
 pub(crate) mod unit;
 pub(crate) mod values;
+pub(crate) mod versions;

@@ -3,4 +3,5 @@
 pub(crate) mod archive;
 pub(crate) mod credentials;
 pub(crate) mod names;
+pub(crate) mod placeholder;
 pub(crate) mod tree;

@@ -14,6 +14,15 @@ fn lock_command(engine: Option<Dialect>) -> String {
     engine.map_or_else(either, |engine| format!("`{}`", engine.lock_command()))
 }
 
+/// What to do about the link at `path`. `.terraformignore` has no effect on what the engine or Terragrunt has fetched.
+fn link_advice(path: &str) -> &'static str {
+    if path.starts_with(".terraform/modules/") || path.split('/').any(|name| name == ".terragrunt-cache") {
+        "outside of its remote module; use a version of the module without this link, or copy the module into the repository and remove the link there"
+    } else {
+        "outside of the repository; name it in `.terraformignore`, or replace it by what it leads to"
+    }
+}
+
 /// Every refusal of this crate. The message names what is wrong and what to do next; [`BundleError::reason`] is the
 /// stable code.
 #[derive(Debug, thiserror::Error)]
@@ -77,9 +86,7 @@ pub enum BundleError {
         limit: usize,
     },
     /// A link whose target is absolute or outside of the folder, or an entry below a link.
-    #[error(
-        "the link `{path}` leads to `{target}`, outside of the repository; name it in `.terraformignore`, or replace it by what it leads to"
-    )]
+    #[error("the link `{path}` leads to `{target}`, {}", link_advice(path))]
     LinkEscapes {
         /// The link.
         path: String,
@@ -209,6 +216,32 @@ pub enum BundleError {
     NotCheckedOut {
         /// The submodule or the file.
         path: String,
+    },
+    /// A file that the configuration can read is only a pointer of Git LFS.
+    #[error(
+        "`{path}` is a pointer of Git LFS, and not the file: run `git lfs install` and `git lfs pull`, or set `lfs: true` in the step with `actions/checkout`"
+    )]
+    LfsPointer {
+        /// The file.
+        path: String,
+    },
+    /// A file that the configuration can read is encrypted.
+    #[error(
+        "`{path}` is locked by git-crypt: run `git-crypt unlock`, which puts its plain text into bundles, or move its values to `secrets` of the workspace"
+    )]
+    LockedByGitCrypt {
+        /// The file.
+        path: String,
+    },
+    /// The folder of a local module does not exist, and git ignores it.
+    #[error(
+        "module `{module}` needs the folder `{folder}`, which does not exist and which git ignores: run the step that fetches it, such as `make`, before plangate"
+    )]
+    ModuleNotFetched {
+        /// The module's path in the configuration.
+        module: String,
+        /// The folder that its source names.
+        folder: String,
     },
     /// `--var` names a variable that the configuration does not declare.
     #[error("the configuration declares no variable `{variable}`{}", .similar.as_ref().map(|name| format!("; did you mean `{name}`?")).unwrap_or_default())]
@@ -356,7 +389,9 @@ impl BundleError {
             Self::FileNotBundled { .. } | Self::ConfigurationExcluded { .. } | Self::PathWouldChange => {
                 "bundle-file-left-out"
             }
-            Self::NotCheckedOut { .. } => "bundle-not-checked-out",
+            Self::NotCheckedOut { .. } | Self::LfsPointer { .. } | Self::LockedByGitCrypt { .. } => {
+                "bundle-not-checked-out"
+            }
             Self::VariableUndeclared { .. } => "variable-undeclared",
             Self::Empty { .. } | Self::OnlyTofuFiles => "bundle-empty",
             Self::Unit { .. } | Self::Outputs { .. } => "terragrunt",
@@ -365,7 +400,7 @@ impl BundleError {
             Self::OverrideBehind { .. } => "override-behind-the-gates",
             Self::PlanEncrypted { .. } => "plan-encrypted",
             Self::ConfigurationUnparseable { .. } => "configuration-unparseable",
-            Self::ModuleNotCaptured { .. } => "module-not-captured",
+            Self::ModuleNotCaptured { .. } | Self::ModuleNotFetched { .. } => "module-not-captured",
             Self::ModulePathEscapes { .. } => "module-path-escapes",
             Self::TooManyModules { .. } => "module-too-many",
             Self::CaptureFailed { .. } => "module-capture-failed",
@@ -373,6 +408,19 @@ impl BundleError {
             Self::LockFileWithoutH1 { .. } => "lock-file-without-h1",
             Self::LockFileOfOtherEngine { .. } => "lock-file-of-other-engine",
         }
+    }
+
+    /// Whether a complete checkout or a setting ends this refusal, so that the configuration can stay as it is.
+    pub(crate) const fn is_about_the_setup(&self) -> bool {
+        matches!(
+            self,
+            Self::NotCheckedOut { .. }
+                | Self::LfsPointer { .. }
+                | Self::LockedByGitCrypt { .. }
+                | Self::ModuleNotFetched { .. }
+                | Self::ConfigurationExcluded { .. }
+                | Self::IncludeMissing { .. }
+        )
     }
 
     /// The same refusal, with the commands of this engine in its advice.

@@ -5,7 +5,8 @@ use std::path::PathBuf;
 
 use serde::Serialize;
 
-use super::Survey;
+use super::survey::Survey;
+use super::unused::Unused;
 use crate::args::repo::RepoInit;
 use crate::error::CliError;
 use crate::format::{count, inert, shell_word, table};
@@ -25,6 +26,8 @@ pub(super) struct Report<'a> {
     modules: &'a [String],
     remote_state_blocks: &'a Blocks,
     notes: Vec<Note<'a>>,
+    /// The options, settings of Atlantis and value files that have no effect.
+    unused: &'a [Unused],
     written: &'a [PathBuf],
 }
 
@@ -46,7 +49,7 @@ struct Note<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub(super) fn new(survey: &'a Survey, readers: &'a Readers, written: &'a [PathBuf]) -> Self {
+    pub(super) fn new(survey: &'a Survey, readers: &'a Readers, unused: &'a [Unused], written: &'a [PathBuf]) -> Self {
         let workspace = |local: &'a LocalWorkspace, new| Workspace {
             folder: shown(&local.folder),
             name: local.name(),
@@ -63,6 +66,7 @@ impl<'a> Report<'a> {
             modules: &survey.modules,
             remote_state_blocks: &readers.blocks,
             notes: readers.notes.iter().map(|(place, message)| Note { place, message }).collect(),
+            unused,
             written,
         }
     }
@@ -82,12 +86,16 @@ impl<'a> Report<'a> {
         if !self.modules.is_empty() {
             let modules = inert(&listed(self.modules.iter().map(|folder| shown(folder))));
             text += &format!(
-                "\nThese have no backend, provider or state, and get a workspace only if you name them: {modules}\n"
+                "\nThese look like modules or shared files, and get a workspace only if you name them: {modules}\n"
             );
         }
         for (title, notes) in [("Not worked out:", &self.notes), ("Left out:", &self.left_out)] {
             text.extend((!notes.is_empty()).then(|| format!("\n{}\n", console.paint.tone(Tone::Bad, title))));
             text.extend(notes.iter().map(|note| format!("  {}: {}\n", inert(note.place), inert(note.message))));
+        }
+        if !self.unused.is_empty() {
+            text += "\nNot used:\n";
+            text.extend(self.unused.iter().map(|one| format!("  {}: {}\n", inert(&one.place), inert(&one.text()))));
         }
         let Blocks { mapped, unmapped, .. } = self.remote_state_blocks;
         text += &format!(
@@ -110,8 +118,10 @@ fn next_steps(args: &RepoInit, is_installed: bool) -> String {
         // Otherwise `make install` asks for it.
         (args.apply_policy.is_empty() && is_installed, "`--apply-policy ARN` permits their applies"),
     ];
-    let missing =
-        missing.iter().filter(|(lacks, _)| *lacks).map(|(_, how)| format!("  If the workspaces lack it: {how}\n"));
+    let missing = missing
+        .iter()
+        .filter(|(is_missing, _)| *is_missing)
+        .map(|(_, how)| format!("  If the workspaces lack it: {how}\n"));
     format!(
         "\nNext:\n{}  plangate repo check\n  make install SETTINGS={}    # in your clone of plangate\n  plangate repo adopt\n",
         String::from_iter(missing),

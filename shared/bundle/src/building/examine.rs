@@ -1,100 +1,218 @@
 //! Finds what keeps a folder from running, without an engine or a network.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::definitions::{Definitions, Files};
-use crate::analysis::reads::Analysis;
+use crate::analysis::reads::{Access, Analysis};
 use crate::building::dialects::dialects;
-use crate::building::obstacles::{Obstacle, obstacles};
-use crate::building::repository::{Gathered, gather};
+use crate::building::ignore::IgnoreFile;
+use crate::building::obstacles::{Obstacle, Remedy, obstacles, provider_of, with_further_files};
+use crate::building::placeholders::require_read_files;
+use crate::building::repository::{Gathered, gather, missing_module};
+use crate::building::scan::{Rules, scan};
 use crate::building::terragrunt::unit::Unit;
 use crate::configuration::check::walk;
 use crate::configuration::values;
-use crate::hcl::syntax::Expression;
+use crate::content::tree::Layout;
+use crate::hcl::syntax::{Block, Body, Expression};
 use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
+
+const NO_LOCK_FILE: &str = "there is no lock file: `propose` makes one, and a person decides on each new provider version. Commit one to avoid that";
 
 /// The obstacles of a folder and its local modules, those that block first.
 #[must_use]
 pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
-    match Unit::read(source, limits) {
+    let mut found = match Unit::read(source, limits) {
         Ok(None) => examine_folder(source, limits),
         Ok(Some(unit)) => examine_unit(&unit, source, limits),
-        Err(error) => vec![obstacle_of(source, error.reason(), true, &error.to_string())],
-    }
-}
-
-fn obstacle_of(source: &Source, code: &'static str, blocks: bool, message: &str) -> Obstacle {
-    let place = if source.folder().is_empty() { "." } else { source.folder() };
-    Obstacle { code, blocks, place: place.to_owned(), message: message.to_owned() }
-}
-
-/// What the files of a unit and of its local module show. Generated files are only known after rendering.
-fn examine_unit(unit: &Unit, source: &Source, limits: &Limits) -> Vec<Obstacle> {
-    let mut found = unit.obstacles();
-    if let Some(folder) = unit.module() {
-        let tree = source.clone().with_folder(folder.clone()).tree();
-        let files = Files { tree: &tree, dialect: Dialect::OpenTofu, is_excluded: &|_| false, limits };
-        let given = values::expressions(&[Value::of_json(&unit.known_inputs())], &BTreeMap::new());
-        let analysis = Analysis::of(files, &mut Definitions::default(), &BTreeMap::new(), &given, true);
-        found.extend(analysis.error.iter().map(|error| obstacle_of(source, error.reason(), true, &error.to_string())));
-        if !tree.disk(&folder).is_dir() {
-            found.push(obstacle_of(source, "terragrunt", true, "the folder of `source` does not exist"));
-        }
-        let mut by_cause: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        if let Some(definition) = analysis.modules.first().map(|root| &root.definition) {
-            for address in definition.blocks.keys() {
-                let Some(name) = address.strip_prefix("variable.").filter(|name| unit.can_give(name)) else { continue };
-                let is_sensitive = definition.argument(address, "sensitive") == Some(&Expression::Bool(true));
-                let cause =
-                    is_sensitive.then(|| "is for a sensitive variable".to_owned()).or_else(|| unit.doubt_about(name));
-                cause.into_iter().for_each(|cause| by_cause.entry(cause).or_default().push(name));
-            }
-        }
-        found.extend(by_cause.iter().map(|(cause, names)| {
-            let message =
-                format!("the workspace needs `secrets` for `{}`, because the input {cause}", names.join("`, `"));
-            obstacle_of(source, "values", false, &message)
-        }));
-        found.extend(obstacles(std::slice::from_ref(&analysis)));
-    }
+        Err(error) => vec![Obstacle::of_error(place(source), &error)],
+    };
     found.sort_by_key(|obstacle| !obstacle.blocks);
     found
 }
 
+fn place(source: &Source) -> &str {
+    if source.folder().is_empty() { "." } else { source.folder() }
+}
+
 fn examine_folder(source: &Source, limits: &Limits) -> Vec<Obstacle> {
-    let obstacle = |code, blocks, message: &str| obstacle_of(source, code, blocks, message);
-    let mut found = Vec::new();
-    let examined = gather(source, &CapturedModules::none(), None, limits).and_then(|Gathered { tree, remarks, analyses, excluded, .. }| {
-        found = obstacles(&analyses);
-        found.extend(remarks.iter().map(|remark| obstacle("files", false, remark)));
-        let mut has_providers = false;
-        for dialect in dialects(&tree) {
-            let walked = walk(&tree, dialect, limits, &mut |_, _, _| Ok(None))?;
-            values::found(&tree, &walked.variables, limits)?;
-            has_providers |= !walked.providers.is_empty();
+    let gathered = match gather(source, &CapturedModules::none(), None, limits) {
+        Ok(gathered) => gathered,
+        Err(error) => {
+            // The refusal must not hide what comes after it.
+            let analysis = analyse(source, &given_values(source, limits), limits);
+            let mut found = vec![Obstacle::of_error(place(source), &error)];
+            found.extend(obstacles(&[analysis]));
+            return found;
         }
-        if has_providers && !tree.layout.has_entry(&tree.in_planned(LOCK_FILE_NAME)) {
-            let message = "there is no lock file: `propose` makes one, and a person decides on each new provider version. Commit one to avoid that";
-            found.push(obstacle("no-lock-file", false, message));
-        }
-        let unset = unset_variables(source, &analyses, limits).join("`, `");
-        if !unset.is_empty() {
-            let message = format!("no file gives a value to `{unset}`: use `var_files` or `secrets` (docs/guides/repositories.md#variables-and-secrets)");
-            found.push(obstacle("values", false, &message));
-        }
-        excluded.map_or(Ok(()), |path| Err(BundleError::ConfigurationExcluded { path }))
-    });
-    if let Err(error) = examined {
-        found.insert(0, obstacle(error.reason(), true, &error.to_string()));
+    };
+    let mut found = obstacles(&gathered.analyses);
+    found.extend(gathered.remarks.iter().map(|remark| Obstacle::note("files", place(source), remark)));
+    match notes_of_bundle(source, &gathered, limits) {
+        Ok(notes) => found.extend(notes),
+        Err(error) => found.insert(0, Obstacle::of_error(place(source), &error)),
+    }
+    if let Some(path) = gathered.excluded {
+        found.insert(0, Obstacle::of_error(place(source), &BundleError::ConfigurationExcluded { path }));
     }
     found
 }
 
-/// The variables of the folder that have neither a default nor a value.
-fn unset_variables<'a>(source: &Source, analyses: &'a [Analysis], limits: &Limits) -> Vec<&'a str> {
-    let Some(root) = analyses.first().and_then(|analysis| analysis.modules.first()) else { return Vec::new() };
-    let given = values::expressions(&source.all_values(&|_| false, limits), &BTreeMap::new());
-    let required =
-        root.definition.blocks.keys().filter(|address| root.definition.argument(address, "default").is_none());
-    required.filter_map(|address| address.strip_prefix("variable.")).filter(|name| !given.contains_key(*name)).collect()
+fn notes_of_bundle(source: &Source, gathered: &Gathered, limits: &Limits) -> Result<Vec<Obstacle>, BundleError> {
+    let tree = &gathered.tree;
+    let mut has_providers = false;
+    for dialect in dialects(tree) {
+        let walked = walk(tree, dialect, limits, &mut |_, _, _| Ok(None))?;
+        values::found(tree, &walked.variables, limits)?;
+        has_providers |= !walked.providers.is_empty();
+    }
+    let mut notes = Vec::new();
+    if has_providers && !tree.layout.has_entry(&tree.in_planned(LOCK_FILE_NAME)) {
+        notes.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
+    }
+    if let Some(analysis) = gathered.analyses.first() {
+        let given = given_values(source, limits).into_keys().collect();
+        notes.extend(unset_variables(source, &root_blocks(analysis, &[]), &given));
+    }
+    Ok(notes)
+}
+
+/// What the files of a unit and of its local module show.
+fn examine_unit(unit: &Unit, source: &Source, limits: &Limits) -> Vec<Obstacle> {
+    let refusal = |error: BundleError| Obstacle::of_error(place(source), &error);
+    // What a missing or locked file decides is unknown, so the unit's other obstacles could be wrong.
+    let mut found = match unit.require_checked_out() {
+        Ok(()) => unit.obstacles(),
+        Err(error) => vec![refusal(error)],
+    };
+    let further = unit.further_files(limits).unwrap_or_else(|error| {
+        found.push(refusal(error));
+        Vec::new()
+    });
+    let has_lock_file = |folder: &Source| folder.planned().join(LOCK_FILE_NAME).is_file();
+    let Some(folder) = unit.module() else {
+        found.extend(with_further_files(&[], &further));
+        if !has_lock_file(source) {
+            found.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
+        }
+        return found;
+    };
+    let module = source.clone().with_folder(folder);
+    if !module.planned().is_dir() {
+        found.push(Obstacle::refusal(
+            "terragrunt",
+            Remedy::Edit,
+            place(source),
+            "the folder of `source` does not exist",
+        ));
+    }
+    let inputs = values::expressions(&[Value::of_json(&unit.known_inputs())], &BTreeMap::new());
+    let mut analysis = analyse(&module, &inputs, limits);
+    let checked = match analysis.error.take() {
+        Some(error) => Err(error),
+        None => require_files_of_unit(source, &module, &analysis, &inputs, limits),
+    };
+    if found.iter().all(|obstacle| obstacle.code != "bundle-not-checked-out") {
+        found.extend(checked.err().map(refusal));
+    }
+    let blocks = root_blocks(&analysis, &further);
+    found.extend(secret_inputs(unit, source, &blocks));
+    found.extend(with_further_files(std::slice::from_ref(&analysis), &further));
+    let in_modules = analysis.modules.iter().flat_map(|module| module.definition.blocks.values().flatten());
+    let mut providers = in_modules.map(|(_, block)| block).chain(blocks.iter().copied()).filter_map(provider_of);
+    if providers.any(|name| name != "terraform") && !has_lock_file(source) && !has_lock_file(&module) {
+        found.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
+    }
+    if let Some(mut given) = unit.given_variables(limits) {
+        given.extend(given_values(&module, limits).into_keys());
+        found.extend(unset_variables(source, &blocks, &given));
+    }
+    found
+}
+
+/// Refuses a missing local module, and a placeholder that the module reads, as the bundle of the rendered unit would.
+fn require_files_of_unit(
+    unit: &Source,
+    module: &Source,
+    analysis: &Analysis,
+    inputs: &BTreeMap<String, Expression>,
+    limits: &Limits,
+) -> Result<(), BundleError> {
+    let tree = module.tree();
+    if let Some((folder, (key, caller))) = analysis.local.iter().find(|(folder, _)| !tree.disk(folder).exists()) {
+        return Err(missing_module(module, folder, key, caller));
+    }
+    let ignore = IgnoreFile::all(unit.top(), unit.folder(), limits)?;
+    let rules = Rules::new(limits, &ignore, Some(unit));
+    let mut layout = Layout::default();
+    for folder in analysis.modules.iter().map(|module| module.folder.as_str()).chain([unit.folder()]) {
+        let prefix = if folder.is_empty() { String::new() } else { format!("{folder}/") };
+        // Terragrunt copies only a part of these files, so what a bundle could not have is no refusal yet.
+        scan(&tree.disk(folder), &prefix, &mut layout, &rules).ok();
+    }
+    let mut files: BTreeSet<String> = layout.iter().map(|(path, _)| path.to_owned()).collect();
+    for (pattern, access) in analysis.paths.keys() {
+        if *access != Access::Written && !pattern.is_guess() {
+            files.extend(pattern.files(&tree));
+        }
+    }
+    require_read_files(files.iter().map(String::as_str), &tree, std::slice::from_ref(analysis), inputs)
+}
+
+/// Names the inputs that no bundle may have, by their causes.
+fn secret_inputs(unit: &Unit, source: &Source, blocks: &[&Block]) -> Vec<Obstacle> {
+    let mut by_cause: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+    for (name, block) in variables(blocks).filter(|(name, _)| unit.can_give(name)) {
+        let is_marked = |mark: &str| block.body.value(mark) == Some(&Expression::Bool(true));
+        let is_secret = is_marked("ephemeral") || is_marked("sensitive") && !unit.passes_output_to(name);
+        let cause = if is_secret { Some("is for a sensitive variable".to_owned()) } else { unit.doubt_about(name) };
+        if let Some(cause) = cause {
+            by_cause.entry(cause).or_default().insert(name);
+        }
+    }
+    let note = |(cause, names): (String, BTreeSet<&str>)| {
+        let names = Vec::from_iter(names).join("`, `");
+        let message = format!("the workspace needs `secrets` for `{names}`, because the input {cause}");
+        Obstacle::note("values", place(source), message)
+    };
+    by_cause.into_iter().map(note).collect()
+}
+
+/// Names the variables that have neither a default nor a value.
+fn unset_variables(source: &Source, blocks: &[&Block], given: &BTreeSet<String>) -> Option<Obstacle> {
+    let mut unset: BTreeSet<&str> = variables(blocks).map(|(name, _)| name).collect();
+    for (name, block) in variables(blocks) {
+        if given.contains(name) || block.body.value("default").is_some() {
+            unset.remove(name);
+        }
+    }
+    if unset.is_empty() {
+        return None;
+    }
+    let names = Vec::from_iter(unset).join("`, `");
+    let message = format!(
+        "no file gives a value to `{names}`: use `var_files` or `secrets` (docs/guides/repositories.md#variables-and-secrets)"
+    );
+    Some(Obstacle::note("values", place(source), message))
+}
+
+fn variables<'b>(blocks: &[&'b Block]) -> impl Iterator<Item = (&'b str, &'b Block)> {
+    let declarations = blocks.iter().copied().filter(|block| block.kind == "variable");
+    declarations.filter_map(|block| Some((block.label()?, block)))
+}
+
+/// The blocks of the root module and of the files that Terragrunt adds to it.
+fn root_blocks<'b>(analysis: &'b Analysis, further: &'b [(String, Body)]) -> Vec<&'b Block> {
+    let own = analysis.modules.iter().take(1).flat_map(|root| root.definition.blocks.values().flatten());
+    own.map(|(_, block)| block).chain(further.iter().flat_map(|(_, body)| &body.blocks)).collect()
+}
+
+fn given_values(source: &Source, limits: &Limits) -> BTreeMap<String, Expression> {
+    values::expressions(&source.all_values(&|_| false, limits), &BTreeMap::new())
+}
+
+fn analyse(source: &Source, given: &BTreeMap<String, Expression>, limits: &Limits) -> Analysis {
+    let tree = source.tree();
+    let files = Files { tree: &tree, dialect: Dialect::OpenTofu, is_excluded: &|_| false, limits };
+    Analysis::of(files, &mut Definitions::default(), &BTreeMap::new(), given, true)
 }

@@ -2,9 +2,13 @@
 
 use serde::Serialize;
 
-use crate::analysis::reads::Analysis;
+use crate::BundleError;
+use crate::analysis::definitions::Definition;
+use crate::analysis::reads::{Access, Analysis};
 use crate::configuration::config::reads_own_path;
-use crate::hcl::syntax::{Block, Expression};
+use crate::configuration::versions::is_too_old;
+use crate::content::names::printable;
+use crate::hcl::syntax::{Block, Body, Expression};
 
 /// Something that keeps a folder from running, or that has to be set up for it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -17,83 +21,128 @@ pub struct Obstacle {
     pub place: String,
     /// The cause, and what to do.
     pub message: String,
+    #[serde(skip)]
+    remedy: Remedy,
+}
+
+/// What removes an obstacle.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Remedy {
+    /// Settings of plangate, of the workspace or of the pipeline.
+    Setting,
+    /// A change of the configuration.
+    Edit,
 }
 
 impl Obstacle {
+    /// Something to set up. The folder can be proposed without it.
+    pub(crate) fn note(code: &'static str, place: &str, message: impl Into<String>) -> Self {
+        Self { code, blocks: false, place: place.to_owned(), message: message.into(), remedy: Remedy::Setting }
+    }
+
+    /// Something that keeps the folder from running.
+    pub(crate) fn refusal(code: &'static str, remedy: Remedy, place: &str, message: impl Into<String>) -> Self {
+        Self { code, blocks: true, place: place.to_owned(), message: message.into(), remedy }
+    }
+
+    /// The refusal of a bundle.
+    pub(crate) fn of_error(place: &str, error: &BundleError) -> Self {
+        let remedy = if error.is_about_the_setup() { Remedy::Setting } else { Remedy::Edit };
+        Self::refusal(error.reason(), remedy, place, error.to_string())
+    }
+
     /// Whether settings are not enough, and a file of the configuration has to change.
     #[must_use]
     pub fn needs_edit(&self) -> bool {
-        self.blocks
-            || [EKS_TOKEN, LAMBDA_SOURCE, ACCESS_KEY, CONFIG_FILES, WEB_IDENTITY]
-                .iter()
-                .any(|(_, _, message)| *message == self.message)
+        self.remedy == Remedy::Edit
     }
 }
 
-/// A code, whether it blocks, and the message.
-type Kind = (&'static str, bool, &'static str);
+/// An obstacle without its place.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Kind {
+    code: &'static str,
+    blocks: bool,
+    remedy: Remedy,
+    message: &'static str,
+}
 
-const PROFILE: Kind = (
+const fn setting(code: &'static str, message: &'static str) -> Kind {
+    Kind { code, blocks: false, remedy: Remedy::Setting, message }
+}
+
+const fn edit(code: &'static str, message: &'static str) -> Kind {
+    Kind { code, blocks: false, remedy: Remedy::Edit, message }
+}
+
+const fn error(code: &'static str, message: &'static str) -> Kind {
+    Kind { code, blocks: true, remedy: Remedy::Edit, message }
+}
+
+const PROFILE: Kind = setting(
     "aws-profile",
-    false,
     "map this profile in `aws_roles` of the workspace (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
-const ROLE: Kind = (
+const ROLE: Kind = setting(
     "assume-role",
-    false,
     "map this role in `aws_roles` of the workspace, so that plans only read (docs/guides/credentials.md#aws-profiles-and-roles)",
 );
 const NO_REGION: Kind =
-    ("aws-region", false, "without `region`, this provider acts in the region of plangate, not in that of its profile");
-const ACCESS_KEY: Kind = (
+    setting("aws-region", "without `region`, this provider acts in the region of plangate, not in that of its profile");
+const ACCESS_KEY: Kind = edit(
     "aws-credentials",
-    false,
     "`aws_roles` cannot replace keys, and plans would get them too: remove `access_key`, `secret_key` and `token`. By hand, export them",
 );
-const CONFIG_FILES: Kind = (
+const CONFIG_FILES: Kind = edit(
     "aws-credentials",
-    false,
     "this hides the profiles of `aws_roles`: remove `shared_config_files`. By hand, set `AWS_CONFIG_FILE`",
 );
-const WEB_IDENTITY: Kind = (
+const WEB_IDENTITY: Kind = edit(
     "aws-credentials",
-    false,
     "`aws_roles` cannot map this role: replace `assume_role_with_web_identity` by `assume_role` with the same `role_arn`",
 );
-const REMOTE_STATE: Kind = (
+const REMOTE_STATE: Kind = setting(
     "remote-state",
-    false,
     "it gets the outputs of a workspace if `reads` maps its location. Otherwise it reads the whole state (docs/guides/layers.md#readers)",
 );
 const PROGRAM: Kind =
-    ("program", false, "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
-const EKS_TOKEN: Kind = (
+    setting("program", "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
+const EKS_TOKEN: Kind = setting(
     "eks-token",
-    false,
-    "this token expires 15 minutes after the plan: use the ephemeral resource `aws_eks_cluster_auth`",
+    "plans expire with this token, after 15 minutes. For more time to approve, use the ephemeral resource `aws_eks_cluster_auth`",
 );
-const CREDENTIALS: Kind = (
+const CREDENTIALS: Kind = setting(
     "provider-credentials",
-    false,
     "if this provider needs credentials, give them in `environment` of the workspace (docs/guides/credentials.md#environment-variables)",
 );
-const LAMBDA_SOURCE: Kind = (
+const LAMBDA_SOURCE: Kind = setting(
     "program",
-    false,
-    "with `source_path`, this module starts `python3`: build the package before you propose (docs/guides/repositories.md#not-supported)",
+    "with `source_path`, this module starts `python3`: add it to the runner's image, with the tools of its builds (docs/guides/repositories.md#programs)",
 );
+const DOCKER: Kind = edit(
+    "docker",
+    "this needs a Docker daemon, which the runner lacks: build the image or the package in the pipeline, and pass its name as a variable",
+);
+const LOCAL_FILE: Kind = edit(
+    "local-file",
+    "this file stays on the runner and is gone after the apply, so nothing else can read it: publish its content as an output",
+);
+const CALLER: Kind = setting(
+    "assume-role",
+    "this provider depends on the caller's ARN, which is that of the plan role, also in the apply: map the role that it chooses then (docs/guides/credentials.md#aws-profiles-and-roles)",
+);
+const OUTPUT_PATH: Kind =
+    error("output-path", "the runner cannot write there: use a path below `path.module` or `/tmp`");
 const PLAN_ENCRYPTION: Kind =
-    ("plan-encrypted", true, "plangate has to read the plan, and encrypts it itself: remove `plan` from `encryption`");
+    error("plan-encrypted", "plangate has to read the plan, and encrypts it itself: remove `plan` from `encryption`");
 const OLD_ENGINE: Kind =
-    ("old-engine", true, "plangate needs an engine of version 1.10 or later: raise `required_version`");
-const WORKSPACE: Kind = (
+    error("old-engine", "plangate needs an engine of version 1.10 or later: raise `required_version`");
+const WORKSPACE: Kind = setting(
     "engine-workspace",
-    false,
     "`terraform.workspace` is `default`, also under a `cloud` block, unless the workspace sets `engine_workspace` (docs/guides/repositories.md#engine-workspaces)",
 );
-const OWN_PATH: Kind = (
+const OWN_PATH: Kind = setting(
     "own-path",
-    false,
     "this reads an absolute path, of which only the part from the repository's name on is as in your checkout (docs/guides/repositories.md#paths)",
 );
 
@@ -117,39 +166,105 @@ const SELF_SUFFICIENT: [&str; 14] = [
 
 /// The first use of each kind.
 pub(crate) fn obstacles(analyses: &[Analysis]) -> Vec<Obstacle> {
-    let mut found: Vec<Obstacle> = Vec::new();
-    let mut add = |(code, blocks, message): Kind, subject: &str, (file, line): (&str, usize)| {
-        let message = format!("{subject}{message}");
-        if found.iter().all(|known| known.message != message) {
-            found.push(Obstacle { code, blocks, place: format!("{file}:{line}"), message });
-        }
-    };
-    for (analysis, module) in analyses.iter().flat_map(|all| all.modules.iter().map(move |one| (all, &one.definition)))
-    {
-        let is_workspace = |part: &Expression| matches!(part.reference(), Some(("terraform" | "tofu", "workspace")));
-        module.find(is_workspace).into_iter().for_each(|place| add(WORKSPACE, "", place));
-        module.find(reads_own_path).into_iter().for_each(|place| add(OWN_PATH, "", place));
-        for (file, block) in module.blocks.values().flatten() {
-            for (kind, line) in of_block(block).into_iter().flatten() {
-                let argument = [(PROFILE, "profile"), (ROLE, "role_arn")].into_iter().find(|(named, _)| *named == kind);
-                let Some((_, argument)) = argument else {
-                    add(kind, "", (file, line));
-                    continue;
-                };
-                for name in analysis.identities.get(&((file.clone(), block.line), argument)).into_iter().flatten() {
-                    add(kind, &name.as_ref().map_or(String::new(), |name| format!("`{name}`: ")), (file, line));
+    with_further_files(analyses, &[])
+}
+
+/// The same, with files that Terragrunt adds to the root module. Each has its name for people.
+pub(super) fn with_further_files(analyses: &[Analysis], further: &[(String, Body)]) -> Vec<Obstacle> {
+    let mut found = Found::default();
+    for analysis in analyses {
+        for module in &analysis.modules {
+            for (file, block) in module.definition.blocks.values().flatten() {
+                found.add_block(file, block, Some(analysis));
+                if is_file_for_others(block, &module.definition) {
+                    found.add(LOCAL_FILE, None, file, block.line);
                 }
             }
-            let provider = block.label().filter(|_| matches!(block.kind.as_str(), "provider" | "resource" | "data"));
-            if let Some(name) =
-                provider.and_then(|label| label.split('_').next()).filter(|name| !SELF_SUFFICIENT.contains(name))
-            {
-                add(CREDENTIALS, &format!("`{name}`: "), (file, block.line));
+        }
+        for ((path, access), (file, line)) in &analysis.outside {
+            if *access == Access::Written && !is_writable(path) {
+                found.add(OUTPUT_PATH, Some(&printable(path.as_bytes())), file, *line);
             }
         }
     }
-    found.sort_by_key(|obstacle| !obstacle.blocks);
-    found
+    for (file, body) in further {
+        for block in &body.blocks {
+            found.add_block(file, block, None);
+        }
+    }
+    found.0.sort_by_key(|obstacle| !obstacle.blocks);
+    found.0
+}
+
+#[derive(Default)]
+struct Found(Vec<Obstacle>);
+
+impl Found {
+    fn add(&mut self, kind: Kind, subject: Option<&str>, file: &str, line: usize) {
+        let Kind { code, blocks, remedy, message } = kind;
+        let message = subject.map_or_else(|| message.to_owned(), |subject| format!("`{subject}`: {message}"));
+        if self.0.iter().all(|known| known.message != message) {
+            self.0.push(Obstacle { code, blocks, place: format!("{file}:{line}"), message, remedy });
+        }
+    }
+
+    /// Without an analysis of the block, its profile and its role are not named.
+    fn add_block(&mut self, file: &str, block: &Block, analysis: Option<&Analysis>) {
+        block.body.visit(&mut |part, line| {
+            if matches!(part.reference(), Some(("terraform" | "tofu", "workspace"))) {
+                self.add(WORKSPACE, None, file, line);
+            }
+            if block.kind == "provider" && is_callers_arn(part) {
+                self.add(CALLER, None, file, line);
+            }
+            if reads_own_path(part) {
+                self.add(OWN_PATH, None, file, line);
+            }
+        });
+        for (kind, line) in of_block(block).into_iter().flatten() {
+            let identity = [(PROFILE, "profile"), (ROLE, "role_arn")].into_iter().find(|(named, _)| *named == kind);
+            let (Some((_, argument)), Some(analysis)) = (identity, analysis) else {
+                self.add(kind, None, file, line);
+                continue;
+            };
+            for name in analysis.identities.get(&((file.to_owned(), block.line), argument)).into_iter().flatten() {
+                self.add(kind, name.as_deref(), file, line);
+            }
+        }
+        if let Some(name) = provider_of(block).filter(|name| !SELF_SUFFICIENT.contains(name)) {
+            self.add(CREDENTIALS, Some(name), file, block.line);
+        }
+    }
+}
+
+fn is_callers_arn(expression: &Expression) -> bool {
+    expression.reference() == Some(("data", "aws_caller_identity")) && expression.address().ends_with(".arn")
+}
+
+/// Whether a block writes a file that its module neither refers to nor can pack into an archive.
+fn is_file_for_others(block: &Block, module: &Definition) -> bool {
+    let [kind, name] = block.labels.as_slice() else { return false };
+    if block.kind != "resource" || !["local_file", "local_sensitive_file"].contains(&kind.as_str()) {
+        return false;
+    }
+    // `depends_on` has no attribute behind the name.
+    let reads_attribute = |part: &Expression| part.address().starts_with(&format!("{kind}.{name}."));
+    let has_archive = module.blocks.keys().any(|address| address.contains(".archive_file."));
+    !has_archive && module.find(|part| part.reference().is_some() && reads_attribute(part)).is_none()
+}
+
+/// The provider that a block configures or uses.
+pub(super) fn provider_of(block: &Block) -> Option<&str> {
+    match block.kind.as_str() {
+        "provider" | "resource" | "data" | "ephemeral" => block.label()?.split('_').next(),
+        _ => None,
+    }
+}
+
+/// Whether the runner can write to a path outside of the repository, of which this is the known beginning.
+fn is_writable(path: &str) -> bool {
+    let is_temporary = (path == "/tmp" || path.starts_with("/tmp/")) && !path.contains("..");
+    is_temporary || !path.starts_with('/')
 }
 
 fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
@@ -175,14 +290,38 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
         ("data", "external") => vec![Some((PROGRAM, block.line))],
         ("data", "aws_eks_cluster_auth") => vec![Some((EKS_TOKEN, block.line))],
         ("module", _) if text("source").is_some_and(|source| source.contains("terraform-aws-modules/")) => {
+            let builds_image = text("source").is_some_and(|source| source.contains("/modules/docker-build"));
+            if builds_image || block.body.value("build_in_docker") == Some(&Expression::Bool(true)) {
+                return vec![Some((DOCKER, block.line))];
+            }
             vec![has("source_path", LAMBDA_SOURCE)]
         }
+        ("resource", "docker_image" | "docker_tag" | "docker_container") => vec![Some((DOCKER, block.line))],
         ("terraform", _) => vec![
             has("required_version", OLD_ENGINE).filter(|_| text("required_version").is_some_and(is_too_old)),
             block.body.blocks_of("encryption").find_map(|inner| Some((PLAN_ENCRYPTION, line_of(inner, "plan")?))),
         ],
-        _ => vec![has("local-exec", PROGRAM)],
+        _ => vec![has("local-exec", PROGRAM), docker_command(block)],
     }
+}
+
+/// The first `local-exec` provisioner whose command needs a Docker daemon. `docker login` and `docker manifest` need none.
+fn docker_command(block: &Block) -> Option<(Kind, usize)> {
+    const COMMANDS: [&str; 8] = ["build", "buildx", "compose", "image", "pull", "push", "run", "tag"];
+    let calls_docker = |text: &str| {
+        let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
+        let words: Vec<&str> = lines.flat_map(str::split_whitespace).collect();
+        words.windows(2).any(|pair| matches!(pair, ["docker", command] if COMMANDS.contains(command)))
+    };
+    let mut found = None;
+    for provisioner in block.body.blocks_of("provisioner").filter(|inner| inner.label() == Some("local-exec")) {
+        provisioner.body.visit(&mut |part, line| {
+            if part.as_str().is_some_and(calls_docker) {
+                found.get_or_insert((DOCKER, line));
+            }
+        });
+    }
+    found
 }
 
 /// The line of an argument, a field or an inner block with this name or label.
@@ -192,17 +331,4 @@ fn line_of(block: &Block, name: &str) -> Option<usize> {
         if inner.kind == name || inner.label() == Some(name) { Some(inner.line) } else { line_of(inner, name) }
     };
     argument.map(|argument| argument.line).or_else(|| block.body.blocks.iter().find_map(inner))
-}
-
-/// Whether constraints exclude every version from 1.10 on.
-fn is_too_old(constraints: &str) -> bool {
-    constraints.split(',').any(|constraint| {
-        let (operator, version) = constraint.split_at(constraint.find(char::is_numeric).unwrap_or_default());
-        let numbers: Vec<u32> = version.trim().split('.').map_while(|number| number.parse().ok()).collect();
-        match (operator.trim(), numbers.as_slice()) {
-            ("<", [1, 10] | [1, 10, 0]) | ("~>", [0, _, ..] | [1, ..10, _]) => true,
-            (operator, [0, ..] | [1] | [1, ..10, ..]) => matches!(operator, "" | "=" | "<" | "<="),
-            _ => false,
-        }
-    })
 }

@@ -7,10 +7,11 @@ use crate::analysis::definitions::{Definitions, Files, configuration_files, file
 use crate::analysis::reads::{Access, Analysis};
 use crate::building::collector::Collector;
 use crate::building::dialects::dialects;
+use crate::building::git::Git;
 use crate::building::ignore::IgnoreFile;
 use crate::building::old_paths::had_its_path;
 use crate::building::scan::Rules;
-use crate::building::{packages, read_files};
+use crate::building::{packages, placeholders, read_files};
 use crate::configuration::check::{Module, join};
 use crate::configuration::config::{is_configuration_file, reads_own_path};
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
@@ -18,6 +19,7 @@ use crate::configuration::manifest::{CAPTURED_MANIFEST, Captured, CapturedManife
 use crate::configuration::notes::{NOTES, Notes};
 use crate::configuration::values;
 use crate::content::names::{MODULES, PLANNED, TERRAGRUNT_FILES, UNIT_NOTES, check_path};
+use crate::content::placeholder::require_content_of;
 use crate::content::tree::{Node, Tree, is_above};
 use crate::hcl::syntax::Expression;
 use crate::{BundleError, CapturedModules, Dialect, Limits, Source};
@@ -123,6 +125,9 @@ fn collect(
         notes.calls.append(&mut analysis.calls);
     }
     collector.change_files()?;
+    require_named_files(source, &collector.tree)?;
+    let files = collector.tree.layout.iter().map(|(path, _)| path);
+    placeholders::require_read_files(files, &collector.tree, &analyses, &given)?;
     name_ignored_files(&mut collector);
     let excluded = name_excluded_files(&mut collector, &analyses);
     let Collector { mut tree, mut remarks, .. } = collector;
@@ -213,15 +218,34 @@ fn include_modules(collector: &mut Collector<'_>, analysis: &Analysis) -> Result
             collector.require_checked_out(folder)?;
         }
         if !disk.exists() {
-            let path = if caller.is_empty() { ".".to_owned() } else { caller.clone() };
-            return Err(BundleError::ModuleNotCaptured {
-                module: key.clone(),
-                path,
-                why: format!("the folder `{folder}` does not exist"),
-            });
+            return Err(missing_module(collector.source, folder, key, caller));
         }
     }
     analysis.modules.iter().try_for_each(|module| collector.include(&module.folder).map(drop))
+}
+
+/// The refusal of the call `key` in the folder `caller`, whose `folder` does not exist.
+pub(super) fn missing_module(source: &Source, folder: &str, key: &str, caller: &str) -> BundleError {
+    // git does not know that a missing path is a folder, which rules like `vendor/` need.
+    let file = format!("{folder}/main.tf");
+    if package(folder).is_none() && Git::new(source.top()).ask(&["check-ignore", "--", &file]).is_some() {
+        return BundleError::ModuleNotFetched { module: key.to_owned(), folder: folder.to_owned() };
+    }
+    let path = if caller.is_empty() { "." } else { caller };
+    let why = format!("the folder `{folder}` does not exist");
+    BundleError::ModuleNotCaptured { module: key.to_owned(), path: path.to_owned(), why }
+}
+
+/// Refuses a placeholder among the files that `include` and the workspace name.
+fn require_named_files(source: &Source, tree: &Tree) -> Result<(), BundleError> {
+    let mut named: Vec<String> = source.included().map(str::to_owned).collect();
+    named.extend(source.named_variable_files().filter_map(|path| join(source.folder(), path)));
+    for (path, _) in tree.layout.iter() {
+        if named.iter().any(|named| named == path || is_above(named, path)) {
+            require_content_of(path, &tree.disk(path))?;
+        }
+    }
+    Ok(())
 }
 
 fn name_ignored_files(collector: &mut Collector<'_>) {

@@ -1,11 +1,11 @@
 //! What a root module says about its own state and about the states that it reads, without an engine.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use plangate_records::config::workspace::EngineName;
 
-use crate::analysis::definitions::{Definitions, Files, configuration_files};
+use crate::analysis::definitions::{Definition, Definitions, Files, configuration_files};
 use crate::analysis::reads::Analysis;
 use crate::analysis::scope::{ENGINE_WORKSPACE, Modules};
 use crate::analysis::states::{self, RemoteStateBlock};
@@ -13,7 +13,7 @@ use crate::configuration::backend::Backend;
 use crate::configuration::config::{is_tofu_file, parse_hcl};
 use crate::configuration::values::{expressions, is_json, names_in_file};
 use crate::encoding::to_utf8;
-use crate::hcl::syntax::{Attribute, Body, Expression};
+use crate::hcl::syntax::{Attribute, Block, Body, Expression};
 use crate::{BundleError, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
 
 /// A root module with its local modules.
@@ -23,12 +23,12 @@ pub struct RootModule {
     pub backend: Backend,
     /// Its `terraform_remote_state` blocks.
     pub remote_states: Vec<RemoteStateBlock>,
-    /// Whether it has a `backend`, `cloud` or `provider` block, as modules for others have not.
-    pub stands_alone: bool,
     /// Whether it reads `terraform.workspace`.
     pub reads_workspace: bool,
-    /// The engine that its files are written for, if they tell.
+    /// The engine that its files are written for, if they show one.
     pub engine: Option<EngineName>,
+    /// The constraints in `required_version` of all its modules.
+    pub required_versions: BTreeSet<String>,
 }
 
 impl RootModule {
@@ -62,16 +62,20 @@ impl RootModule {
         analysis.error.map_or(Ok(()), Err)?;
         let is_workspace = |part: &Expression| matches!(part.reference(), Some(("terraform" | "tofu", "workspace")));
         let reads_workspace = analysis.modules.iter().any(|module| module.definition.find(is_workspace).is_some());
-        let mut addresses = analysis.modules.iter().take(1).flat_map(|root| root.definition.blocks.keys());
-        let has_providers = addresses.any(|address| address.starts_with("provider."));
+        let mut required_versions = BTreeSet::new();
+        for module in &analysis.modules {
+            required_versions.extend(required_versions_of(&module.definition));
+        }
+        let settings_blocks = generated.iter().flat_map(|body| body.blocks_of("terraform"));
+        required_versions.extend(settings_blocks.filter_map(required_version));
         let modules = Modules::new(files, &given, analysis.modules);
         let backend = states::backend(&modules, generated, &settings);
         Ok(Self {
-            stands_alone: has_providers || backend.is_some(),
             backend: backend.unwrap_or_else(|| Backend::new("local")),
             remote_states: states::remote_states(&modules),
             reads_workspace,
             engine: engine(source),
+            required_versions,
         })
     }
 }
@@ -90,7 +94,26 @@ fn body(value: &Value, limits: &Limits) -> Result<Body, BundleError> {
     Ok(Body { attributes, blocks: Vec::new() })
 }
 
-fn engine(source: &Source) -> Option<EngineName> {
+fn required_version(block: &Block) -> Option<String> {
+    Some(block.body.value("required_version")?.as_str()?.to_owned())
+}
+
+/// The constraints of one module. One in an override file replaces all before it.
+fn required_versions_of(module: &Definition) -> Vec<String> {
+    let mut found = Vec::new();
+    for (file, block) in module.blocks.get("terraform").into_iter().flatten() {
+        let Some(constraints) = required_version(block) else { continue };
+        let name = file.rsplit('/').next().unwrap_or(file);
+        if Dialect::OpenTofu.select(&[name]).iter().any(|(_, is_override)| *is_override) {
+            found.clear();
+        }
+        found.push(constraints);
+    }
+    found
+}
+
+/// The engine that the `.tofu` files or the lock file in the folder of `source` are written for.
+pub(super) fn engine(source: &Source) -> Option<EngineName> {
     if configuration_files(&source.planned()).iter().any(|name| is_tofu_file(name)) {
         return Some(EngineName::Opentofu);
     }

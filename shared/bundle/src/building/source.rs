@@ -17,6 +17,7 @@ use crate::configuration::unit::UnitNotes;
 use crate::configuration::values::{expressions, is_found};
 use crate::content::credentials::{is_key_file, looks_like_credentials};
 use crate::content::names::{Disposition, MODULES, check_path, fate};
+use crate::content::placeholder::require_content;
 use crate::content::tree::{Layout, Tree};
 use crate::{BundleError, LOCK_FILE_NAME, Limits, Value};
 
@@ -298,6 +299,7 @@ impl Source {
             return Err(BundleError::TooLarge { what: format!("file `{path}`"), limit });
         }
         let content = fs::read(&file).map_err(BundleError::io("read", &file))?;
+        require_content(path, &content)?;
         Ok(Value::File { name: path.to_owned(), content })
     }
 

@@ -13,6 +13,7 @@ use crate::configuration::programs::LocalExec;
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::References;
 use crate::configuration::{json_syntax, programs};
+use crate::content::placeholder::require_content;
 use crate::hcl::parser::parse;
 use crate::hcl::syntax::{Block, Body, Expression};
 use crate::{BundleError, Limits};
@@ -257,6 +258,7 @@ pub(crate) fn read_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Fa
 
 fn parse_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Facts, BundleError> {
     if path.ends_with(".json") {
+        require_content(path, bytes)?;
         let json: Json = serde_json::from_slice(without_mark(bytes)).map_err(|error| {
             let detail = format!("line {}, column {}", error.line(), error.column());
             BundleError::ConfigurationUnparseable { path: path.to_owned(), detail }
@@ -293,6 +295,7 @@ pub(crate) fn parse_hcl(path: &str, bytes: &[u8], limits: &Limits) -> Result<Bod
     if bytes.len() as u64 > limits.configuration_file_bytes {
         return Err(BundleError::TooLarge { what: format!("file `{path}`"), limit: limits.configuration_file_bytes });
     }
+    require_content(path, bytes)?;
     parse(bytes)
         .map_err(|error| BundleError::ConfigurationUnparseable { path: path.to_owned(), detail: error.to_string() })
 }

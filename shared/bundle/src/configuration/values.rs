@@ -11,6 +11,7 @@ use serde_json::Value as Json;
 use crate::configuration::config::{Variable, parse_hcl, without_mark};
 use crate::configuration::literals::Literals;
 use crate::configuration::{json, json_syntax};
+use crate::content::placeholder::require_content;
 use crate::content::tree::Tree;
 use crate::encoding::to_utf8;
 use crate::hcl::parser::parse;
@@ -205,6 +206,7 @@ pub(crate) fn found_files(tree: &Tree, limits: &Limits) -> Result<Vec<(String, V
 
 /// The variables that a variable file sets.
 pub(crate) fn names_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<Vec<String>, BundleError> {
+    require_content(path, content)?;
     if is_json(path) { names_in_json(path, content) } else { Ok(names_in(&parse_hcl(path, content, limits)?)) }
 }
 
@@ -238,6 +240,7 @@ pub(crate) fn constants_in_file(
     content: &[u8],
     limits: &Limits,
 ) -> Result<BTreeMap<String, Json>, BundleError> {
+    require_content(path, content)?;
     let content = to_utf8(content.to_vec(), limits.configuration_file_bytes);
     let unparseable = |line: usize, what: &str| BundleError::ConfigurationUnparseable {
         path: path.to_owned(),

@@ -7,6 +7,7 @@ mod dynamic_blocks;
 mod hostile;
 mod locks;
 mod modules;
+mod placeholders;
 mod reads;
 mod repository;
 mod round_trip;
@@ -15,6 +16,7 @@ mod unit_inputs;
 mod units;
 mod usage;
 mod variants;
+mod verdicts;
 
 use std::fs;
 use std::path::Path;

@@ -211,3 +211,40 @@ fn a_module_that_cannot_be_fetched_is_named_with_the_engines_reason() {
     let before = fs::read_dir(dir.path()).unwrap().count();
     assert_eq!(before, 1, "nothing is left in the proposer's folder");
 }
+
+#[test]
+fn the_engine_that_fetches_modules_need_not_fit_required_version() {
+    let (_upstream, source) = repository(&[("main.tf", "")]);
+    let pin = "\u{feff}# größe\nterraform {\n  required_version = \"~> 1.99.0\"\n}\nterraform { required_version = \"< 1\" }\n";
+    let top = folder(&[
+        ("app/main.tf", &[pin, &call("local", "./local")].concat()),
+        ("app/local/main.tf", &call("remote", &source)),
+        ("app/local/versions.tf.json", r#"{"terraform": {"required_version": "1.99.0"}}"#),
+    ]);
+    let source = Source::of_repository(top.path(), "app", &Limits::default()).unwrap();
+    let modules = capture_with(&engine().0, &source, &Limits::default()).unwrap();
+    let bundle = Bundle::build_with_modules(&source, &modules, None, &Limits::default()).unwrap();
+    let at = tempfile::tempdir().unwrap();
+    unpack(&bundle, &at);
+    assert!(fs::read_to_string(at.path().join("source/main.tf")).unwrap().starts_with(pin), "the bundle keeps it");
+}
+
+#[test]
+fn a_link_out_of_a_remote_module_gets_advice_for_such_a_module() {
+    let (upstream, source) = repository(&[("main.tf", "")]);
+    let outside = folder(&[("notes", "")]);
+    std::os::unix::fs::symlink(outside.path().join("notes"), upstream.path().join("notes")).unwrap();
+    for arguments in [&["add", "-A"][..], &["commit", "-qm", "link"]] {
+        let mut git = Command::new("git");
+        git.args(["-c", "user.name=t", "-c", "user.email=t@example.org"]).args(arguments);
+        assert!(git.current_dir(upstream.path()).status().unwrap().success());
+    }
+    let top = folder(&[("main.tf", &call("remote", &source))]);
+    let built = capture(top.path())
+        .and_then(|modules| Bundle::build_with_modules(&Source::alone(top.path()), &modules, None, &Limits::default()));
+    let refusal = built.unwrap_err().to_string();
+    assert!(
+        refusal.contains("copy the module into the repository") && !refusal.contains(".terraformignore"),
+        "{refusal}"
+    );
+}

@@ -94,7 +94,7 @@ fn a_value_from_outside_is_followed_into_the_input_that_gets_it() {
     let top = folder(&[
         (".gitignore", "local.*\n"),
         ("root.hcl", "locals {\n  s = get_env(\"PATH\")\n  p = 1\n}\ninputs = { tags = { a = local.s }, b = 1 }"),
-        ("unit/main.tf", "variable \"a\" {}\nvariable \"b\" {}\nvariable \"tags\" {}"),
+        ("unit/main.tf", &["a", "b", "tags"].map(|name| format!("variable \"{name}\" {{ default = 1 }}\n")).concat()),
         ("unit/local.tfvars", "a = \"hidden\"\n"),
         ("unit/text.tpl", "${x} ${file(\"local.tfvars\")}"),
         ("unit/other.tpl", "${x}"),

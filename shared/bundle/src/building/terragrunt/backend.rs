@@ -10,6 +10,7 @@ use super::mirror::{Mirror, Replacements};
 use super::program::{self, command};
 use super::unit::Unit;
 use super::value::GAP;
+use crate::building::root_module;
 use crate::hcl::parser::parse;
 use crate::hcl::syntax::Body;
 use crate::{Backend, BundleError, Limits, RootModule, Value};
@@ -99,7 +100,9 @@ impl Unit {
         if let Some(role) = role.filter(|role| !role.is_empty() && root.backend.kind == "s3") {
             root.backend.config.entry("assume_role".to_owned()).or_insert_with(|| json!({ "role_arn": role }));
         }
-        Ok(RootModule { stands_alone: true, ..root })
+        root.engine = root_module::engine(&self.source).or(root.engine);
+        root.required_versions.extend(self.configuration.get("terraform_version_constraint").exact());
+        Ok(root)
     }
 
     /// What its files tell.

@@ -4,14 +4,18 @@ use std::collections::BTreeMap;
 use std::path::{Component, Path};
 
 use super::evaluation::Dependency;
-use super::origin::doubt;
+use super::origin::{Origin, doubt};
 use super::unit::{Code, Unit};
 use super::value::{GAP, Value};
 use crate::Obstacle;
+use crate::building::obstacles::Remedy;
 use crate::configuration::config::is_configuration_file;
 use crate::content::names::UNIT_FILE;
 use crate::hcl::parser::parse;
 use crate::hcl::syntax::Body;
+
+/// The code of all obstacles that only units have.
+const CODE: &str = "terragrunt";
 
 /// The steps that Terragrunt takes on the proposer's machine before it would plan. Rendering runs their hooks.
 const RENDERING: [&str; 4] = ["terragrunt-read-config", "init-from-module", "init", "plan"];
@@ -55,16 +59,16 @@ impl Unit {
     pub(crate) fn obstacles(&self) -> Vec<Obstacle> {
         let file = self.source.tree().in_planned(UNIT_FILE);
         let mut all = Vec::new();
-        let mut add = |blocks, place: &str, message| {
-            all.push(Obstacle { code: "terragrunt", blocks, place: place.to_owned(), message });
-        };
-        self.found.refusals.iter().for_each(|(place, message)| add(true, place, message.clone()));
-        let mut refusals = [self.refused_hooks(), self.refused_files(), self.refused_arguments()].concat();
+        for (place, message) in &self.found.refusals {
+            all.push(Obstacle::refusal(CODE, Remedy::Edit, place, message));
+        }
+        let mut refusals = [self.refused_hooks(), self.refused_files()].concat();
+        refusals.extend(self.refused_arguments().into_iter().map(|message| (Remedy::Edit, message)));
         refusals
             .extend(self.found.dependencies.iter().enumerate().filter_map(|(number, one)| self.refused(number, one)));
-        refusals.extend(self.refused_settings());
-        refusals.into_iter().for_each(|message| add(true, &file, message));
-        self.notes().into_iter().for_each(|message| add(false, &file, message));
+        refusals.extend(self.refused_settings().into_iter().map(|message| (Remedy::Edit, message)));
+        all.extend(refusals.into_iter().map(|(remedy, message)| Obstacle::refusal(CODE, remedy, &file, message)));
+        all.extend(self.notes().into_iter().map(|message| Obstacle::note(CODE, &file, message)));
         all
     }
 
@@ -137,24 +141,27 @@ impl Unit {
         self.hooks().any(|(.., hook)| RENDERING.iter().any(|command| is_for(&hook, command)))
     }
 
-    fn refused_hooks(&self) -> Vec<String> {
+    fn refused_hooks(&self) -> Vec<(Remedy, String)> {
         let public = &self.source.settings().terragrunt.public_hooks;
         let refused = |(kind, name, hook): (&str, String, Value)| {
             let missed =
                 ["apply", "destroy", "plan"].into_iter().filter(|command| (kind, *command) != ("before_hook", "plan"));
             if let Some(command) = { missed }.find(|command| is_for(&hook, command)) {
-                return Some(format!(
+                let message = format!(
                     "the hook `{name}` would not run for `{command}`, because the runner does not start Terragrunt: take `{command}` \
                      out of its `commands`, and do its work in the pipeline"
-                ));
+                );
+                return Some((Remedy::Edit, message));
             }
             let runs = kind != "error_hook" && RENDERING.iter().any(|command| is_for(&hook, command));
-            (runs && !public.iter().any(|public| public.trim() == name)).then(|| {
-                format!(
-                    "the hook `{name}` runs where the unit is proposed, and what it writes gets into the bundle. If that is no secret, \
-                     add `{name}` to `terragrunt.public_hooks` in `plangate.yaml`"
-                )
-            })
+            if !runs || public.iter().any(|public| public.trim() == name) {
+                return None;
+            }
+            let message = format!(
+                "the hook `{name}` runs where the unit is proposed, and what it writes gets into the bundle. If that is no secret, \
+                 add `{name}` to `terragrunt.public_hooks` in `plangate.yaml`"
+            );
+            Some((Remedy::Setting, message))
         };
         self.hooks().filter_map(refused).collect()
     }
@@ -189,20 +196,30 @@ impl Unit {
         ))
     }
 
-    fn refused_files(&self) -> Vec<String> {
+    fn refused_files(&self) -> Vec<(Remedy, String)> {
         let refused = |(name, path, contents): (String, Option<String>, Value)| match path {
-            None => Some(format!("the file that `{name}` generates needs a known `path` below the module's folder")),
+            None => Some((
+                Remedy::Edit,
+                format!("the file that `{name}` generates needs a known `path` below the module's folder"),
+            )),
             // Staging leaves it out, or refuses it.
             Some(path)
                 if is_backend(path.trim_start_matches("./"), contents.partial().replace(GAP, "gap").as_bytes()) =>
             {
                 None
             }
-            Some(_) => self.refused_file(&name, &contents),
+            Some(_) => {
+                let can_be_declared = contents.all_origins().iter().all(has_name);
+                let remedy = if can_be_declared { Remedy::Setting } else { Remedy::Edit };
+                Some((remedy, self.refused_file(&name, &contents)?))
+            }
         };
         let mut refusals = Vec::from_iter(self.generated().into_iter().filter_map(refused));
         if self.configuration.get("generate").more().is_some() {
-            refusals.push("plangate cannot tell which files `generate` names: write it as blocks".to_owned());
+            refusals.push((
+                Remedy::Edit,
+                "plangate cannot tell which files `generate` names: write it as blocks".to_owned(),
+            ));
         }
         refusals
     }
@@ -214,7 +231,7 @@ impl Unit {
     }
 
     /// Their known `env_vars`.
-    fn environment(&self) -> BTreeMap<String, Value> {
+    pub(super) fn environment(&self) -> BTreeMap<String, Value> {
         self.extra_arguments().flat_map(|block| block.get("env_vars").fields()).collect()
     }
 
@@ -248,7 +265,7 @@ impl Unit {
         }
     }
 
-    fn refused(&self, number: usize, dependency: &Dependency) -> Option<String> {
+    fn refused(&self, number: usize, dependency: &Dependency) -> Option<(Remedy, String)> {
         let (name, is_late) = (&dependency.name, self.found.late.iter().any(|(.., of)| *of == number));
         let is_unclear =
             |name: &&str| dependency.arguments.get(name).is_set() && dependency.arguments.get(name).flag().is_none();
@@ -256,14 +273,24 @@ impl Unit {
         if let Some(argument) =
             unclear.or((dependency.is_enabled() && dependency.folder.is_none()).then_some("config_path"))
         {
-            return Some(format!(
+            let message = format!(
                 "plangate cannot tell `{argument}` of the dependency `{name}`: make it of texts, local values, files and `get_env`"
-            ));
+            );
+            return Some((Remedy::Edit, message));
         }
         let is_read = dependency.has_outputs() && (is_late || dependency.is_computed());
         // Before there is a `plangate.yaml`, no folder has a workspace.
         let is_assigned = self.source.settings().folders.is_empty() || self.workspace_of(dependency).is_some();
-        (is_read && !is_assigned).then(|| unassigned(name))
+        if is_read && !is_assigned { Some((Remedy::Setting, unassigned(name))) } else { None }
+    }
+}
+
+/// Whether `plangate.yaml` can declare an origin public.
+fn has_name(origin: &Origin) -> bool {
+    match origin {
+        Origin::Unclear(_) => false,
+        Origin::Command(words) => !words.is_empty(),
+        _ => true,
     }
 }
 

@@ -30,6 +30,7 @@ impl Unit {
         allows_mocks: bool,
         limits: &Limits,
     ) -> Result<Source, BundleError> {
+        self.require_checked_out()?;
         let (refusals, remarks): (Vec<_>, Vec<_>) = self.obstacles().into_iter().partition(|obstacle| obstacle.blocks);
         if !refusals.is_empty() {
             let causes =

@@ -1,0 +1,110 @@
+//! Chooses the engine of a new workspace.
+
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+use plangate_bundle::{RootModule, engine_fits};
+use plangate_records::config::workspace::{Engine, EngineName};
+
+use super::local_workspace::listed;
+use crate::error::CliError;
+use crate::proposals::engine::local_engine;
+
+/// The engine that another tool uses for a folder, as far as its settings name it.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Pin {
+    pub(super) name: Option<EngineName>,
+    pub(super) version: Option<String>,
+}
+
+/// The engines to choose from: those of the settings, then those of this machine.
+#[derive(Debug)]
+pub(super) struct Engines {
+    known: Vec<Engine>,
+    has_asked_machine: bool,
+}
+
+impl Engines {
+    pub(super) const fn new(of_settings: Vec<Engine>) -> Self {
+        Self { known: of_settings, has_asked_machine: false }
+    }
+
+    /// The first engine that can plan `root`. A pinned version that can do so wins, even if it is not installed yet.
+    pub(super) fn choose(&mut self, root: &RootModule, pin: &Pin) -> Option<Engine> {
+        let wanted = pin.name.or(root.engine);
+        if let Some(version) = pin.version.as_ref().filter(|version| allows(root, version)) {
+            // The server of Atlantis can have OpenTofu as its default, which the repository does not show.
+            let has = |name| self.known.contains(&Engine { name, version: version.clone() });
+            let is_opentofu = has(EngineName::Opentofu) && !has(EngineName::Terraform);
+            let name = wanted.unwrap_or(if is_opentofu { EngineName::Opentofu } else { EngineName::Terraform });
+            return Some(Engine { name, version: version.clone() });
+        }
+        let fits = |engine: &Engine| wanted.is_none_or(|name| engine.name == name) && allows(root, &engine.version);
+        if !self.known.iter().any(fits) {
+            self.ask_machine();
+        }
+        self.known.iter().find(|engine| fits(engine)).cloned()
+    }
+
+    /// Why `choose` has found none, and what to do.
+    ///
+    /// # Errors
+    /// No engine is known at all.
+    pub(super) fn explain_none(&self, root: &RootModule, pin: &Pin) -> Result<String, CliError> {
+        if self.known.is_empty() {
+            let next = "install `tofu` or `terraform`, set PLANGATE_ENGINE, or name the settings of your installation with `--settings`";
+            return Err(CliError::Usage(format!("no engine is known for the workspaces: {next}")));
+        }
+        let known: Vec<String> = self.known.iter().map(Engine::to_string).collect();
+        Ok(format!(
+            "no engine fits: it needs {}, and there is only {}. Add one to `image.engines` in the settings, or change the folder",
+            needs(root, pin),
+            listed(known.iter().map(String::as_str))
+        ))
+    }
+
+    fn ask_machine(&mut self) {
+        if self.has_asked_machine {
+            return;
+        }
+        self.has_asked_machine = true;
+        for name in [EngineName::Opentofu, EngineName::Terraform] {
+            self.known.extend(local_engine(Some(name)).and_then(|program| version(&program)));
+        }
+    }
+}
+
+/// Whether `engine` can plan `root` as it is.
+pub(super) fn can_plan(engine: &Engine, root: &RootModule) -> bool {
+    root.engine.is_none_or(|name| name == engine.name) && allows(root, &engine.version)
+}
+
+/// The engine that `root` needs, for people.
+pub(super) fn needs(root: &RootModule, pin: &Pin) -> String {
+    let mut text = match (pin.name, root.engine) {
+        (Some(name), _) => format!("{} (by `terraform_distribution`)", name.as_str()),
+        (None, Some(name)) => format!("{} (by its lock file or `.tofu` files)", name.as_str()),
+        (None, None) => "an engine".to_owned(),
+    };
+    text += " from 1.10 on";
+    if !root.required_versions.is_empty() {
+        text += &format!(" with `required_version` {}", listed(root.required_versions.iter().map(String::as_str)));
+    }
+    text
+}
+
+fn allows(root: &RootModule, version: &str) -> bool {
+    engine_fits(version, &Vec::from_iter(root.required_versions.iter().map(String::as_str)).join(","))
+}
+
+fn version(program: &Path) -> Option<Engine> {
+    let mut command = Command::new(program);
+    let output = command.arg("version").env("CHECKPOINT_DISABLE", "1").stdin(Stdio::null()).output().ok()?;
+    String::from_utf8_lossy(&output.stdout).lines().find_map(|line| {
+        let (name, version) = line.split_once(" v")?;
+        Some(Engine {
+            name: serde_json::from_value(name.to_lowercase().into()).ok()?,
+            version: version.trim().to_owned(),
+        })
+    })
+}
