@@ -89,7 +89,8 @@ fn what_a_unit_adds_to_its_module_counts() {
 
 #[test]
 fn constraints_allow_the_versions_that_the_engine_accepts() {
-    let answer = Command::new(engine().0).args(["version", "-json"]).env("CHECKPOINT_DISABLE", "1").output().unwrap();
+    let empty = folder(&[]);
+    let answer = run_engine(empty.path(), empty.path(), &["version", "-json"]);
     let answer: serde_json::Value = serde_json::from_slice(&answer.stdout).unwrap();
     let version = answer["terraform_version"].as_str().unwrap();
     let minor: u32 = version.split('.').nth(1).unwrap().parse().unwrap();
