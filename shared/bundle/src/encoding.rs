@@ -4,6 +4,8 @@ use std::io::Read as _;
 
 use flate2::read::MultiGzDecoder;
 
+use crate::content::placeholder::GIT_CRYPT;
+
 /// The first bytes of a gzip file.
 pub const GZIP: &[u8] = &[0x1f, 0x8b];
 
@@ -21,6 +23,8 @@ pub fn to_utf8(mut bytes: Vec<u8>, limit: u64) -> Vec<u8> {
     }
     // A text of JSON, YAML or Rego has no null character, and starts with one below 128.
     let decoded = match bytes.as_slice() {
+        // It begins like UTF-16, and has to stay recognizable.
+        locked if locked.starts_with(GIT_CRYPT) => None,
         [1..=0x7f, 0, ..] => Some(utf16(&bytes, u16::from_le_bytes)),
         [0, 1..=0x7f, ..] => Some(utf16(&bytes, u16::from_be_bytes)),
         other => marked(other),

@@ -13,7 +13,7 @@ const POINTERS: [&[u8]; 2] = [b"version https://git-lfs.github.com/spec/", b"ver
 const POINTER_LIMIT: usize = 1024;
 
 /// The beginning of a file that git-crypt has encrypted.
-const GIT_CRYPT: &[u8] = b"\0GITCRYPT\0";
+pub(crate) const GIT_CRYPT: &[u8] = b"\0GITCRYPT\0";
 
 /// Refuses `content` if it is a pointer of Git LFS or locked by git-crypt. `path` is for the message.
 pub(crate) fn require_content(path: &str, content: &[u8]) -> Result<(), BundleError> {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_bundle::{Limits, Source, Terragrunt, Unit, examine};
+use plangate_bundle::{Limits, Source, Terragrunt, Unit, Value, examine};
 
 use super::{build, folder};
 
@@ -58,6 +58,14 @@ fn configuration_and_value_files_are_refused_as_placeholders_and_need_no_edit() 
             assert!(found[0].message.contains(remedy), "{name}: {found:?}");
         }
     }
+}
+
+#[test]
+fn a_locked_variable_file_of_a_proposal_is_not_taken_for_utf_16() {
+    let file = Value::File { name: "a.tfvars".to_owned(), content: b"\0GITCRYPT\0even".to_vec() };
+    let top = folder(&[("main.tf", "")]);
+    let found = examine(&Source::alone(top.path()).with_values(vec![file]), &Limits::default());
+    assert!(found[0].message.starts_with("`a.tfvars` is locked by git-crypt"), "{found:?}");
 }
 
 #[test]
