@@ -59,6 +59,7 @@ impl LocalWorkspace {
         let backend_config = backend_config.collect::<Result<Vec<_>, _>>()?;
         let values = assigned_values(&source, &assignment)?;
         let source = source.with_values(values).with_variable_files(var_files).with_workspace_values(variables);
+        let source = source.with_env(assignment.env.clone());
         let workspace = engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
         let unit = Unit::read(&source, &limits)?;
         let root = match &unit {

@@ -116,7 +116,8 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
                 for assignment in &rule.assignments {
                     match assigned_values(&source, assignment) {
                         Ok(values) => {
-                            let mut found = examine(&source.clone().with_values(values), &limits);
+                            let source = source.clone().with_values(values).with_env(assignment.env.clone());
+                            let mut found = examine(&source, &limits);
                             found.retain(|obstacle| !obstacles.contains(obstacle));
                             obstacles.extend(found);
                         }

@@ -48,3 +48,13 @@ fn a_workspace_with_a_module_that_git_ignores_is_planned_for_every_change() {
     let said = plan(&gate, &repository, &["--no-wait"], &job.variables());
     assert_eq!(proposed(&gate), ["shop-test"], "{said:?}");
 }
+
+#[test]
+fn check_counts_the_environment_of_each_workspace() {
+    let repository = shop();
+    let top = repository.folder.path();
+    write(top, "app/main.tf", "variable \"size\" {}\nvariable \"tag\" {}\nvariable \"zone\" {}\n");
+    write(top, "plangate.yaml", "public_env: [TF_VAR_tag]\nfolders:\n  app: {workspace: app, env: {TF_VAR_size: \"3\"}}\n");
+    let said = repo(None, &repository, top, &["check", "--json"], &[]);
+    assert!(said.out.contains("no file gives a value to `zone`:"), "{said:?}");
+}

@@ -94,11 +94,6 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    fn is_public(&self, name: &str) -> bool {
-        matches!(self.source.environment().get(name), EnvValue::Assigned(_))
-            || self.source.settings().public_env().any(|public| public == name)
-    }
-
     fn read_variable(&mut self, variable: &str) {
         let Some(declaration) = self.declared.get(variable) else { return };
         let name = format!("{VARIABLE}{variable}");
@@ -120,7 +115,7 @@ impl Reader<'_> {
         };
         let is_secret = declaration.is_secret() || text.as_deref().is_some_and(has_credential);
         match text {
-            Some(text) if self.is_public(&name) && !is_secret => {
+            Some(text) if self.source.is_public_env(&name) && !is_secret => {
                 if declaration.is_text == Some(false) && constant_in(&text).is_none() {
                     self.found.refusals.push(format!("`{name}` is no constant of the type of `{variable}`"));
                 } else {
@@ -135,7 +130,7 @@ impl Reader<'_> {
         let is_for_plan = PLAN_ARGUMENTS.contains(&name);
         let words = match self.source.environment().get(name) {
             EnvValue::Unset => {
-                if self.is_public(name) {
+                if self.source.is_public_env(name) {
                     self.found.unset.push(name.to_owned());
                 }
                 return;
@@ -147,7 +142,7 @@ impl Reader<'_> {
             return self.found.refusals.push(format!("`{name}` cannot be read: correct its quotes, or unset it"));
         };
         // The arguments of a unit's `extra_arguments` would win, which values of a proposal cannot express.
-        let is_taken = is_for_plan && self.is_public(name) && self.source.rendered().is_none();
+        let is_taken = is_for_plan && self.source.is_public_env(name) && self.source.rendered().is_none();
         let mut words = words.into_iter();
         while let Some(word) = words.next() {
             let (option, attached) = word.split_once('=').map_or((word.as_str(), None), |(a, b)| (a, Some(b)));

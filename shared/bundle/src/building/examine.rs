@@ -182,7 +182,8 @@ fn secret_inputs(unit: &Unit, source: &Source, blocks: &[&Block]) -> Vec<Obstacl
 fn unset_variables(source: &Source, blocks: &[&Block], given: &BTreeSet<String>) -> Option<Obstacle> {
     let mut unset: BTreeSet<&str> = variables(blocks).map(|(name, _)| name).collect();
     for (name, block) in variables(blocks) {
-        if given.contains(name) || block.body.value("default").is_some() {
+        let is_public = source.is_public_env(&format!("TF_VAR_{name}"));
+        if given.contains(name) || is_public || block.body.value("default").is_some() {
             unset.remove(name);
         }
     }

@@ -109,7 +109,7 @@ const PROGRAM: Kind =
     setting("program", "this starts a program: add it to the runner's image (docs/guides/repositories.md#programs)");
 const EKS_TOKEN: Kind = setting(
     "eks-token",
-    "plans expire with this token, after 15 minutes. For more time to approve, use the ephemeral resource `aws_eks_cluster_auth`",
+    "plans expire with this token, which lasts 15 minutes. For more time to approve, use the ephemeral resource `aws_eks_cluster_auth`",
 );
 const CREDENTIALS: Kind = setting(
     "provider-credentials",

@@ -156,6 +156,11 @@ impl Source {
         &self.environment
     }
 
+    /// Whether the settings declare an environment variable public, for all workspaces or for this one.
+    pub(super) fn is_public_env(&self, name: &str) -> bool {
+        self.environment.assigned.contains_key(name) || self.settings.public_env().any(|public| public == name)
+    }
+
     /// The same folder, for a workspace that acts in this AWS account.
     #[must_use]
     pub fn with_account(self, account: Option<String>) -> Self {
