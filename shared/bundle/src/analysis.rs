@@ -2,8 +2,8 @@
 
 pub(crate) mod definitions;
 mod functions;
+pub(crate) mod listings;
+pub(crate) mod modules;
 pub(crate) mod pattern;
-pub(crate) mod possible;
 pub(crate) mod reads;
-pub(crate) mod scope;
 pub(crate) mod states;

@@ -10,6 +10,7 @@ mod configuration;
 mod content;
 pub mod encoding;
 mod error;
+mod evaluator;
 mod hcl;
 mod limits;
 mod verifying;

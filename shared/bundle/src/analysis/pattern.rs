@@ -1,46 +1,51 @@
 //! The files of a repository that a path with gaps can mean.
 
-use std::fs;
-use std::path::PathBuf;
-
-use crate::analysis::possible::{ANY, DEEP, GAPS, NAME, SOME, TOP};
-use crate::content::names::{MODULES, is_tool_data};
+use crate::analysis::listings::{Area, Listings};
+use crate::content::names::MODULES;
 use crate::content::tree::{Tree, is_above};
+use crate::evaluator::text::{Gap, Part, Sign, Text};
+
+/// The gaps that can have slashes.
+const DEEP_GAPS: [Gap; 3] = [Gap::Anything, Gap::NoParent, Gap::GlobPath];
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Pattern {
     /// The known beginning, relative to the top.
     pub(crate) base: String,
     /// The names behind it, from the first one with a gap.
-    rest: String,
+    rest: Text,
 }
 
 impl Pattern {
     /// The pattern for a path relative to the folder `planned`. `None` if it leaves the repository. With `is_wary`, anything unknown at
     /// the beginning of a name can lead anywhere; otherwise only if no folder is named before it.
-    pub(super) fn of(path: &str, planned: &str, is_wary: bool) -> Option<Self> {
-        let start = match path.chars().next() {
-            Some('/' | '~') => return None,
-            Some(TOP) => "",
-            _ => planned,
-        };
-        let (mut base, mut rest): (Vec<&str>, Vec<&str>) = (start.split_terminator('/').collect(), Vec::new());
-        let (mut is_anywhere, mut is_named) = (false, false);
-        for name in path.trim_start_matches(TOP).split('/').filter(|name| !matches!(*name, "" | ".")) {
-            is_anywhere |= name.starts_with(ANY) && (is_wary || !is_named) || name == ".." && !rest.is_empty();
-            is_named = name != "..";
-            if name.contains(GAPS) || !rest.is_empty() {
-                rest.push(name);
-            } else if name == ".." {
-                base.pop()?;
-            } else {
-                base.push(name);
-            }
+    pub(super) fn of(path: &Text, planned: &str, is_wary: bool) -> Option<Self> {
+        if path.known_start().starts_with(['/', '~']) {
+            return None;
         }
-        let (base, rest) = (base.join("/"), rest.join("/"));
+        let start = if path.starts_with(Gap::Repository) { "" } else { planned };
+        let mut base: Vec<String> = start.split_terminator('/').map(str::to_owned).collect();
+        let mut rest = Vec::new();
+        let mut is_anywhere = false;
+        let mut is_named = false;
+        for name in without_repository(path).split("/") {
+            let is_parent = name.exact() == Some("..");
+            is_anywhere |= name.starts_with(Gap::Anything) && (is_wary || !is_named) || is_parent && !rest.is_empty();
+            match name.exact() {
+                Some("" | ".") => continue,
+                Some("..") if rest.is_empty() => drop(base.pop()?),
+                Some(exact) if rest.is_empty() => base.push(exact.to_owned()),
+                _ => rest.push(name),
+            }
+            is_named = !is_parent;
+        }
+        let base = base.join("/");
+        let rest = Text::join(&rest, "/");
         if is_anywhere {
-            let end = rest.rsplit(ANY).next().and_then(|end| end.rsplit("..").next()).unwrap_or_default();
-            return Some(Self { base: String::new(), rest: format!("{ANY}{end}") });
+            let last = rest.split("..").pop().unwrap_or_default();
+            let end = last.parts().rsplit(|part| *part == Part::Gap(Gap::Anything)).next().unwrap_or_default();
+            let rest = Text::from(Gap::Anything).followed_by(Text::from_iter(end.iter().cloned()));
+            return Some(Self { base: String::new(), rest });
         }
         // The engine installs remote modules in the planned folder, and a bundle has them at its top.
         let installed = base.strip_prefix(planned).map(|inside| inside.trim_start_matches('/'));
@@ -49,16 +54,17 @@ impl Pattern {
 
     /// The files below the folders that it means.
     pub(crate) fn below(&self) -> Self {
-        Self { base: self.base.clone(), rest: format!("{}/{DEEP}", self.rest).trim_start_matches('/').to_owned() }
+        let folder = if self.is_exact() { Text::default() } else { self.rest.followed_by("/") };
+        Self { base: self.base.clone(), rest: folder.followed_by(Gap::GlobPath) }
     }
 
-    pub(crate) const fn is_exact(&self) -> bool {
-        self.rest.is_empty()
+    pub(crate) fn is_exact(&self) -> bool {
+        self.rest.parts().is_empty()
     }
 
     /// Whether it can have files that the engine does not read.
     pub(crate) fn is_guess(&self) -> bool {
-        self.rest.contains([ANY, SOME])
+        self.rest.has_any(&[Gap::Anything, Gap::NoParent])
     }
 
     /// Whether the file at `path` is one of them.
@@ -71,21 +77,36 @@ impl Pattern {
         is_above(folder, &self.base) || !self.is_exact() && self.progress(&format!("{folder}/")).contains(&true)
     }
 
+    /// Unknown folders can be none at all, so the slash behind them is a part of the gap: `**/a` finds `a`.
+    fn signs(&self) -> Vec<Sign> {
+        let mut signs = Vec::new();
+        let mut follows_folders = false;
+        for sign in self.rest.signs() {
+            if !(follows_folders && sign == Sign::Letter('/')) {
+                signs.push(sign);
+            }
+            follows_folders = matches!(sign, Sign::Gap(gap) if DEEP_GAPS.contains(&gap));
+        }
+        signs
+    }
+
     /// For each position in the pattern, whether `path` can end there.
     fn progress(&self, path: &str) -> Vec<bool> {
-        let below = path.strip_prefix(&self.base).filter(|_| is_above(&self.base, path));
-        let Some(below) = below else { return Vec::new() };
-        // Unknown folders can be none at all, so the slash behind them is a part of the gap.
-        let signs = self.rest.replace([ANY, SOME], &DEEP.to_string()).replace(&format!("{DEEP}/"), &DEEP.to_string());
+        if !is_above(&self.base, path) {
+            return Vec::new();
+        }
+        let below = path.strip_prefix(&self.base).unwrap_or(path);
+        let signs = self.signs();
         let step = |before: &[bool], letter: Option<char>| {
             let mut reached = vec![letter.is_none()];
-            for (at, sign) in signs.chars().enumerate() {
+            for (at, sign) in signs.iter().enumerate() {
                 let was = |at: usize| before.get(at) == Some(&true);
                 reached.push(match sign {
-                    NAME | DEEP => {
-                        reached.last() == Some(&true) || was(at + 1) && (sign == DEEP || letter != Some('/'))
+                    Sign::Gap(gap) => {
+                        let takes_letter = *gap != Gap::GlobName || letter != Some('/');
+                        reached.last() == Some(&true) || was(at + 1) && takes_letter
                     }
-                    _ => was(at) && letter == Some(sign),
+                    Sign::Letter(own) => was(at) && letter == Some(*own),
                 });
             }
             reached
@@ -94,29 +115,33 @@ impl Pattern {
     }
 
     /// Those that are on disk, sorted. Like the engines, it follows links, but a guess only inside of the repository.
-    pub(crate) fn files(&self, tree: &Tree) -> Vec<String> {
-        let mut found = Vec::new();
-        self.find(tree, &self.base, &mut Vec::new(), &mut found);
-        found.sort();
-        found
+    pub(crate) fn files(&self, tree: &Tree, listings: &Listings) -> Vec<String> {
+        if self.is_exact() {
+            return if tree.disk(&self.base).is_file() { vec![self.base.clone()] } else { Vec::new() };
+        }
+        let area = Area {
+            folder: self.base.clone(),
+            name_start: self.rest.known_start().to_owned(),
+            levels: if self.rest.has_any(&DEEP_GAPS) { usize::MAX } else { self.rest.split("/").len() },
+            stays_inside: self.is_guess(),
+        };
+        let mut files = listings.files(tree, &area, self.rest.known_end().trim_start_matches('/'));
+        // A search for the known parts is much faster than the comparison letter by letter.
+        let has_known_parts = |file: &str| {
+            self.rest.parts().iter().all(|part| match part {
+                Part::Known(known) => file.contains(known.trim_start_matches('/')),
+                Part::Gap(_) => true,
+            })
+        };
+        files.retain(|file| has_known_parts(file) && self.has(file));
+        files.sort();
+        files
     }
+}
 
-    fn find(&self, tree: &Tree, path: &str, around: &mut Vec<PathBuf>, found: &mut Vec<String>) {
-        let disk = tree.disk(path);
-        if !disk.is_dir() {
-            found.extend((self.has(path) && disk.is_file()).then(|| path.to_owned()));
-            return;
-        }
-        if self.is_exact() || !around.is_empty() && !self.enters(path) || self.is_guess() && tree.real(path).is_none() {
-            return;
-        }
-        let Some(real) = fs::canonicalize(&disk).ok().filter(|real| !around.contains(real)) else { return };
-        around.push(real);
-        let names =
-            fs::read_dir(&disk).into_iter().flatten().flatten().flat_map(|entry| entry.file_name().into_string());
-        for name in names.filter(|name| !is_tool_data(name)) {
-            self.find(tree, format!("{path}/{name}").trim_start_matches('/'), around, found);
-        }
-        around.pop();
-    }
+/// Removes the path of the repository at the beginning. Elsewhere, as in a command, it becomes a name that no file has.
+fn without_repository(path: &Text) -> Text {
+    let repository = Part::Gap(Gap::Repository);
+    let parts = path.parts().iter().skip_while(|part| **part == repository);
+    parts.map(|part| if *part == repository { Part::Known("<repository>".to_owned()) } else { part.clone() }).collect()
 }

@@ -4,15 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use crate::BundleError;
-use crate::analysis::definitions::{Definitions, Files};
-use crate::analysis::functions::glob;
+use crate::analysis::definitions::{Definition, Definitions, Files};
+use crate::analysis::functions::{CONCATENATION, glob};
+use crate::analysis::modules::{InModule, Instance, Modules};
 use crate::analysis::pattern::Pattern;
-use crate::analysis::possible::{ANY, DEEP, GAPS, Possible, Shape, TOP};
-use crate::analysis::scope::{Instance, Modules, Scope};
 use crate::configuration::check::{is_local, join, with_slashes};
 use crate::configuration::manifest::Captured;
 use crate::configuration::notes::ResolvedCall;
 use crate::content::credentials::looks_like_credentials;
+use crate::evaluator::scope::Scope;
+use crate::evaluator::text::{Gap, Text};
+use crate::evaluator::value::{Shape, Value};
 use crate::hcl::parser::parse_template;
 use crate::hcl::syntax::{Attribute, Block, Body, Call, Expression};
 
@@ -63,14 +65,16 @@ impl Analysis {
         let mut found = Self::default();
         let mut modules = Modules::new(files, given, Vec::new());
         let mut open = vec![(String::new(), files.tree.planned.clone(), None::<(usize, String)>)];
+        let mut by_folder: BTreeMap<String, Rc<Definition>> = BTreeMap::new();
         while let Some((key, folder, caller)) = open.pop() {
             let number = modules.instances.len();
             if number >= files.limits.module_calls {
                 found.error = Some(BundleError::TooManyModules { limit: files.limits.module_calls });
                 break;
             }
-            let definition =
-                definitions.read(files, &folder).map_err(|error| found.error = Some(error)).unwrap_or_default();
+            let read =
+                || definitions.read(files, &folder).map_err(|error| found.error = Some(error)).unwrap_or_default();
+            let definition = Rc::clone(by_folder.entry(folder.clone()).or_insert_with(read));
             if let Some(parent) = caller.as_ref().and_then(|(parent, _)| modules.instances.get_mut(*parent)) {
                 parent.called.insert(key.rsplit('.').next().unwrap_or_default().to_owned(), number);
             }
@@ -79,7 +83,7 @@ impl Analysis {
             for address in definition.blocks.keys() {
                 let Some(name) = address.strip_prefix("module.") else { continue };
                 let child = if key.is_empty() { name.to_owned() } else { format!("{key}.{name}") };
-                let text = |name| modules.argument(number, address, name)?.exact().map(with_slashes);
+                let text = |name| modules.argument(number, address, name)?.exact().as_deref().map(with_slashes);
                 let Some(source) = text("source") else { continue };
                 let (next, real) = if is_local(&source) {
                     let Some(next) = join(&folder, &source) else { continue };
@@ -101,9 +105,9 @@ impl Analysis {
             }
         }
         // Until now, the outputs of some modules were unknown.
-        modules.known.take();
+        modules.forget_values();
         let renders = |part: &Expression| matches!(part, Expression::Call(call) if call.name == "templatestring");
-        let renders_strings = modules.instances.iter().any(|instance| instance.definition.find(renders).is_some());
+        let renders_strings = by_folder.values().any(|definition| definition.find(renders).is_some());
         for (number, instance) in modules.instances.iter().enumerate() {
             for (address, blocks) in
                 instance.definition.blocks.iter().filter(|(address, _)| !modules.is_switched_off(number, address))
@@ -122,8 +126,16 @@ impl Analysis {
                         _ => Some(Access::Mentioned),
                     };
                     let (file, templates) = (file.clone(), BTreeSet::new());
-                    Finder { found: &mut found, files, file, address, arguments, templates, renders_strings }
-                        .body(&scope, &block.body);
+                    Finder {
+                        found: &mut found,
+                        modules: &modules,
+                        file,
+                        address,
+                        arguments,
+                        templates,
+                        renders_strings,
+                    }
+                    .body(&scope, &block.body);
                 }
             }
         }
@@ -132,7 +144,7 @@ impl Analysis {
 }
 
 /// The profile and the last role of a provider block, unless they are certain to be unset.
-fn identities(modules: &Modules<'_>, scope: &Scope<'_>, body: &Body) -> Vec<(&'static str, Option<String>)> {
+fn identities(modules: &Modules<'_>, scope: &Scope<InModule<'_>>, body: &Body) -> Vec<(&'static str, Option<String>)> {
     let is_dynamic = |block: &&Block| block.kind == "dynamic" && block.label() == Some("assume_role");
     let last = body.blocks.iter().rfind(|block| block.kind == "assume_role" || is_dynamic(block));
     // JSON and `awscc` have objects.
@@ -141,13 +153,13 @@ fn identities(modules: &Modules<'_>, scope: &Scope<'_>, body: &Body) -> Vec<(&'s
         object => object,
     });
     let role = match (last, object) {
-        (Some(block), _) if is_dynamic(&block) => Some(Possible::text(ANY)),
+        (Some(block), _) if is_dynamic(&block) => Some(Value::unknown()),
         (Some(block), _) => block.body.value("role_arn").map(|arn| scope.value(arn)),
-        (None, object) => object.map(|object| modules.index(&scope.value(object), &Possible::text("role_arn"))),
+        (None, object) => object.map(|object| scope.index(&scope.value(object), &Value::text("role_arn"))),
     };
-    let is_unset = |value: &Possible| matches!(value.only(), Some(Shape::Null)) || value.exact() == Some("");
-    let public = |value: Possible| {
-        let name = value.exact()?.to_owned();
+    let is_unset = |value: &Value| matches!(value.only(), Some(Shape::Null)) || value.exact().as_deref() == Some("");
+    let public = |value: Value| {
+        let name = value.exact()?;
         (!sensitive_texts(modules).any(|secret| name.contains(&secret))).then_some(name)
     };
     let both = [("profile", body.value("profile").map(|profile| scope.value(profile))), ("role_arn", role)];
@@ -163,15 +175,16 @@ fn sensitive_texts<'m>(modules: &'m Modules<'_>) -> impl Iterator<Item = String>
         .flat_map(|root| root.definition.blocks.keys().map(move |key| (root, key)));
     let values = blocks.filter_map(|(root, address)| {
         root.definition.argument(address, "sensitive").filter(|flag| **flag != Expression::Bool(false))?;
-        modules.scope(0, "")?.variable(address.strip_prefix("variable.")?)
+        modules.variable(0, address.strip_prefix("variable.")?)
     });
-    values.flat_map(|value| value.all_texts()).filter(|text| !text.is_empty())
+    let texts = values.flat_map(|value| value.all_texts());
+    texts.filter_map(|text| text.exact().map(str::to_owned)).filter(|text| !text.is_empty())
 }
 
 /// Finds the paths in one block.
 struct Finder<'a> {
     found: &'a mut Analysis,
-    files: Files<'a>,
+    modules: &'a Modules<'a>,
     file: String,
     address: &'a str,
     /// What becomes of a path in an argument.
@@ -186,8 +199,22 @@ fn reads(call: &Call) -> bool {
     call.name.starts_with("file") || call.name.starts_with("template")
 }
 
+/// The paths in a text that can leave the working directory. The text can be one path, or a command.
+fn outward_paths(text: &Text) -> impl Iterator<Item = Text> {
+    let mut words = Vec::new();
+    if text.as_gap() == Gap::Anything {
+        words.push(text.clone());
+        for separator in [" ", "\n", "\"", "'"] {
+            words = words.iter().flat_map(|word| word.split(separator)).collect();
+        }
+        words.push(text.clone());
+    }
+    let has_parent = |path: &Text| path.split("/").iter().any(|name| name.exact() == Some(".."));
+    words.into_iter().filter(move |path| path.starts_with(Gap::Repository) || has_parent(path))
+}
+
 impl Finder<'_> {
-    fn body(&mut self, scope: &Scope<'_>, body: &Body) {
+    fn body(&mut self, scope: &Scope<InModule<'_>>, body: &Body) {
         for attribute in &body.attributes {
             self.expression(scope, &attribute.value, Access::Required);
             self.argument(scope, attribute, body);
@@ -196,13 +223,13 @@ impl Finder<'_> {
             let iterator = block.body.value("for_each").filter(|_| block.kind == "dynamic").map(|collection| {
                 let name = block.body.value("iterator").map_or_else(|| block.labels.concat(), Expression::address);
                 let all = scope.value(collection);
-                (name, Possible::map([(Possible::text("key"), all.keys()), (Possible::text("value"), all.items())]))
+                (name, Value::object([("key".to_owned(), all.any_key()), ("value".to_owned(), all.any_item())]))
             });
             self.body(&scope.with(iterator), &block.body);
         }
     }
 
-    fn argument(&mut self, scope: &Scope<'_>, attribute: &Attribute, body: &Body) {
+    fn argument(&mut self, scope: &Scope<InModule<'_>>, attribute: &Attribute, body: &Body) {
         let access = match (self.arguments, attribute.key.as_str()) {
             (None, _) | (_, "for_each" | "count" | "depends_on" | "excludes") => return,
             (_, "output_path") => Access::Written,
@@ -212,23 +239,17 @@ impl Finder<'_> {
         };
         let is_path = ["file", "path", "source"].iter().any(|word| attribute.key.contains(word));
         for text in scope.value(&attribute.value).all_texts() {
-            let leaves = |path: &&str| path.starts_with(TOP) || path.split('/').any(|name| name == "..");
+            let is_credentials = || text.is_fixed() && looks_like_credentials(&text.with_gaps_as("?"));
             match access {
-                Access::Optional => self.add(&format!("{text}/{DEEP}"), access, attribute.line),
+                Access::Optional => self.add(&text.followed_by("/").followed_by(Gap::GlobPath), access, attribute.line),
                 Access::Written => self.add(&text, access, attribute.line),
-                _ if is_path && looks_like_credentials(&text) && !text.contains(GAPS) => {
-                    self.add(&text, access, attribute.line)
-                }
-                // It can also be a command.
-                _ => {
-                    let paths = text.split([' ', '\n', '"', '\'']).chain([text.as_str()]).filter(leaves);
-                    paths.for_each(|path| self.add(path, access, attribute.line));
-                }
+                _ if is_path && is_credentials() => self.add(&text, access, attribute.line),
+                _ => outward_paths(&text).for_each(|path| self.add(&path, access, attribute.line)),
             }
         }
     }
 
-    fn expression(&mut self, scope: &Scope<'_>, expression: &Expression, mut access: Access) {
+    fn expression(&mut self, scope: &Scope<InModule<'_>>, expression: &Expression, mut access: Access) {
         let mut has_reads = false;
         expression.visit(&mut |part| has_reads |= matches!(part, Expression::Call(call) if reads(call)));
         let (mut inner, mut parts) = (None, expression.parts());
@@ -236,9 +257,14 @@ impl Finder<'_> {
             _ if !has_reads => return,
             Expression::For(each) => {
                 self.expression(scope, parts.remove(0), access);
-                inner = Some(scope.in_loop(each));
+                inner = Some(scope.in_any_pass(each, &scope.value(&each.collection)));
             }
-            Expression::Conditional(all) => parts = all.iter().take(1).chain(scope.branches(all)).collect(),
+            Expression::Conditional(all) => {
+                let [condition, then, otherwise] = &**all;
+                if let Some(flag) = scope.value(condition).flag() {
+                    parts = vec![condition, if flag { then } else { otherwise }];
+                }
+            }
             Expression::Call(call) if reads(call) => self.call(scope, call, access),
             Expression::Call(call) if matches!(call.name.as_str(), "try" | "can") => access = Access::Optional,
             _ => {}
@@ -246,50 +272,51 @@ impl Finder<'_> {
         parts.into_iter().for_each(|part| self.expression(inner.as_ref().unwrap_or(scope), part, access));
     }
 
-    fn call(&mut self, scope: &Scope<'_>, call: &Call, access: Access) {
+    fn call(&mut self, scope: &Scope<InModule<'_>>, call: &Call, access: Access) {
         let argument = |at: usize| {
-            call.arguments.get(at).filter(|_| !call.expands).map_or_else(|| Possible::text(ANY), |one| scope.value(one))
+            call.arguments.get(at).filter(|_| !call.expands).map_or_else(Value::unknown, |one| scope.value(one))
         };
         let (paths, access) = match call.name.as_str() {
             "fileset" => {
-                let folder = |folder: &str| {
-                    Possible::text(if folder.is_empty() { "./".to_owned() } else { format!("{folder}/") })
+                let folder = |folder: &Text| {
+                    Value::text(if folder.exact() == Some("") { "./".into() } else { folder.followed_by("/") })
                 };
-                let folders: Possible = argument(0).texts().map(folder).collect();
-                (folders.followed_by(&argument(1)).texts().map(glob).collect(), Access::Optional)
+                let folders: Value = argument(0).possible_texts().iter().map(folder).collect();
+                let patterns = CONCATENATION.of([&folders, &argument(1)]);
+                (patterns.possible_texts().iter().map(glob).collect(), Access::Optional)
             }
             "templatestring" => {
-                let file = self.file.clone();
-                return argument(0)
-                    .texts()
-                    .for_each(|text| self.template(scope, file.clone(), text.as_bytes(), call.line, access));
+                for text in argument(0).possible_texts() {
+                    self.template(scope, self.file.clone(), text.as_template().as_bytes(), call.line, access);
+                }
+                return;
             }
             "fileexists" => (argument(0), Access::Optional),
             _ => (argument(0), access),
         };
-        paths.texts().for_each(|path| self.add(path, access, call.line));
+        let paths = paths.possible_texts();
+        paths.iter().for_each(|path| self.add(path, access, call.line));
         if !(call.name == "templatefile" || call.name == "file" && self.renders_strings) {
             return;
         }
         // A template can read files too.
-        let Files { tree, limits, .. } = self.files;
-        let names = Possible::map(argument(1).entries())
-            .entries()
-            .into_iter()
-            .filter_map(|(name, value)| Some((name.exact()?.to_owned(), value)));
+        let Files { tree, limits, .. } = self.modules.files;
+        let names = argument(1).as_object();
+        let names = names.entries().filter_map(|(name, value)| Some((name.exact()?.to_owned(), value.clone())));
         let scope = scope.with(names);
         let patterns = paths
-            .texts()
-            .filter(|path| !path.ends_with(ANY))
+            .iter()
+            .filter(|path| !path.ends_with(Gap::Anything))
             .filter_map(|path| Pattern::of(path, &tree.planned, false));
-        for file in patterns.flat_map(|pattern| pattern.files(tree)) {
+        let listings = &self.modules.listings;
+        for file in patterns.flat_map(|pattern| pattern.files(tree, listings)) {
             let text = tree.read_disk(&file, limits).unwrap_or_default();
             self.template(&scope, file, &text, 1, access);
         }
     }
 
     /// Finds the paths in a template that begins in this line of `file`.
-    fn template(&mut self, scope: &Scope<'_>, file: String, text: &[u8], line: usize, access: Access) {
+    fn template(&mut self, scope: &Scope<InModule<'_>>, file: String, text: &[u8], line: usize, access: Access) {
         let Ok(template) = parse_template(text, line) else { return };
         if self.templates.len() < 4 && self.templates.insert(file.clone()) {
             let outer = std::mem::replace(&mut self.file, file);
@@ -298,14 +325,16 @@ impl Finder<'_> {
         }
     }
 
-    fn add(&mut self, path: &str, access: Access, line: usize) {
-        self.found.leaves_folder |= path.contains("../") && join("", path).is_none();
+    fn add(&mut self, path: &Text, access: Access, line: usize) {
+        let written = path.with_gaps_as("?");
+        self.found.leaves_folder |= written.contains("../") && join("", &written).is_none();
         let place = || (self.file.clone(), line);
-        match Pattern::of(path, &self.files.tree.planned, access == Access::Optional) {
+        match Pattern::of(path, &self.modules.files.tree.planned, access == Access::Optional) {
             Some(pattern) => self.found.paths.entry((pattern, access)).or_insert_with(place),
             None => {
-                let known: Vec<&str> = path.split('/').take_while(|name| !name.contains(GAPS)).collect();
-                let known = known.join("/").replace(TOP, &self.files.tree.disk("").to_string_lossy());
+                let names: Vec<Text> = path.split("/").into_iter().take_while(Text::is_fixed).collect();
+                let top = self.modules.files.tree.disk("");
+                let known = Text::join(&names, "/").with_gaps_as(&top.to_string_lossy());
                 self.found.outside.entry((known, access)).or_insert_with(place)
             }
         };

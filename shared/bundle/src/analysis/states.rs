@@ -3,9 +3,10 @@
 use plangate_records::config::reads::RemoteState;
 use serde_json::Value as Json;
 
-use crate::analysis::possible::{KEYS, Possible, Shape, is_exact};
-use crate::analysis::scope::{Modules, Scope};
+use crate::analysis::modules::{InModule, Modules};
 use crate::configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated, naming_settings};
+use crate::evaluator::scope::Scope;
+use crate::evaluator::value::{MOST_KEYS, Shape, Value};
 use crate::hcl::syntax::Body;
 
 /// A `terraform_remote_state` block.
@@ -32,27 +33,21 @@ pub(crate) fn backend(modules: &Modules<'_>, generated: &[Body], given: &[Body])
 }
 
 /// The arguments and inner blocks of a body, each with its value if that is known.
-fn members(scope: &Scope<'_>, body: &Body) -> Vec<(String, Option<Json>)> {
-    let arguments = body.attributes.iter().map(|one| (one.key.clone(), json(&scope.value(&one.value))));
+fn members(scope: &Scope<InModule<'_>>, body: &Body) -> Vec<(String, Option<Json>)> {
+    let arguments = body.attributes.iter().map(|one| (one.key.clone(), scope.value(&one.value).json_of_texts()));
     let object = |body| members(scope, body).into_iter().map(|(name, value)| Some((name, value?))).collect();
     arguments.chain(body.blocks.iter().map(|block| (block.kind.clone(), object(&block.body)))).collect()
 }
 
-/// The only value that is possible. Numbers and booleans are texts, which the engines convert.
-fn json(value: &Possible) -> Option<Json> {
-    match value.only()? {
-        Shape::Null => Some(Json::Null),
-        Shape::Text(text) => is_exact(text).then(|| text.as_str().into()),
-        Shape::Tuple(items) => items.iter().map(json).collect(),
-        Shape::Map(map) => {
-            map.iter().map(|((is_exact, key), value)| is_exact.then_some(key.clone()).zip(json(value))).collect()
+/// Each alternative, if it is known. Numbers and booleans are texts, which the engines convert.
+fn alternatives(value: &Value) -> Vec<Option<Json>> {
+    let mut all = Vec::new();
+    for json in value.shapes().iter().map(|shape| Value::from(shape.clone()).json_of_texts()) {
+        if !all.contains(&json) {
+            all.push(json);
         }
-        Shape::List(_) | Shape::Module(_) | Shape::Resource(..) => None,
     }
-}
-
-fn alternatives(value: &Possible) -> Vec<Option<Json>> {
-    value.shapes().map(|shape| json(&shape.clone().into())).collect()
+    all
 }
 
 /// The blocks of all modules that are at hand.
@@ -67,7 +62,7 @@ pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
             let mut states = Vec::new();
             for scope in instances(modules, number, address) {
                 let argument = |name: &str| Some(scope.value(instance.definition.argument(address, name)?));
-                for state in read_by(modules, &argument) {
+                for state in read_by(&scope, &argument) {
                     states.extend((!states.contains(&state)).then_some(state));
                 }
             }
@@ -78,7 +73,7 @@ pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
 }
 
 /// A scope for each instance of a block. Otherwise the bucket of one instance would be combined with the key of another.
-fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<Scope<'m>> {
+fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<Scope<InModule<'m>>> {
     let caller = |(number, _): &(usize, &str)| {
         modules.instances.get(*number)?.caller.as_ref().map(|(caller, call)| (*caller, call.as_str()))
     };
@@ -87,29 +82,33 @@ fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> V
     let Some(scope) = modules.scope(number, address).filter(|_| !is_off) else { return Vec::new() };
     let Some(collection) = modules.argument(number, address, "for_each") else { return vec![scope] };
     let each = |key, value| {
-        let each = Possible::map([(Possible::text("key"), key), (Possible::text("value"), value)]);
+        let each = Value::object([("key".to_owned(), key), ("value".to_owned(), value)]);
         scope.with([("each".to_owned(), each)])
     };
     let mut scopes = Vec::new();
     for shape in collection.shapes() {
-        let entries = Possible::from(shape.clone()).entries().into_iter();
+        let entries = shape.entries().into_iter();
         // The keys of a set are its values.
-        let is_map = matches!(shape, Shape::Map(_));
+        let is_map = matches!(shape, Shape::Object(_));
         scopes.extend(entries.map(|(key, value)| each(if is_map { key } else { value.clone() }, value)));
     }
     scopes
 }
 
 /// The states that one instance with these arguments can read.
-fn read_by(modules: &Modules<'_>, argument: &dyn Fn(&str) -> Option<Possible>) -> Vec<Result<RemoteState, Unlocated>> {
+fn read_by(
+    scope: &Scope<InModule<'_>>,
+    argument: &dyn Fn(&str) -> Option<Value>,
+) -> Vec<Result<RemoteState, Unlocated>> {
     let unknown = |name: &str| Err(Unlocated::Setting(name.to_owned()));
-    let Some(kind) = argument("backend").and_then(|kind| Some(kind.exact()?.to_owned())) else {
+    let Some(kind) = argument("backend").and_then(|kind| kind.exact()) else {
         return vec![unknown("backend")];
     };
-    let (config, mut backends) = (argument("config").unwrap_or_default(), vec![Backend::new(&kind)]);
+    let config = argument("config").unwrap_or_else(Value::failure);
+    let mut backends = vec![Backend::new(&kind)];
     for name in naming_settings(&kind).into_iter().flatten().flatten() {
-        let mut values = alternatives(&modules.index(&config, &Possible::text(*name)));
-        if values.len() * backends.len() > KEYS {
+        let mut values = alternatives(&scope.index(&config, &Value::text(*name)));
+        if values.len() * backends.len() > MOST_KEYS {
             values = vec![None];
         }
         let with = |backend: &Backend, value: &Option<Json>| {
@@ -121,7 +120,7 @@ fn read_by(modules: &Modules<'_>, argument: &dyn Fn(&str) -> Option<Possible>) -
             backends = backends.iter().flat_map(|backend| values.iter().map(|value| with(backend, value))).collect();
         }
     }
-    let workspaces = alternatives(&argument("workspace").unwrap_or_else(|| Shape::Null.into()));
+    let workspaces = alternatives(&argument("workspace").unwrap_or_else(Value::null));
     let state = |backend: &Backend, workspace: &Option<Json>| match workspace {
         Some(name) => backend.state(name.as_str().filter(|name| !name.is_empty()).unwrap_or(DEFAULT_WORKSPACE)),
         None => unknown("workspace"),

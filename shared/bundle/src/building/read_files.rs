@@ -4,13 +4,18 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use crate::BundleError;
+use crate::analysis::listings::Listings;
 use crate::analysis::pattern::Pattern;
 use crate::analysis::reads::{Access, Analysis, Place};
 use crate::building::collector::Collector;
 use crate::content::names::{MODULES, check_path, is_value_file, printable};
 use crate::content::tree::is_above;
 
-pub(super) fn include(collector: &mut Collector<'_>, analysis: &Analysis) -> Result<(), BundleError> {
+pub(super) fn include(
+    collector: &mut Collector<'_>,
+    listings: &Listings,
+    analysis: &Analysis,
+) -> Result<(), BundleError> {
     let written = analysis.paths.keys().filter(|(pattern, access)| *access == Access::Written && pattern.is_exact());
     let written: BTreeSet<&str> = written.map(|(pattern, _)| pattern.base.as_str()).collect();
     let mut paths: Vec<_> =
@@ -23,8 +28,8 @@ pub(super) fn include(collector: &mut Collector<'_>, analysis: &Analysis) -> Res
             // `fileexists(a) ? file(a) : ...` misses nothing.
             Access::Required if analysis.paths.contains_key(&(pattern.clone(), Access::Optional)) => {}
             Access::Mentioned | Access::Passed if is_above(&pattern.base, &collector.tree.planned) => {}
-            Access::Mentioned | Access::Passed => mention(collector, pattern, place)?,
-            Access::Optional | Access::Required => read(collector, pattern, *access, place).map_err(|error| match error {
+            Access::Mentioned | Access::Passed => mention(collector, listings, pattern, place)?,
+            Access::Optional | Access::Required => read(collector, listings, pattern, *access, place).map_err(|error| match error {
                 BundleError::TooManyFiles { .. } | BundleError::FilesTooLarge { .. } if pattern.is_guess() => {
                     refusal(place, "a path that plangate cannot work out, and all that it can mean is too much for a bundle: write out its folder")
                 }
@@ -55,27 +60,38 @@ fn refusal((file, line): &Place, what: &str) -> BundleError {
     BundleError::FileNotBundled { file: file.clone(), line: *line, what: what.to_owned() }
 }
 
-fn mention(collector: &mut Collector<'_>, pattern: &Pattern, place: &Place) -> Result<(), BundleError> {
+fn mention(
+    collector: &mut Collector<'_>,
+    listings: &Listings,
+    pattern: &Pattern,
+    place: &Place,
+) -> Result<(), BundleError> {
     if pattern.base == collector.tree.planned || check_path(pattern.base.as_bytes(), collector.rules.limits).is_err() {
         return Ok(());
     }
     if !pattern.is_exact() {
         return [pattern, &pattern.below()]
             .into_iter()
-            .try_for_each(|pattern| read(collector, pattern, Access::Mentioned, place));
+            .try_for_each(|pattern| read(collector, listings, pattern, Access::Mentioned, place));
     }
     collector.require_checked_out(&pattern.base)?;
     collector.include(&pattern.base).map(drop)
 }
 
-fn read(collector: &mut Collector<'_>, pattern: &Pattern, access: Access, place: &Place) -> Result<(), BundleError> {
+fn read(
+    collector: &mut Collector<'_>,
+    listings: &Listings,
+    pattern: &Pattern,
+    access: Access,
+    place: &Place,
+) -> Result<(), BundleError> {
     let (source, checkout, (file, line)) = (collector.source, collector.source.checkout(), place);
     if let Some(path) = checkout.absent.iter().find(|path| pattern.has(path) || pattern.enters(path)) {
         return Err(BundleError::NotCheckedOut { path: path.clone() });
     }
     collector.require_target_checked_out(&pattern.base)?;
     let is_wide = pattern.is_guess() && is_above(&pattern.base, &collector.tree.planned);
-    let files = pattern.files(&collector.tree);
+    let files = pattern.files(&collector.tree, listings);
     if files.is_empty()
         && pattern.is_exact()
         && access == Access::Required

@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::definitions::{Definitions, Files, configuration_files, file_names};
+use crate::analysis::listings::Listings;
 use crate::analysis::reads::{Access, Analysis};
 use crate::building::collector::Collector;
 use crate::building::dialects::dialects;
@@ -110,15 +111,18 @@ fn collect(
         analyses = analyse(&calls);
     }
     let mut notes = Notes::default();
+    let listings = Listings::default();
     for analysis in &mut analyses {
         analysis.error.take().map_or(Ok(()), Err)?;
         include_modules(&mut collector, analysis)?;
-        read_files::include(&mut collector, analysis)?;
+        read_files::include(&mut collector, &listings, analysis)?;
         let optional = analysis.paths.keys().filter(|(pattern, access)| {
             *access == Access::Optional && pattern.base != source.folder() && !is_above(source.folder(), &pattern.base)
         });
         notes.searched.extend(
-            optional.filter(|(pattern, _)| pattern.files(&on_disk).is_empty()).map(|(pattern, _)| pattern.base.clone()),
+            optional
+                .filter(|(pattern, _)| pattern.files(&on_disk, &listings).is_empty())
+                .map(|(pattern, _)| pattern.base.clone()),
         );
         notes.calls.append(&mut analysis.calls);
     }

@@ -6,8 +6,8 @@ use std::fs;
 use plangate_records::config::workspace::EngineName;
 
 use crate::analysis::definitions::{Definitions, Files, configuration_files};
+use crate::analysis::modules::{ENGINE_WORKSPACE, Modules};
 use crate::analysis::reads::Analysis;
-use crate::analysis::scope::{ENGINE_WORKSPACE, Modules};
 use crate::analysis::states::{self, RemoteStateBlock};
 use crate::configuration::backend::Backend;
 use crate::configuration::config::{is_tofu_file, parse_hcl};

@@ -7,17 +7,20 @@ use plangate_plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS
 use plangate_records::config::aws_roles::AwsRole;
 use serde_json::{Map, Value, json};
 
-use crate::configuration::evaluate::Scope;
 use crate::configuration::json::Json;
+use crate::configuration::json_syntax;
+use crate::configuration::provider_names::{Declarations, ProviderNames};
+use crate::evaluator::scope::Scope;
+use crate::evaluator::value::{self, Shape};
 use crate::hcl::parser::parse_template;
 use crate::hcl::syntax::{Block, Body, Expression};
 
-/// The provider blocks of a file or a module, and the local values that they can use.
+/// The provider blocks of a file or a module, and the declarations that they can use.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(crate) struct ProviderBlocks {
     /// By name and alias: `aws.replica`.
     blocks: BTreeMap<String, Arguments>,
-    locals: BTreeMap<String, Expression>,
+    declarations: Declarations,
 }
 
 /// Shows no expression: it may be a secret.
@@ -43,9 +46,7 @@ struct Role {
 
 impl ProviderBlocks {
     pub(crate) fn of_hcl(body: &Body) -> Self {
-        let mut found = Self::default();
-        let locals = body.blocks_of("locals").flat_map(|block| block.body.attributes.iter());
-        found.locals.extend(locals.map(|local| (local.key.clone(), local.value.clone())));
+        let mut found = Self { declarations: Declarations::of(body), ..Self::default() };
         for Block { labels, body, .. } in body.blocks_of("provider") {
             let alias = attribute(body, "alias").map(|alias| alias.as_str().unwrap_or("?").to_owned());
             let name = labels.first().map_or("", |label| label.as_str());
@@ -55,9 +56,7 @@ impl ProviderBlocks {
     }
 
     pub(crate) fn of_json(json: &Json) -> Self {
-        let mut found = Self::default();
-        let locals = json.all("locals").flat_map(Json::members);
-        found.locals.extend(locals.map(|(name, value)| (name.to_owned(), expression(value))));
+        let mut found = Self { declarations: Declarations::of(&json_syntax::body(json, &[])), ..Self::default() };
         for (name, bodies) in json.all("provider").flat_map(Json::members) {
             for body in bodies.objects() {
                 let alias = body.all("alias").find_map(Json::text);
@@ -85,7 +84,7 @@ impl ProviderBlocks {
 
     /// Takes over a later file. An override file replaces single arguments, and all blocks of a type.
     pub(crate) fn merge(&mut self, later: Self) {
-        self.locals.extend(later.locals);
+        self.declarations.merge(later.declarations);
         for (key, arguments) in later.blocks {
             let merged = self.blocks.entry(key).or_default();
             merged.values.extend(arguments.values);
@@ -113,18 +112,20 @@ impl ProviderBlocks {
         mapped: &'s [AwsRole],
     ) -> impl Iterator<Item = (&'s str, Value)> {
         let constant = |value: Option<Value>| value.map_or(json!({}), |value| json!({ "constant_value": value }));
+        let names = ProviderNames::new(names, &self.declarations);
         self.blocks.iter().map(move |(key, arguments)| {
-            let mut scope = Scope::new(names.clone(), &self.locals);
+            let scope = Scope::new(&names);
             let mut written = Map::new();
             for (name, expression) in &arguments.values {
-                let value = scope.value(expression).filter(|value| *name == "region" || value.is_null() || value == "");
+                let value =
+                    scope.value(expression).json().filter(|value| *name == "region" || value.is_null() || value == "");
                 written.insert((*name).to_owned(), constant(value));
             }
             for (name, roles) in &arguments.roles {
-                let roles = roles.iter().map(|role| json!({ "role_arn": constant(role.arn(name, &mut scope)) }));
+                let roles = roles.iter().map(|role| json!({ "role_arn": constant(role.arn(name, &scope)) }));
                 written.insert((*name).to_owned(), roles.collect());
             }
-            if let Some(entry) = arguments.entry(mapped, &mut Scope::new(names.clone(), &self.locals)) {
+            if let Some(entry) = arguments.entry(mapped, &scope) {
                 written.remove("profile");
                 written.insert(
                     "assume_role".to_owned(),
@@ -142,13 +143,13 @@ impl Arguments {
     }
 
     /// The entry that is certain to decide the provider's role: that of its last role, or without one that of its profile.
-    fn entry<'m>(&self, mapped: &'m [AwsRole], scope: &mut Scope<'_>) -> Option<&'m AwsRole> {
+    fn entry<'m>(&self, mapped: &'m [AwsRole], scope: &Scope<&ProviderNames<'_>>) -> Option<&'m AwsRole> {
         let blocks = self.roles.get("assume_role").into_iter().flatten();
         let roles: Vec<_> = blocks.map(|role| (role.for_each.is_some(), role.arn("assume_role", scope))).collect();
         let last = roles.into_iter().rfind(|(is_dynamic, arn)| !(*is_dynamic && *arn == Some(Value::Null)));
         let (profile, role) = match last {
             Some((_, arn)) => (None, Some(arn?.as_str()?.to_owned())),
-            None => (Some(scope.value(self.values.get("profile")?)?.as_str()?.to_owned()), None),
+            None => (Some(scope.value(self.values.get("profile")?).exact()?), None),
         };
         mapped.iter().find(|entry| self.can_be_mapped() && entry.profile == profile && entry.role == role)
     }
@@ -156,16 +157,17 @@ impl Arguments {
 
 impl Role {
     /// The ARN in the block `name`. Null if a `dynamic` block has no instance.
-    fn arn(&self, name: &str, scope: &mut Scope<'_>) -> Option<Value> {
-        if let Some(for_each) = &self.for_each {
-            match scope.value(for_each)?.as_array()?.as_slice() {
-                [] => return Some(Value::Null),
-                [only] => scope.names.as_object_mut()?.insert(name.to_owned(), json!({ "value": only })),
-                // A set has another order than it is written in.
-                _ => return None,
-            };
-        }
-        scope.value(&self.arn)
+    fn arn(&self, name: &str, scope: &Scope<&ProviderNames<'_>>) -> Option<Value> {
+        let Some(for_each) = &self.for_each else { return scope.value(&self.arn).json() };
+        let item = match scope.value(for_each).only()? {
+            Shape::Tuple(items) if items.is_empty() => return Some(Value::Null),
+            Shape::Set { item, .. } if item.is_failure() => return Some(Value::Null),
+            Shape::Tuple(items) if items.len() == 1 => items.first()?.clone(),
+            Shape::Set { item, is_single: true } => item.clone(),
+            _ => return None,
+        };
+        let iterator = [("key".to_owned(), value::Value::unknown()), ("value".to_owned(), item)];
+        scope.with([(name.to_owned(), value::Value::object(iterator))]).value(&self.arn).json()
     }
 }
 
@@ -220,7 +222,8 @@ mod tests {
     use crate::hcl::parser::parse;
 
     fn evaluated(blocks: &ProviderBlocks) -> Value {
-        let variables = json!({"stage": "prod", "none": null, "count": "1", "roles": {"prod": "p", "test": null}});
+        let variables = json!({"stage": "prod", "none": null, "count": "01", "account": "012",
+                               "roles": {"prod": "p", "test": null}, "one": ["a"], "two": ["b", "a"], "empty": []});
         let names = json!({"var": variables, "terraform": {"applying": true}});
         let mapped = json!([{"profile": "prod", "plan_role": "reader", "apply_role": "deploy"}, {"profile": "own"},
                             {"role": "admin", "plan_role": "viewer", "apply_role": "changer"}]);
@@ -234,7 +237,14 @@ mod tests {
 
     fn role(block: &str) -> Option<Value> {
         let locals = "locals {\n ids = { prod = 444455556666 }\n circle = [local.circle, local.circle]\n}";
-        let blocks = of_hcl(&format!("{locals}\nprovider \"aws\" {{\n{block}\n}}"));
+        let variables = r#"
+            variable "count" { type = number }
+            variable "account" { type = string }
+            variable "roles" { type = object({ prod = string, test = optional(string, "t") }) }
+            variable "one" { type = set(string) }
+            variable "two" { type = set(string) }
+            variable "empty" { type = set(string) }"#;
+        let blocks = of_hcl(&format!("{locals}{variables}\nprovider \"aws\" {{\n{block}\n}}"));
         evaluated(&blocks)["aws"]["assume_role"][0]["role_arn"].as_object().unwrap().get("constant_value").cloned()
     }
 
@@ -244,10 +254,15 @@ mod tests {
             (r#""iam::${local.ids[var.stage]}:role/${var.stage}""#, Some("iam::444455556666:role/prod")),
             (r#"terraform.applying ? "deploy" : "reader""#, Some("deploy")),
             (r#"var.stage != "prod" ? "t" : var.roles.prod"#, Some("p")),
-            (r#"var.count == "1" ? "a" : "b""#, None),
-            (r#"replace(var.stage, "prod", "test")"#, None),
+            (r#"var.count == "1" ? "a" : "b""#, Some("b")),
+            (r#"format("%s/%s", var.account, var.count)"#, Some("012/1")),
+            (r#"replace(var.stage, "prod", "test")"#, Some("test")),
+            (r#"[for role in var.two : role][0]"#, None),
+            (r#"sensitive("hidden")"#, None),
+            (r#"try(var.secret, "other")"#, None),
+            (r#"lookup(var.secret, "a", "other")"#, None),
             (r#""role/${var.secret}""#, None),
-            ("var.roles.test", None),
+            ("var.roles.test", Some("t")),
             ("data.aws_iam_role.deploy.arn", None),
             ("local.circle", None),
         ] {
@@ -262,6 +277,9 @@ mod tests {
         for (for_each, expected) in [
             ("[var.stage]", Some(json!("prod"))),
             ("var.none == null ? [] : [var.none]", Some(Value::Null)),
+            ("var.one", Some(json!("a"))),
+            ("var.empty", Some(Value::Null)),
+            ("var.two", None),
             ("compact([var.stage])", None),
             ("[var.stage]\n iterator = var", None),
         ] {

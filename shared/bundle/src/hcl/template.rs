@@ -51,7 +51,7 @@ pub(super) fn assemble(pieces: &mut impl Iterator<Item = Piece>) -> Option<(Expr
                     end => (Expression::String(String::new()), end),
                 };
                 let (otherwise, Some(Piece::EndIf)) = rest else { return None };
-                parts.push(Expression::Conditional(Box::new([condition, then, otherwise])));
+                parts.push(Expression::Conditional(Box::new([condition, as_text(then), as_text(otherwise)])));
             }
             Some(Piece::For(mut each)) => {
                 let (value, Some(Piece::EndFor)) = assemble(pieces)? else { return None };
@@ -69,4 +69,12 @@ pub(super) fn assemble(pieces: &mut impl Iterator<Item = Piece>) -> Option<(Expr
         _ => Expression::Template(parts),
     };
     Some((whole, end))
+}
+
+/// `"${1}"` is a number, but the result of a directive is always a text.
+fn as_text(mut branch: Expression) -> Expression {
+    if let Expression::Template(parts) = &mut branch {
+        parts.push(Expression::String(String::new()));
+    }
+    branch
 }

@@ -11,6 +11,7 @@ use plangate_base::digest::{Digest, Hasher};
 use rustix::fs::OFlags;
 
 use crate::analysis::definitions::{Definitions, Files};
+use crate::analysis::listings::Listings;
 use crate::analysis::pattern::Pattern;
 use crate::analysis::reads::{Access, Analysis};
 use crate::configuration::check::join;
@@ -122,6 +123,7 @@ impl VerifiedBundle {
             return Err(BundleError::FileNotBundled { file, line, what: what.to_owned() });
         }
         let searched = Notes::read(tree, limits)?.searched;
+        let listings = Listings::default();
         let outside = after.outside.iter().filter(|(key @ (path, access), _)| {
             *access == Access::Optional && path.contains("..") && !before.outside.contains_key(key)
         });
@@ -129,7 +131,7 @@ impl VerifiedBundle {
             can_miss(key)
                 && !before.paths.contains_key(key)
                 && !searched.contains(&pattern.base)
-                && pattern.files(tree).is_empty()
+                && pattern.files(tree, &listings).is_empty()
         });
         let Some((file, line)) = outside.map(|(_, place)| place).chain(missing.map(|(_, place)| place)).next().cloned()
         else {

@@ -1,0 +1,241 @@
+//! What names stand for in a configuration: variables, local values, resources and modules.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use crate::analysis::definitions::{Definition, Files};
+use crate::analysis::functions::{self, CONCATENATION, in_repository};
+use crate::analysis::listings::Listings;
+use crate::analysis::pattern::Pattern;
+use crate::configuration::check::relative;
+use crate::configuration::manifest::package;
+use crate::evaluator::conversion::{Conversion, widened};
+use crate::evaluator::functions::unknown_result;
+use crate::evaluator::scope::{Bounds, Context, Reference, Resolved, Scope};
+use crate::evaluator::text::{Gap, Text};
+use crate::evaluator::value::{Block, Object, Shape, Value};
+use crate::hcl::syntax::{Call, Expression};
+
+/// Among the values of variables, the name under which the engine workspace can be given. No variable can have it.
+pub(crate) const ENGINE_WORKSPACE: &str = "terraform.workspace";
+
+/// The planned folder, or one call of a module.
+pub(crate) struct Instance {
+    pub(crate) folder: String,
+    pub(crate) definition: Rc<Definition>,
+    /// The number of the calling module, and the address of the call.
+    pub(super) caller: Option<(usize, String)>,
+    pub(super) called: BTreeMap<String, usize>,
+}
+
+/// A whole configuration.
+pub(crate) struct Modules<'a> {
+    pub(super) files: Files<'a>,
+    /// The values for the variables of the planned folder.
+    pub(super) given: &'a BTreeMap<String, Expression>,
+    pub(super) instances: Vec<Instance>,
+    pub(super) listings: Listings,
+    /// By the number of a module and a name.
+    values: RefCell<BTreeMap<(usize, String), Value>>,
+    /// What can be made of the content of the files at a path.
+    contents: RefCell<BTreeMap<Text, Gap>>,
+    depth: Cell<usize>,
+}
+
+/// A place in a module.
+#[derive(Clone)]
+pub(super) struct InModule<'a> {
+    modules: &'a Modules<'a>,
+    number: usize,
+    instance: &'a Instance,
+    /// The address of the block around it.
+    block: String,
+}
+
+impl<'a> Modules<'a> {
+    pub(crate) fn new(files: Files<'a>, given: &'a BTreeMap<String, Expression>, instances: Vec<Instance>) -> Self {
+        Self {
+            files,
+            given,
+            instances,
+            listings: Listings::default(),
+            values: RefCell::default(),
+            contents: RefCell::default(),
+            depth: Cell::new(0),
+        }
+    }
+
+    pub(super) fn scope(&self, number: usize, block: &str) -> Option<Scope<InModule<'_>>> {
+        let instance = self.instances.get(number)?;
+        Some(Scope::new(InModule { modules: self, number, instance, block: block.to_owned() }))
+    }
+
+    pub(super) fn forget_values(&self) {
+        self.values.take();
+    }
+
+    fn once(&self, number: usize, name: String, evaluate: impl FnOnce() -> Value) -> Value {
+        let key = (number, name);
+        if let Some(known) = self.values.borrow().get(&key) {
+            return known.clone();
+        }
+        // A circle ends here.
+        self.values.borrow_mut().insert(key.clone(), Value::unknown());
+        let value = evaluate();
+        self.values.borrow_mut().insert(key, value.clone());
+        value
+    }
+
+    /// The value of an argument of a block, if the block has it.
+    pub(super) fn argument(&self, number: usize, block: &str, name: &str) -> Option<Value> {
+        let scope = self.scope(number, block)?;
+        let expression = scope.context.instance.definition.argument(block, name)?;
+        Some(self.once(number, format!("{block} {name}"), || scope.value(expression)))
+    }
+
+    pub(super) fn is_switched_off(&self, number: usize, block: &str) -> bool {
+        // A local value can have this name too.
+        block != "locals"
+            && self.argument(number, block, "count").and_then(|count| count.exact()).as_deref() == Some("0")
+    }
+
+    /// The value of a variable of a module, unless nothing is known of it.
+    pub(super) fn variable(&self, number: usize, name: &str) -> Option<Value> {
+        let scope = self.scope(number, "")?;
+        let instance = scope.context.instance;
+        let setting = |setting: &str| instance.definition.argument(&format!("variable.{name}"), setting);
+        let is_on = |name: &str| setting(name).is_some_and(|flag| *flag != Expression::Bool(false));
+        let given = match &instance.caller {
+            Some((caller, call)) => self.argument(*caller, call, name),
+            // A secret of the workspace can replace it, and no message may repeat it.
+            None if is_on("sensitive") || is_on("ephemeral") => return None,
+            None => self.given.get(name).map(|given| scope.value(given)),
+        };
+        let default = || setting("default").map(|default| scope.value(default));
+        let mut value = given.or_else(default)?;
+        if setting("nullable").is_some_and(|flag| *flag != Expression::Bool(true)) && value.can_be_null() {
+            value = value.or(default().unwrap_or_else(Value::failure));
+        }
+        Some(scope.typed(&value, setting("type")))
+    }
+
+    fn content(&self, path: Text) -> Value {
+        let Files { tree, limits, .. } = self.files;
+        let leads_up = |file: &String| match tree.read_disk(file, limits) {
+            Ok(content) => content.windows(2).any(|pair| pair == b".."),
+            Err(_) => true,
+        };
+        let gap = |path: &Text| match Pattern::of(path, &tree.planned, true) {
+            _ if path.has_any(&[Gap::Anything]) => Gap::Anything,
+            Some(pattern) if !pattern.files(tree, &self.listings).iter().any(leads_up) => Gap::NoParent,
+            _ => Gap::Anything,
+        };
+        Value::unknown_of(*self.contents.borrow_mut().entry(path).or_insert_with_key(gap))
+    }
+}
+
+impl Context for InModule<'_> {
+    // All passes of a loop together name the same files as each one alone, in a fraction of the time.
+    const BOUNDS: Bounds = Bounds { depth: 96, loop_passes: 0, concatenation: CONCATENATION };
+
+    fn depth(&self) -> &Cell<usize> {
+        &self.modules.depth
+    }
+
+    fn resolve(&self, reference: &Reference<'_>) -> Resolved {
+        match (reference.name, reference.keys) {
+            (mode @ ("data" | "ephemeral" | "resource"), [kind, name, ..]) => {
+                Resolved { value: self.resource(format!("{mode}.{kind}.{name}")), used_keys: 2 }
+            }
+            ("data" | "ephemeral" | "resource", _) | (_, []) => Resolved { value: Value::unknown(), used_keys: 0 },
+            (first, [second, ..]) => {
+                Resolved { value: self.named(first, second).unwrap_or_else(Value::unknown), used_keys: 1 }
+            }
+        }
+    }
+
+    fn call(scope: &Scope<Self>, call: &Call, arguments: &[Value]) -> Option<Value> {
+        let modules = scope.context.modules;
+        match (call.name.as_str(), arguments) {
+            ("file" | "templatefile", [paths, names @ ..]) => {
+                let contents = paths.possible_texts().into_iter().map(|path| modules.content(path));
+                Some(contents.chain([unknown_result(names)]).collect())
+            }
+            (name, _) => functions::call(name, arguments, &modules.files.tree.planned),
+        }
+    }
+
+    fn attribute(&self, block: &Block, name: &str) -> Value {
+        let value = match block {
+            Block::Module(number) => self.modules.argument(*number, &format!("output.{name}"), "value"),
+            Block::Resource { module, address } => self.modules.argument(*module, address, name).map(|argument| {
+                // The provider converts an argument to the type in its schema.
+                self.modules.once(*module, format!("{address}.{name}"), || widened(&argument, Conversion::ToAnyType))
+            }),
+        };
+        value.unwrap_or_else(Value::unknown)
+    }
+}
+
+impl InModule<'_> {
+    /// The value of `first.second`.
+    fn named(&self, first: &str, second: &str) -> Option<Value> {
+        let Self { modules, number, instance, .. } = *self;
+        let planned = &modules.files.tree.planned;
+        Some(match (first, second) {
+            ("path", "module") if package(&instance.folder).is_some() => Value::text(instance.folder.as_str()),
+            ("path", "module") => Value::text(relative(planned, &instance.folder)),
+            ("path", "root") => Value::text("."),
+            ("path", _) => Value::text(in_repository(planned)),
+            ("terraform" | "tofu", "workspace") if modules.given.contains_key(ENGINE_WORKSPACE) => {
+                modules.scope(number, "")?.value(modules.given.get(ENGINE_WORKSPACE)?)
+            }
+            ("terraform" | "tofu" | "count", _) => Value::unknown_of(Gap::NoParent),
+            ("each", name) => {
+                let collection = modules.argument(number, &self.block, "for_each")?;
+                let part = || if name == "key" { instance_keys(&collection) } else { collection.any_item() };
+                modules.once(number, format!("{} each.{name}", self.block), part)
+            }
+            ("local", name) => {
+                let scope = modules.scope(number, "")?;
+                let local = instance.definition.locals.get(name)?;
+                modules.once(number, format!("local.{name}"), || scope.value(local))
+            }
+            ("var", name) => {
+                let value = || modules.variable(number, name).unwrap_or_else(Value::unknown);
+                modules.once(number, format!("var.{name}"), value)
+            }
+            ("module", name) => {
+                self.instances_of(&format!("module.{name}"), Block::Module(*instance.called.get(name)?))
+            }
+            (kind, name) => self.resource(format!("resource.{kind}.{name}")),
+        })
+    }
+
+    fn resource(&self, address: String) -> Value {
+        self.instances_of(&address.clone(), Block::Resource { module: self.number, address })
+    }
+
+    fn instances_of(&self, address: &str, block: Block) -> Value {
+        let one = Value::from(Shape::Block(block));
+        if let Some(collection) = self.modules.argument(self.number, address, "for_each") {
+            let mut instances = Object::default();
+            instances.insert_optional(&instance_keys(&collection), &one);
+            return Value::literal_object(instances);
+        }
+        match self.instance.definition.argument(address, "count") {
+            None => one,
+            Some(_) if self.modules.is_switched_off(self.number, address) => Value::tuple([]),
+            Some(_) => Value::list_of(one),
+        }
+    }
+}
+
+/// The keys of the instances of a block with this `for_each`. It is a map or a set, whose keys are its values.
+fn instance_keys(collection: &Value) -> Value {
+    collection.map_shapes(|shape| {
+        let one = Value::from(shape.clone());
+        if matches!(shape, Shape::Object(_)) { one.any_key() } else { one.any_item() }
+    })
+}

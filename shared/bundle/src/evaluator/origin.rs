@@ -1,0 +1,25 @@
+//! Where a value comes from, if not from the files of the repository.
+
+use std::collections::BTreeSet;
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Origin {
+    /// An environment variable.
+    Environment(String),
+    /// A command, with its words up to the first one that is not known to be public.
+    Command(Vec<String>),
+    /// An encrypted file, or one that is not a part of the repository.
+    File(String),
+    /// Something that plangate cannot follow, with its place.
+    Unclear(String),
+    /// All outputs of the dependency with this number. Published outputs are no secrets.
+    Outputs(usize),
+}
+
+pub(crate) type Origins = BTreeSet<Origin>;
+
+impl Origin {
+    pub(crate) const fn can_be_secret(&self) -> bool {
+        !matches!(self, Self::Outputs(_))
+    }
+}
