@@ -17,5 +17,4 @@ pub(crate) mod stand_in;
 mod surroundings;
 pub(crate) mod unit;
 mod usage;
-mod value;
 mod versions;

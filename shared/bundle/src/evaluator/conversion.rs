@@ -4,21 +4,11 @@ use std::collections::BTreeMap;
 
 use crate::evaluator::number::Number;
 use crate::evaluator::text::Gap;
+pub(crate) use crate::evaluator::value::Conversion;
 use crate::evaluator::value::{MOST_KEYS, Shape, Value};
 
 /// The types of larger values are not compared.
 const MOST_COMPARED_PARTS: usize = 1000;
-
-/// What a conversion to a type that is not known can do, at any depth. Each kind includes those before it.
-#[derive(Clone, Copy, PartialEq, PartialOrd)]
-pub(crate) enum Conversion {
-    /// `1` can become `"1"`.
-    ToTexts,
-    /// A list can become a set, which has another order.
-    ToSets,
-    /// `"01"` can become `1`.
-    ToAnyType,
-}
 
 /// Adds all that a conversion can make of a value as alternatives.
 pub(crate) fn widened(value: &Value, conversion: Conversion) -> Value {
@@ -33,10 +23,15 @@ struct Widening {
 
 impl Widening {
     fn value(&mut self, value: &Value) -> Value {
+        // Otherwise each conditional in a chain would copy all parts of those before it.
+        if value.covers(self.conversion) {
+            return value.clone();
+        }
         if let Some(done) = self.done.get(&value.address()) {
             return done.clone().with(value.origins().clone());
         }
         let result: Value = value.shapes().iter().map(|shape| self.shape(shape)).collect();
+        result.mark_as_covering(self.conversion);
         self.done.insert(value.address(), result.clone());
         result.with(value.origins().clone())
     }

@@ -14,6 +14,12 @@ pub(crate) enum Origin {
     Unclear(String),
     /// All outputs of the dependency with this number. Published outputs are no secrets.
     Outputs(usize),
+    /// The account of the workspace, which takes the place of `get_aws_account_id()`.
+    Account,
+    /// A function that would give the identity of the proposer.
+    Identity(String),
+    /// An environment variable that the CI job has not passed on.
+    Withheld(String),
 }
 
 pub(crate) type Origins = BTreeSet<Origin>;

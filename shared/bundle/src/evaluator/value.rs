@@ -3,6 +3,7 @@
 mod json;
 mod object;
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -50,6 +51,17 @@ pub(crate) enum Block {
     Resource { module: usize, address: String },
 }
 
+/// What a conversion to a type that is not known can do, at any depth. Each kind includes those before it.
+#[derive(Clone, Copy, PartialEq, PartialOrd)]
+pub(crate) enum Conversion {
+    /// `1` can become `"1"`.
+    ToTexts,
+    /// A list can become a set, which has another order.
+    ToSets,
+    /// `"01"` can become `1`.
+    ToAnyType,
+}
+
 /// The engine's value is one of the alternatives, unless the engine fails. It cannot be printed, because it may be a secret.
 #[derive(Clone)]
 pub(crate) struct Value {
@@ -65,6 +77,8 @@ struct Content {
     is_literal: bool,
     /// Whether that holds at any depth, and no part is null or unknown.
     has_evident_type: bool,
+    /// The conversion whose results are all among its alternatives.
+    covered: Cell<Option<Conversion>>,
     origins_of_parts: Origins,
     size: usize,
     levels: usize,
@@ -191,7 +205,8 @@ impl Value {
         if levels > MOST_LEVELS {
             return Self::unknown().with(origins_of_parts);
         }
-        let content = Content { shapes, is_literal, has_evident_type, origins_of_parts, size, levels };
+        let content =
+            Content { shapes, is_literal, has_evident_type, covered: Cell::new(None), origins_of_parts, size, levels };
         Self { content: Rc::new(content), origins: Origins::new() }
     }
 
@@ -317,6 +332,14 @@ impl Value {
     /// The number of its parts at any depth. A shared part counts each time.
     pub(super) fn size(&self) -> usize {
         self.content.size
+    }
+
+    pub(super) fn covers(&self, conversion: Conversion) -> bool {
+        self.content.covered.get() >= Some(conversion)
+    }
+
+    pub(super) fn mark_as_covering(&self, conversion: Conversion) {
+        self.content.covered.set(Some(conversion));
     }
 
     /// The same for all copies of a value.

@@ -9,7 +9,6 @@ use serde_json::{Value as Json, json};
 use super::mirror::{Mirror, Replacements};
 use super::program::{self, command};
 use super::unit::Unit;
-use super::value::GAP;
 use crate::hcl::parser::parse;
 use crate::hcl::syntax::Body;
 use crate::{Backend, BundleError, Limits, RootModule, Value};
@@ -105,11 +104,9 @@ impl Unit {
     /// What its files tell.
     fn written(&self) -> Additions {
         let files = self.generated().into_iter().filter(|(name, ..)| name != "remote_state");
-        // An expression that nothing defines is unknown.
-        let text = |contents: String| contents.replace(GAP, "${unknown}");
         Additions {
             remote_state: self.remote_state(),
-            generated: files.map(|(_, _, contents)| text(contents.partial())).collect(),
+            generated: files.map(|(_, _, contents)| contents.partial().as_template()).collect(),
             role: None,
         }
     }

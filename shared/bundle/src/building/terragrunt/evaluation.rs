@@ -1,24 +1,30 @@
 //! Follows the expressions of a unit, of the files that it includes, and of those that it reads. It starts no program.
 
-mod expressions;
 mod files;
 mod functions;
+mod merges;
+mod names;
 mod stacks;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
+use self::merges::{deeply_merged, merged_configuration};
 use self::stacks::Generator;
 use super::origin::{Origin, Origins};
 use super::references::{DEPENDENCY, Reference, references};
-use super::value::{Shape, Value};
+use crate::analysis::definitions::file_names;
 use crate::configuration::config::parse_hcl;
 use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, UNIT_FILE, VALUES_FILE};
-use crate::hcl::syntax::{Block, Body, Expression};
+use crate::evaluator::scope::Scope;
+use crate::evaluator::text::normalized;
+use crate::evaluator::value::Value;
+use crate::hcl::syntax::{Block, Body};
 use crate::{BundleError, Limits, Source};
 
 /// The most expressions inside each other, including local values and other files.
@@ -47,9 +53,9 @@ pub(super) struct Dependency {
     pub(super) computes_all: bool,
 }
 
-/// All that the evaluation has met.
+/// All that the evaluation has used, besides the values.
 #[derive(Default)]
-pub(super) struct Findings {
+pub(super) struct Trace {
     pub(super) files: BTreeMap<PathBuf, Rc<File>>,
     /// The files that the unit itself includes.
     pub(super) included: BTreeSet<PathBuf>,
@@ -63,7 +69,7 @@ pub(super) struct Findings {
     pub(super) not_found: BTreeSet<String>,
     pub(super) dependencies: Vec<Dependency>,
     /// The references that the runner binds, each with its file and the number of its dependency.
-    pub(super) late: Vec<(PathBuf, Reference, usize)>,
+    pub(super) bound_by_runner: Vec<(PathBuf, Reference, usize)>,
     /// The environment variables that it reads.
     pub(super) environment: BTreeSet<String>,
     /// Those that have neither a value nor a default.
@@ -88,8 +94,7 @@ struct Frame {
     includes: Vec<Include>,
     /// The file beside it that Terragrunt merges over it.
     autoinclude: Option<Box<Self>>,
-    /// `None` while it is evaluated.
-    locals: RefCell<BTreeMap<String, Option<Value>>>,
+    locals: RefCell<BTreeMap<String, Value>>,
     /// `dependency`, `feature` and `values`, which all files of a configuration share.
     shared: Rc<RefCell<BTreeMap<&'static str, Value>>>,
 }
@@ -102,70 +107,67 @@ struct Include {
 }
 
 /// Evaluates one unit.
-struct Reader<'a> {
+struct Evaluation<'a> {
     source: &'a Source,
     /// The top of the checkout. The top of the repository can be below it.
     root: &'a Path,
     limits: &'a Limits,
-    found: RefCell<Findings>,
-    /// The references that stand for no value here, by their files and bytes.
-    plain: RefCell<BTreeSet<(PathBuf, usize)>>,
+    found: RefCell<Trace>,
+    /// The references to outputs that are only passed on to inputs, by their files and bytes.
+    passed_references: RefCell<BTreeSet<(PathBuf, usize)>>,
     /// The files whose inputs other expressions can use.
     exposed: RefCell<BTreeSet<PathBuf>>,
     configurations: RefCell<BTreeMap<PathBuf, Value>>,
     /// By the folders that stacks generate.
     generators: RefCell<BTreeMap<PathBuf, Option<Generator>>>,
     depth: Cell<usize>,
-    /// Whether this is a branch that Terragrunt does not take.
-    is_idle: Cell<bool>,
 }
 
-/// What names stand for in an expression.
-#[derive(Clone)]
-struct Scope<'a> {
-    reader: &'a Reader<'a>,
+/// The place of an expression.
+#[derive(Clone, Copy)]
+struct InFile<'a> {
+    evaluation: &'a Evaluation<'a>,
     frame: &'a Frame,
-    /// Those of loops and templates.
-    names: BTreeMap<String, Value>,
 }
 
 /// The configuration of the unit in `source`, as `read_terragrunt_config` would give it.
-pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<(Value, Findings), BundleError> {
-    let reader = Reader {
+pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<(Value, Trace), BundleError> {
+    let evaluation = Evaluation {
         source,
         root,
         limits,
         found: RefCell::default(),
-        plain: RefCell::default(),
+        passed_references: RefCell::default(),
         exposed: RefCell::default(),
         configurations: RefCell::default(),
         generators: RefCell::default(),
         depth: Cell::new(0),
-        is_idle: Cell::new(false),
     };
-    let frame = reader.open(&clean(&source.planned().join(UNIT_FILE)))?;
-    let plain: Vec<(&Frame, Reference)> = frame
+    let frame = evaluation.open(&clean(&source.planned().join(UNIT_FILE)))?;
+    let passed_references: Vec<(&Frame, Reference)> = frame
         .all()
         .flat_map(|one| references(&one.file.body, &one.file.content).into_iter().map(move |found| (one, found)))
         .collect();
-    reader.plain.replace(plain.iter().map(|(one, found)| (one.file.path.clone(), found.offset)).collect());
-    let numbers = reader.share(&frame);
-    let configuration = reader.merged(&frame);
+    evaluation
+        .passed_references
+        .replace(passed_references.iter().map(|(one, found)| (one.file.path.clone(), found.offset)).collect());
+    let numbers = evaluation.define_shared_names(&frame);
+    let configuration = evaluation.merged(&frame);
     // What goes to the engine as a whole can have any output.
     let passed = ["inputs", "generate", "terraform", "remote_state"].map(|name| configuration.fields().remove(name));
-    reader.computes(passed.iter().flatten());
+    evaluation.in_file(&frame).scope().used(passed.iter().flatten());
     let is_deep = frame.includes.iter().any(|include| include.strategy == "deep");
-    let inputs: Vec<Value> = frame.all().map(|one| reader.scope(one).attribute("inputs")).collect();
-    let mut found = reader.found.take();
-    for (one, reference) in plain {
+    let inputs: Vec<Value> = frame.all().map(|one| evaluation.in_file(one).attribute("inputs")).collect();
+    let mut found = evaluation.found.take();
+    for (one, reference) in passed_references {
         let Some(&number) = numbers.get(&reference.dependency) else { continue };
         // A deep merge looks into the values.
         let is_merged = is_deep && inputs.iter().filter(|inputs| inputs.get(&reference.input).is_set()).count() > 1;
-        if is_merged || reader.exposed.borrow().contains(&one.file.path) {
+        if is_merged || evaluation.exposed.borrow().contains(&one.file.path) {
             let dependency = found.dependencies.get_mut(number);
             dependency.into_iter().for_each(|dependency| dependency.computed.extend(reference.path.first().cloned()));
         } else {
-            found.late.push((one.file.path.clone(), reference, number));
+            found.bound_by_runner.push((one.file.path.clone(), reference, number));
         }
     }
     found.included = frame.includes.iter().map(|include| include.frame.file.path.clone()).collect();
@@ -184,9 +186,9 @@ impl Frame {
     }
 }
 
-impl<'a> Reader<'a> {
-    const fn scope(&'a self, frame: &'a Frame) -> Scope<'a> {
-        Scope { reader: self, frame, names: BTreeMap::new() }
+impl<'a> Evaluation<'a> {
+    const fn in_file(&'a self, frame: &'a Frame) -> InFile<'a> {
+        InFile { evaluation: self, frame }
     }
 
     /// A path for people.
@@ -224,22 +226,22 @@ impl<'a> Reader<'a> {
         let (own, mut includes) = (frame(self.parse(path)?), Vec::new());
         if folder.join(VALUES_FILE).is_file() {
             let values = frame(self.parse(&folder.join(VALUES_FILE))?);
-            let values = self.with_stack_origins(&folder.join(VALUES_FILE), self.scope(&values).own());
+            let values = self.with_stack_origins(&folder.join(VALUES_FILE), self.in_file(&values).own());
             own.shared.borrow_mut().insert("values", values);
         }
         for block in own.file.body.blocks_of("include") {
-            let scope = self.scope(&own);
-            let arguments = scope.body(&block.body);
+            let in_file = self.in_file(&own);
+            let arguments = body_value(&in_file.scope(), &block.body);
             let found = arguments.get("path").exact().map(|path| clean(&folder.join(path)));
             let Some(included) = found.filter(|path| path.is_file()) else {
-                let place = scope.place(block.line);
+                let place = in_file.place(block.line);
                 return Err(BundleError::unit(format!("{place}: the file of `include` was not found")));
             };
             let (name, strategy) = (block.label().unwrap_or_default().to_owned(), arguments.get("merge_strategy"));
             let strategy =
                 if strategy.is_set() { strategy.exact().unwrap_or("deep".to_owned()) } else { String::new() };
             if self.autoinclude_of(&included).is_some() {
-                let place = scope.place(block.line);
+                let place = in_file.place(block.line);
                 let rule = "plangate reads that file only beside a unit: move its content into the included file";
                 return Err(BundleError::unit(format!(
                     "{place}: the included file has a `{AUTOINCLUDE_FILE}`, but {rule}"
@@ -274,7 +276,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Evaluates `feature` and `dependency`. Returns the number of each dependency.
-    fn share(&self, frame: &Frame) -> BTreeMap<String, usize> {
+    fn define_shared_names(&self, frame: &Frame) -> BTreeMap<String, usize> {
         let features = self
             .blocks(frame, "feature")
             .into_iter()
@@ -284,12 +286,10 @@ impl<'a> Reader<'a> {
         for (name, (arguments, blocks)) in self.blocks(frame, DEPENDENCY) {
             let folder = arguments.get("config_path").exact().map(|path| unit_folder(&frame.folder, &path));
             let dependencies = &mut self.found.borrow_mut().dependencies;
-            let outputs = Value::unknown([Origin::Outputs(dependencies.len())]);
+            let outputs = Value::unknown().with([Origin::Outputs(dependencies.len())]);
             let others = Origin::Unclear(format!("an argument of the dependency `{name}`"));
-            all.insert(
-                name.clone(),
-                Shape::Object([("outputs".to_owned(), outputs)].into(), Some([others].into())).into(),
-            );
+            let dependency = Value::object([("outputs".to_owned(), outputs)]).with_other_fields([others].into());
+            all.insert(name.clone(), dependency);
             numbers.insert(name.clone(), dependencies.len());
             dependencies.push(Dependency {
                 name,
@@ -311,12 +311,13 @@ impl<'a> Reader<'a> {
         let own = frame.autoinclude.as_deref().into_iter().chain([frame]).map(|one| (one, false));
         for (one, is_deep) in own.chain(strategies.rev()) {
             for block in one.file.body.blocks_of(kind) {
-                let (name, own) = (block.label().unwrap_or_default().to_owned(), self.scope(one).body(&block.body));
-                let (arguments, blocks) = merged.entry(name).or_default();
+                let (name, own) =
+                    (block.label().unwrap_or_default().to_owned(), body_value(&self.in_file(one).scope(), &block.body));
+                let (arguments, blocks) = merged.entry(name).or_insert_with(|| (Value::failure(), Vec::new()));
                 if blocks.is_empty() {
                     *arguments = own;
                 } else if is_deep {
-                    *arguments = own.deeply_merged(arguments);
+                    *arguments = deeply_merged(&own, arguments);
                 }
                 blocks.push((one.file.path.clone(), block.span.clone()));
             }
@@ -326,14 +327,14 @@ impl<'a> Reader<'a> {
 
     /// A configuration after the merge of its includes.
     fn merged(&self, frame: &Frame) -> Value {
-        let mut merged = self.scope(frame).own();
+        let mut merged = self.in_file(frame).own();
         if let Some(autoinclude) = &frame.autoinclude {
-            let mut added = self.scope(autoinclude).own().fields();
+            let mut added = self.in_file(autoinclude).own().fields();
             added.remove("locals");
             merged = merged_configuration(&merged, &Value::object(added), false);
         }
         for include in frame.includes.iter().rev() {
-            let included = self.scope(&include.frame).own();
+            let included = self.in_file(&include.frame).own();
             if include.strategy != "no_merge" {
                 merged = merged_configuration(&included, &merged, include.strategy == "deep");
             }
@@ -348,38 +349,20 @@ impl<'a> Reader<'a> {
         }
         let frame = self.open(path)?;
         self.exposed.borrow_mut().extend(frame.all().map(|one| one.file.path.clone()));
-        // The result is kept for branches that are taken, too.
-        let was_idle = self.is_idle.replace(false);
-        self.share(&frame);
+        self.define_shared_names(&frame);
         let whole = with_other_fields(&self.merged(&frame));
-        self.is_idle.set(was_idle);
         self.configurations.borrow_mut().insert(path.to_owned(), whole.clone());
         Ok(whole)
     }
-
-    /// Notes that Terragrunt computes with these values. Returns their origins.
-    fn computes<'v>(&self, values: impl IntoIterator<Item = &'v Value>) -> Origins {
-        let origins = values.into_iter().flat_map(Value::all_origins).collect();
-        self.needs(&origins, None);
-        origins
-    }
-
-    /// Notes the use of one output, or of all, by a value with these origins.
-    fn needs(&self, origins: &Origins, output: Option<&str>) {
-        for origin in origins.iter().filter(|_| !self.is_idle.get()) {
-            if let Origin::Outputs(number) = origin
-                && let Some(dependency) = self.found.borrow_mut().dependencies.get_mut(*number)
-            {
-                dependency.computed.extend(output.map(str::to_owned));
-                dependency.computes_all |= output.is_none();
-            }
-        }
-    }
 }
 
-impl Scope<'_> {
+impl InFile<'_> {
+    fn scope(&self) -> Scope<Self> {
+        Scope::new(*self)
+    }
+
     fn place(&self, line: usize) -> String {
-        format!("{}:{line}", self.reader.shown(&self.frame.file.path))
+        format!("{}:{line}", self.evaluation.shown(&self.frame.file.path))
     }
 
     /// Something that plangate cannot follow.
@@ -390,87 +373,30 @@ impl Scope<'_> {
     /// The origins of all that the file itself says.
     fn file_origins(&self) -> Origins {
         let file = &self.frame.file.path;
-        self.reader.generated_origins(file).unwrap_or_else(|| self.reader.private(file).into_iter().collect())
+        self.evaluation.generated_origins(file).unwrap_or_else(|| self.evaluation.private(file).into_iter().collect())
     }
 
     fn attribute(&self, name: &str) -> Value {
-        self.frame.file.body.value(name).map_or(Shape::Missing.into(), |value| self.value(value))
+        self.frame.file.body.value(name).map_or_else(Value::failure, |value| self.scope().value(value))
     }
 
     /// The arguments and blocks of the file, without its includes.
     fn own(&self) -> Value {
-        let mut fields = self.body(&self.frame.file.body).with(self.file_origins()).fields();
+        let mut fields = body_value(&self.scope(), &self.frame.file.body).with(self.file_origins()).fields();
         fields.insert("locals".to_owned(), self.locals());
         fields.extend(self.frame.shared.borrow().get(DEPENDENCY).map(|all| (DEPENDENCY.to_owned(), all.clone())));
         Value::object(fields)
     }
-
-    /// Arguments by their names, and blocks by their kinds and labels.
-    fn body(&self, body: &Body) -> Value {
-        let arguments = body.attributes.iter().map(|argument| (argument.key.clone(), self.value(&argument.value)));
-        let is_open = |block: &&Block| !matches!(block.kind.as_str(), "locals" | "include" | "feature" | DEPENDENCY);
-        body.blocks.iter().filter(is_open).fold(Value::object(arguments), |all, block| {
-            let names = [&block.kind].into_iter().chain(&block.labels).rev();
-            let nested = names.fold(self.body(&block.body), |inner, name| Value::object([(name.clone(), inner)]));
-            all.merged(&nested, &|_, earlier, later| earlier.overridden(later))
-        })
-    }
-
-    fn definitions(&self) -> impl Iterator<Item = (&String, &Expression)> {
-        let blocks = self.frame.file.body.blocks_of("locals");
-        blocks.flat_map(|block| &block.body.attributes).map(|local| (&local.key, &local.value))
-    }
-
-    fn locals(&self) -> Value {
-        Value::object(self.definitions().map(|(name, _)| (name.clone(), self.local(name))))
-    }
-
-    fn local(&self, name: &str) -> Value {
-        let known = self.frame.locals.borrow().get(name).cloned();
-        let definition = self.definitions().find(|(key, _)| *key == name);
-        let (None, Some((_, expression))) = (&known, definition) else {
-            // Terragrunt refuses a circle.
-            return known.flatten().unwrap_or(Shape::Missing.into());
-        };
-        self.frame.locals.borrow_mut().insert(name.to_owned(), None);
-        let was_idle = self.reader.is_idle.replace(false);
-        let value = self.reader.scope(self.frame).value(expression).with(self.file_origins());
-        self.reader.is_idle.set(was_idle);
-        self.frame.locals.borrow_mut().insert(name.to_owned(), Some(value.clone()));
-        value
-    }
-
-    /// The variable `include`. `keys` are the known ones behind it.
-    fn includes(&self, keys: &[&str]) -> Value {
-        let mut all = BTreeMap::new();
-        for Include { name, frame, .. } in &self.frame.includes {
-            let scope = self.reader.scope(frame);
-            let exposed = if keys.get(usize::from(!name.is_empty())) == Some(&"locals") {
-                Value::object([("locals".to_owned(), scope.locals())])
-            } else {
-                self.reader.exposed.borrow_mut().insert(frame.file.path.clone());
-                with_other_fields(&scope.own())
-            };
-            if name.is_empty() {
-                return exposed;
-            }
-            all.insert(name.clone(), exposed);
-        }
-        Value::object(all)
-    }
 }
 
-/// Two configurations, of which the later one wins.
-fn merged_configuration(earlier: &Value, later: &Value, is_deep: bool) -> Value {
-    earlier.merged(later, &|name, earlier, later| match name {
-        "inputs" | "exclude" if is_deep => earlier.deeply_merged(later),
-        "inputs" | "generate" => earlier.overridden(later),
-        "dependencies" => earlier.deeply_merged(later),
-        "terraform" => earlier.merged(later, &|name, earlier, later| {
-            let has_names = name.ends_with("_hook") || name == "extra_arguments";
-            if has_names { earlier.overridden(later) } else { later.clone() }
-        }),
-        _ => later.clone(),
+/// Arguments by their names, and blocks by their kinds and labels.
+fn body_value(scope: &Scope<InFile<'_>>, body: &Body) -> Value {
+    let arguments = body.attributes.iter().map(|argument| (argument.key.clone(), scope.value(&argument.value)));
+    let is_open = |block: &&Block| !matches!(block.kind.as_str(), "locals" | "include" | "feature" | DEPENDENCY);
+    body.blocks.iter().filter(is_open).fold(Value::object(arguments), |all, block| {
+        let names = [&block.kind].into_iter().chain(&block.labels).rev();
+        let nested = names.fold(body_value(scope, &block.body), |inner, name| Value::object([(name.clone(), inner)]));
+        all.merged(&nested, &|_, earlier, later| earlier.overridden(later))
     })
 }
 
@@ -478,8 +404,7 @@ fn merged_configuration(earlier: &Value, later: &Value, is_deep: bool) -> Value 
 fn with_other_fields(configuration: &Value) -> Value {
     let fields = configuration.fields();
     let origins = fields.iter().filter(|(name, _)| *name != DEPENDENCY).flat_map(|(_, field)| field.all_origins());
-    let origins = origins.collect();
-    Shape::Object(fields, Some(origins)).into()
+    configuration.with_other_fields(origins.collect())
 }
 
 /// The folder of the unit that `path` names from `folder`.
@@ -498,8 +423,21 @@ pub(super) fn clean(path: &Path) -> PathBuf {
         if part == Component::ParentDir {
             clean.pop();
         } else {
-            clean.push(part);
+            clean.push(as_on_disk(&clean, part.as_os_str()));
         }
     }
     clean
+}
+
+/// A text has composed letters, while macOS often stores a name with separate accents, and finds it under both.
+fn as_on_disk(folder: &Path, name: &OsStr) -> OsString {
+    if name.is_ascii() {
+        return name.to_owned();
+    }
+    let mut names = file_names(folder);
+    if names.iter().any(|stored| name == stored.as_str()) {
+        return name.to_owned();
+    }
+    names.retain(|stored| name == normalized(stored.clone()).as_str());
+    names.pop().map_or_else(|| name.to_owned(), OsString::from)
 }

@@ -12,7 +12,6 @@ use super::origin::{Origin, Origins, doubt};
 use super::staging::Staging;
 use super::stand_in::{Call, NULLS_FILE};
 use super::unit::Unit;
-use super::value::Value;
 use crate::analysis::definitions::file_names;
 use crate::building::environment::EnvValue;
 use crate::building::environment_values::declared_variables;
@@ -21,6 +20,7 @@ use crate::configuration::config::Variable;
 use crate::configuration::unit::{INPUTS_FILE, Piece, UnitNotes, input_value};
 use crate::configuration::values::{constants_in_file, is_found, names_in_file};
 use crate::content::tree::{Layout, Tree};
+use crate::evaluator::value::Value;
 use crate::{BundleError, Dialect, Limits};
 
 /// A value, as the engine gets it.
@@ -61,7 +61,7 @@ impl<'u> Inputs<'u> {
                 EnvValue::Unset | EnvValue::Withheld => {}
                 EnvValue::Assigned(text) => all.push(Value::text(text)),
                 EnvValue::Inherited(_) | EnvValue::NotUnicode => {
-                    all.push(Value::unknown([Origin::Environment(variable)]))
+                    all.push(Value::unknown().with([Origin::Environment(variable)]))
                 }
             }
             let mut origins: Origins = all.iter().flat_map(Value::all_origins).collect();
@@ -99,7 +99,12 @@ impl<'u> Inputs<'u> {
         let mut origins = Origins::new();
         for block in self.unit.extra_arguments() {
             let written = block.get("arguments").items().unwrap_or_else(|| vec![block.get("arguments")]);
-            origins.extend(written.iter().filter(|one| !is_harmless(&one.partial())).flat_map(Value::all_origins));
+            origins.extend(
+                written
+                    .iter()
+                    .filter(|one| !is_harmless(&one.partial().with_gaps_as("?")))
+                    .flat_map(Value::all_origins),
+            );
             origins.extend(
                 ["required_var_files", "optional_var_files"].iter().flat_map(|name| block.get(name).all_origins()),
             );
@@ -200,7 +205,7 @@ fn write(staging: &Staging<'_>, name: &str, values: &BTreeMap<String, Json>) -> 
 /// Splits the text of an input at the placeholders.
 fn pieces(unit: &Unit, text: &str) -> Vec<Piece> {
     let mut pieces = vec![Piece::Text(text.to_owned())];
-    for (number, (_, reference, _)) in unit.found.late.iter().enumerate() {
+    for (number, (_, reference, _)) in unit.found.bound_by_runner.iter().enumerate() {
         let (is_nested, is_in_template) = (reference.is_nested, reference.is_in_template);
         let mark =
             if is_nested && !is_in_template { format!("\"{}\"", placeholder(number)) } else { placeholder(number) };
@@ -230,7 +235,8 @@ fn note_dependencies(unit: &Unit, notes: &mut UnitNotes) -> Result<(), BundleErr
             needed.entry(dependency).or_default().extend(path.first().cloned());
         }
     }
-    for dependency in unit.found.late.iter().filter_map(|(.., number)| unit.found.dependencies.get(*number)) {
+    for dependency in unit.found.bound_by_runner.iter().filter_map(|(.., number)| unit.found.dependencies.get(*number))
+    {
         if let Some(names) = needed.remove(&dependency.name) {
             notes.dependencies.insert(dependency.name.clone(), unit.noted(dependency, Some(&names))?);
         }

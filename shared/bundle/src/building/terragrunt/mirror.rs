@@ -89,7 +89,7 @@ impl<'u> Mirror<'u> {
             });
             edits.push((block.span.clone(), text.unwrap_or_default()));
         }
-        let late = self.unit.found.late.iter().enumerate().filter(|(_, (path, ..))| *path == file.path);
+        let late = self.unit.found.bound_by_runner.iter().enumerate().filter(|(_, (path, ..))| *path == file.path);
         for (number, (_, reference, _)) in late {
             let keys =
                 [reference.dependency.as_str(), "outputs"].into_iter().chain(reference.path.iter().map(String::as_str));

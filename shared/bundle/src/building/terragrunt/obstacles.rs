@@ -6,11 +6,11 @@ use std::path::{Component, Path};
 use super::evaluation::Dependency;
 use super::origin::doubt;
 use super::unit::{Code, Unit};
-use super::value::{GAP, Value};
 use crate::Obstacle;
 use crate::building::plan_options::is_harmless;
 use crate::configuration::config::is_configuration_file;
 use crate::content::names::UNIT_FILE;
+use crate::evaluator::value::{Shape, Value};
 use crate::hcl::parser::parse;
 use crate::hcl::syntax::Body;
 
@@ -178,14 +178,14 @@ impl Unit {
             None => Some(format!("the file that `{name}` generates needs a known `path` below the module's folder")),
             // Staging leaves it out, or refuses it.
             Some(path)
-                if is_backend(path.trim_start_matches("./"), contents.partial().replace(GAP, "gap").as_bytes()) =>
+                if is_backend(path.trim_start_matches("./"), contents.partial().with_gaps_as("gap").as_bytes()) =>
             {
                 None
             }
             Some(_) => self.refused_file(&name, &contents),
         };
         let mut refusals = Vec::from_iter(self.generated().into_iter().filter_map(refused));
-        if self.configuration.get("generate").more().is_some() {
+        if self.configuration.get("generate").has_unknown_fields() {
             refusals.push("plangate cannot tell which files `generate` names: write it as blocks".to_owned());
         }
         refusals
@@ -210,10 +210,11 @@ impl Unit {
             format!("the plan would lack `{name}` of `env_vars`: set this in the provider's block or in the workspace")
         }));
         for (name, block) in self.configuration.get("terraform").get("extra_arguments").fields() {
-            let arguments = block.get("arguments").items().unwrap_or_default();
-            let has_effect = arguments
-                .iter()
-                .map(Value::partial)
+            let arguments = block.get("arguments");
+            let lists = arguments.shapes().iter().filter(|shape| matches!(shape, Shape::Tuple(_)));
+            let has_effect = lists
+                .flat_map(Shape::entries)
+                .map(|(_, argument)| argument.partial().with_gaps_as("?"))
                 .any(|one| !is_harmless(&one) && one != "-auto-approve")
                 || ["required_var_files", "optional_var_files", "env_vars"].iter().any(|name| block.get(name).is_set());
             if has_effect && is_for(&block, "apply") && !is_for(&block, "plan") {
@@ -233,7 +234,7 @@ impl Unit {
     }
 
     fn refused(&self, number: usize, dependency: &Dependency) -> Option<String> {
-        let (name, is_late) = (&dependency.name, self.found.late.iter().any(|(.., of)| *of == number));
+        let (name, is_bound) = (&dependency.name, self.found.bound_by_runner.iter().any(|(.., of)| *of == number));
         let is_unclear =
             |name: &&str| dependency.arguments.get(name).is_set() && dependency.arguments.get(name).flag().is_none();
         let unclear = ["enabled", "skip_outputs"].into_iter().find(is_unclear);
@@ -244,7 +245,7 @@ impl Unit {
                 "plangate cannot tell `{argument}` of the dependency `{name}`: make it of texts, local values, files and `get_env`"
             ));
         }
-        let is_read = dependency.has_outputs() && (is_late || dependency.is_computed());
+        let is_read = dependency.has_outputs() && (is_bound || dependency.is_computed());
         // Before there is a `plangate.yaml`, no folder has a workspace.
         let is_assigned = self.source.settings().folders.is_empty() || self.workspace_of(dependency).is_some();
         (is_read && !is_assigned).then(|| unassigned(name))

@@ -1,35 +1,12 @@
-//! Where a value of a unit comes from, if not from the files of the repository.
-
-use std::collections::BTreeSet;
+//! Which origins of a value are public, and what to do about the others.
 
 use plangate_records::config::repository::{RepositorySettings, plain};
 
 use crate::content::tree::ancestors;
+pub(super) use crate::evaluator::origin::{Origin, Origins};
 
 /// The one function of the caller's identity that has an answer for a workspace.
 pub(super) const ACCOUNT_FUNCTION: &str = "get_aws_account_id";
-
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Origin {
-    /// An environment variable.
-    Environment(String),
-    /// A command, with its words up to the first one that is not known to be public.
-    Command(Vec<String>),
-    /// An encrypted file, or one that is not a part of the repository.
-    File(String),
-    /// Something that plangate cannot follow, with its place.
-    Unclear(String),
-    /// All outputs of the dependency with this number. Published outputs are no secrets.
-    Outputs(usize),
-    /// The account of the workspace, which takes the place of `get_aws_account_id()`.
-    Account,
-    /// A function that would give the identity of the proposer.
-    Identity(String),
-    /// An environment variable that the CI job has not passed on.
-    Withheld(String),
-}
-
-pub(super) type Origins = BTreeSet<Origin>;
 
 impl Origin {
     /// Whether the repository says that it is no secret.

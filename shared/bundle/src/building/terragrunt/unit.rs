@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use super::evaluation::{Dependency, Findings, clean, evaluate, unit_folder};
-use super::value::{GAP, Value};
+use super::evaluation::{Dependency, Trace, clean, evaluate, unit_folder};
 use crate::content::names::{TERRAGRUNT_FILES, UNIT_FILE};
+use crate::evaluator::value::Value;
 use crate::{Backend, BundleError, Limits, Source};
 
 /// The settings of backends that say where a state is, and that are no secrets.
@@ -18,7 +18,7 @@ pub struct Unit {
     pub(super) root: PathBuf,
     /// Its arguments and blocks, after the merge of its includes.
     pub(super) configuration: Value,
-    pub(super) found: Findings,
+    pub(super) found: Trace,
 }
 
 /// Shows no content: it may be a secret.
@@ -86,7 +86,7 @@ impl Unit {
                 None => drop(state.unknown.insert(name)),
             }
         }
-        if config.more().is_some() {
+        if config.has_unknown_fields() {
             state
                 .unknown
                 .extend(LOCATION.into_iter().filter(|name| !state.config.contains_key(*name)).map(str::to_owned));
@@ -118,18 +118,19 @@ impl Unit {
 
     pub(super) fn code(&self) -> Code {
         let source = self.configuration.get("terraform").get("source");
-        let text = if source.is_set() { source.partial() } else { ".".to_owned() };
-        let start = text.split(GAP).next().unwrap_or_default();
+        let text = if source.is_set() { source.partial() } else { ".".into() };
+        let start = text.known_start();
         let is_path = start.starts_with(['.', '/']) || start.starts_with("file:") || self.disk().join(start).exists();
         if !is_path {
             return Code::Remote;
         }
-        let path = text.trim_start_matches("file::").trim_start_matches("file://");
-        let (copied, module) =
-            path.split('?').next().and_then(|path| path.split_once("//").or(Some((path, "")))).unwrap_or_default();
-        if copied.contains(GAP) || module.contains(GAP) {
-            return Code::Unknown;
-        }
+        let path = match start.split_once('?') {
+            Some((before_query, _)) => before_query,
+            None if text.exact().is_some() => start,
+            None => return Code::Unknown,
+        };
+        let path = path.trim_start_matches("file::").trim_start_matches("file://");
+        let (copied, module) = path.split_once("//").unwrap_or((path, ""));
         let copied = clean(&self.disk().join(copied));
         Code::Local(copied.clone(), clean(&copied.join(module.trim_start_matches('/'))))
     }

@@ -7,7 +7,8 @@ use serde_json::Value as Json;
 use super::evaluation::clean;
 use super::origin::doubt;
 use super::unit::{Code, Unit};
-use super::value::{GAP, Shape, Value};
+use crate::evaluator::text::normalized;
+use crate::evaluator::value::Value;
 
 impl Unit {
     /// The folder of its module, if that is in the repository.
@@ -43,15 +44,16 @@ impl Unit {
         if matches!(self.code(), Code::Unknown) || !self.found.refusals.is_empty() {
             paths.insert(self.source.top().to_owned());
         }
-        let (top, mut texts) = (self.source.top().to_string_lossy(), Vec::new());
+        let top = normalized(self.source.top().to_string_lossy().into_owned());
+        let mut texts = Vec::new();
         for name in ["inputs", "generate", "terraform"] {
             let mut fields = self.configuration.get(name).fields();
             fields.retain(|field, _| (name, field.as_str()) != ("terraform", "source"));
-            fields.values().for_each(|field| all_texts(field, &mut texts));
+            texts.extend(fields.values().flat_map(Value::all_texts));
         }
-        for rest in texts.iter().flat_map(|text| text.split(&*top).skip(1)) {
-            let path = leading_path(rest);
-            let is_cut = rest.get(path.len()..).is_some_and(|rest| rest.starts_with(GAP));
+        for rest in texts.iter().flat_map(|text| text.split(&top).into_iter().skip(1)) {
+            let path = leading_path(rest.known_start());
+            let is_cut = rest.exact().is_none() && path == rest.known_start();
             let path = if is_cut { path.rsplit_once('/').map_or("", |(folder, _)| folder) } else { path };
             paths.insert(clean(&self.source.top().join(path.trim_start_matches('/'))));
         }
@@ -64,12 +66,4 @@ pub(super) fn leading_path(text: &str) -> &str {
     text.split(|letter: char| letter.is_whitespace() || letter.is_control() || "\"'\\,;:*?$".contains(letter))
         .next()
         .unwrap_or(text)
-}
-
-fn all_texts(value: &Value, found: &mut Vec<String>) {
-    match &value.shape {
-        Shape::List(items) => items.iter().for_each(|item| all_texts(item, found)),
-        Shape::Object(fields, _) => fields.values().for_each(|field| all_texts(field, found)),
-        _ => found.push(value.partial()),
-    }
 }

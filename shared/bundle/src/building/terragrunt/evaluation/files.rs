@@ -4,17 +4,16 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use serde_json::Value as Json;
-
-use super::{Reader, Scope, clean};
+use super::{Evaluation, InFile, body_value, clean};
 use crate::building::terragrunt::origin::Origin;
-use crate::building::terragrunt::value::{GAP, Shape, Value};
 use crate::configuration::values::is_json;
 use crate::content::names::{Disposition, UNIT_FILE, fate, is_tool_data};
+use crate::evaluator::scope::Scope;
+use crate::evaluator::value::Value;
 use crate::hcl::parser::{parse, parse_template};
 use crate::hcl::syntax::Expression;
 
-impl Reader<'_> {
+impl Evaluation<'_> {
     /// The origin of a file's content, unless it is an ordinary file of the repository.
     pub(super) fn private(&self, path: &Path) -> Option<Origin> {
         let real = fs::canonicalize(path).ok()?;
@@ -24,28 +23,28 @@ impl Reader<'_> {
     }
 }
 
-impl Scope<'_> {
+impl InFile<'_> {
     /// The content of the file at `path`, relative to `base`. It is missing if the file is.
     pub(super) fn content(&self, base: &Path, path: &Value, line: usize) -> Value {
         let Some(file) = self.locate(base, path) else { return self.any_file(base, path, line) };
         let is_small = fs::metadata(&file)
             .ok()
-            .map(|found| found.is_file() && found.len() <= self.reader.limits.configuration_file_bytes);
+            .map(|found| found.is_file() && found.len() <= self.evaluation.limits.configuration_file_bytes);
         let content = match is_small {
-            Some(true) => fs::read_to_string(&file).map(Value::text).unwrap_or_default(),
-            Some(false) => Value::default(),
-            None => Shape::Missing.into(),
+            Some(true) => fs::read_to_string(&file).map_or_else(|_| Value::unknown(), Value::text),
+            Some(false) => Value::unknown(),
+            None => Value::failure(),
         };
         if is_small.is_none() {
-            self.reader.found.borrow_mut().absent.insert(file.clone());
+            self.evaluation.found.borrow_mut().absent.insert(file.clone());
         }
-        content.with(self.reader.private(&file))
+        content.with(self.evaluation.private(&file))
     }
 
     /// Names a file only if its path is no secret itself.
     fn file_origin(&self, file: &Path, path: &Value, line: usize) -> Origin {
-        if file.exists() || path.origins.is_empty() {
-            Origin::File(self.reader.shown(file))
+        if file.exists() || path.all_origins().is_empty() {
+            Origin::File(self.evaluation.shown(file))
         } else {
             self.unclear("a file that does not exist", line)
         }
@@ -56,35 +55,36 @@ impl Scope<'_> {
         let path = path.exact()?;
         let home = path.strip_prefix("~/").zip(std::env::home_dir()).map(|(rest, home)| home.join(rest));
         let file = clean(&home.unwrap_or_else(|| base.join(path)));
-        self.reader.found.borrow_mut().read.insert(file.clone());
+        self.evaluation.found.borrow_mut().read.insert(file.clone());
         Some(file)
     }
 
     /// The content of any file that a path with gaps can mean.
     fn any_file(&self, base: &Path, path: &Value, line: usize) -> Value {
         if !path.is_set() {
-            return Shape::Missing.into();
+            return Value::failure();
         }
         let text = path.partial();
-        let (start, end) = (text.split(GAP).next().unwrap_or_default(), text.rsplit(GAP).next().unwrap_or_default());
+        let start = text.known_start();
+        let end = text.known_end();
         let folder = clean(&base.join(start.rsplit_once('/').map_or("", |(folder, _)| folder)));
         if start.is_empty()
             || start.starts_with('~')
             || end.contains("..")
-            || !folder.starts_with(self.reader.source.top())
+            || !folder.starts_with(self.evaluation.source.top())
         {
-            self.reader.found.borrow_mut().read.insert(self.reader.source.top().to_owned());
-            return Value::unknown([self.unclear("a file with an unknown path", line)]);
+            self.evaluation.found.borrow_mut().read.insert(self.evaluation.source.top().to_owned());
+            return Value::unknown().with([self.unclear("a file with an unknown path", line)]);
         }
-        self.reader.found.borrow_mut().read.insert(folder.clone());
-        let (mut open, mut any) = (vec![folder], Value::default());
+        self.evaluation.found.borrow_mut().read.insert(folder.clone());
+        let (mut open, mut any) = (vec![folder], Value::unknown());
         while let Some(folder) = open.pop() {
             for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
                 let (file, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
                 if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                     open.extend((!is_tool_data(&name) && fate(&name) == Disposition::Keep).then_some(file));
                 } else if file.to_string_lossy().ends_with(end) {
-                    any.origins.extend(self.reader.private(&file));
+                    any = any.with(self.evaluation.private(&file));
                 }
             }
         }
@@ -92,8 +92,8 @@ impl Scope<'_> {
     }
 
     pub(super) fn decrypted(&self, path: &Value, line: usize) -> Value {
-        self.reader.found.borrow_mut().needs_credentials = true;
-        Value::unknown([match self.locate(&self.frame.folder, path) {
+        self.evaluation.found.borrow_mut().needs_credentials = true;
+        Value::unknown().with([match self.locate(&self.frame.folder, path) {
             Some(file) => self.file_origin(&file, path, line),
             None => self.unclear("an encrypted file with an unknown path", line),
         }])
@@ -102,15 +102,17 @@ impl Scope<'_> {
     /// The result of `read_tfvars_file`, which is JSON.
     pub(super) fn variable_file(&self, path: &Value, line: usize) -> Value {
         let content = self.content(&self.frame.folder, path, line);
-        let Some(text) = content.exact().filter(|_| !is_json(&path.partial())) else { return content };
-        let values = parse(text.as_bytes()).ok().and_then(|body| self.body(&body).json());
-        values.map(|values| Value::text(values.to_string())).unwrap_or_default().with(content.origins)
+        let Some(text) = content.exact().filter(|_| !is_json(path.partial().known_end())) else { return content };
+        let values = parse(text.as_bytes()).ok().and_then(|body| body_value(&self.scope(), &body).json());
+        values.map(|values| Value::text(values.to_string())).unwrap_or_else(Value::unknown).with(content.all_origins())
     }
 
-    pub(super) fn rendered(&self, path: &Value, names: &Value, line: usize) -> Value {
+    pub(super) fn rendered(&self, scope: &Scope<Self>, path: &Value, names: &Value, line: usize) -> Value {
         let content = self.content(self.frame.own_folder(), path, line);
         let Some(template) = content.exact().and_then(|text| parse_template(text.as_bytes(), line).ok()) else {
-            return Value::unknown(content.origins).with([self.unclear("a template that cannot be read", line)]);
+            return Value::unknown()
+                .with(content.all_origins())
+                .with([self.unclear("a template that cannot be read", line)]);
         };
         let mut used = BTreeMap::new();
         template.visit(&mut |part| {
@@ -118,49 +120,49 @@ impl Scope<'_> {
                 used.insert(name.clone(), names.get(name));
             }
         });
-        Scope { names: used, ..self.clone() }.value(&template).with(content.origins)
+        scope.without_names().with(used).value(&template).with(content.all_origins())
     }
 
     pub(super) fn other_configuration(&self, path: &Value, default: Option<&Value>, line: usize) -> Value {
         let Some(mut file) = self.locate(&self.frame.folder, path) else {
             if path.is_set() {
                 let why = "plangate cannot tell which file `read_terragrunt_config` reads: make its path of texts, local values and `get_env`";
-                self.reader.found.borrow_mut().refusals.insert((self.place(line), why.to_owned()));
+                self.evaluation.found.borrow_mut().refusals.insert((self.place(line), why.to_owned()));
             }
-            return Shape::Missing.into();
+            return Value::failure();
         };
         if file.is_dir() {
             file.push(UNIT_FILE);
         }
         if !file.is_file() {
-            self.reader.found.borrow_mut().absent.insert(file);
-            return default.cloned().unwrap_or(Shape::Missing.into());
+            self.evaluation.found.borrow_mut().absent.insert(file);
+            return default.cloned().unwrap_or_else(Value::failure);
         }
-        self.reader.configuration(&file).unwrap_or_else(|error| {
-            self.reader.found.borrow_mut().refusals.insert((self.place(line), error.to_string()));
-            Value::default()
+        self.evaluation.configuration(&file).unwrap_or_else(|error| {
+            self.evaluation.found.borrow_mut().refusals.insert((self.place(line), error.to_string()));
+            Value::unknown()
         })
     }
 
     pub(super) fn found_above(&self, name: &str, default: Option<&Value>) -> Value {
-        let found = &mut self.reader.found.borrow_mut();
+        let found = &mut self.evaluation.found.borrow_mut();
         for file in self.frame.folder.ancestors().skip(1).map(|folder| clean(&folder.join(name))) {
             let exists = file.exists();
-            if exists && !file.starts_with(self.reader.root) {
+            if exists && !file.starts_with(self.evaluation.root) {
                 let why =
                     format!("`find_in_parent_folders` finds `{}`, which is not in the repository", file.display());
-                found.refusals.insert((self.reader.shown(&self.frame.file.path), why));
+                found.refusals.insert((self.evaluation.shown(&self.frame.file.path), why));
             }
             if exists {
-                return Value::text(file.to_string_lossy());
+                return Value::text(&*file.to_string_lossy());
             }
             found.read.insert(file);
         }
         found.not_found.insert(name.to_owned());
-        default.cloned().unwrap_or(Shape::Missing.into())
+        default.cloned().unwrap_or_else(Value::failure)
     }
 
     pub(super) fn exists(&self, path: &Value) -> Value {
-        self.locate(self.frame.own_folder(), path).map(|file| Json::Bool(file.exists()).into()).unwrap_or_default()
+        self.locate(self.frame.own_folder(), path).map_or_else(Value::unknown, |file| Value::boolean(file.exists()))
     }
 }

@@ -1,17 +1,15 @@
-//! Terragrunt's functions. Those that paths are made with have results; of the others, only the origins matter.
+//! Terragrunt's own functions.
 
 use std::path::Path;
 
-use serde_json::Value as Json;
-
-use super::expressions::with_secrets_of;
-use super::{Scope, clean};
+use super::{InFile, clean};
 use crate::building::environment::EnvValue;
 use crate::building::source::Account;
 use crate::building::terragrunt::origin::{ACCOUNT_FUNCTION, Origin};
-use crate::building::terragrunt::value::{GAP, Shape, Value};
 use crate::configuration::check::relative;
 use crate::content::names::UNIT_FILE;
+use crate::evaluator::scope::Scope;
+use crate::evaluator::value::Value;
 use crate::hcl::syntax::Call;
 
 /// The functions whose results tell nothing but their arguments, or nothing secret. Any other one can read a secret.
@@ -24,64 +22,32 @@ const HARMLESS: &str = "abs abspath alltrue anytrue base64decode base64encode ba
     textdecodebase64 textencodebase64 timeadd timecmp timestamp title tobool tolist tomap tonumber toset tostring transpose trim \
     trimprefix trimspace trimsuffix try upper urlencode uuid uuidv5 values yamldecode yamlencode zipmap";
 
-impl Scope<'_> {
-    pub(super) fn call(&self, call: &Call) -> Value {
-        let mut arguments = self.values(&call.arguments);
-        let expanded = arguments.last().filter(|_| call.expands).map(Value::items);
-        if let Some(Some(items)) = &expanded {
-            arguments.pop();
-            arguments.extend(items.iter().cloned());
-        }
-        let is_counted = !matches!(expanded, Some(None));
-        let (name, line) = (call.name.as_str(), call.line);
-        if name.starts_with("get_aws_") {
-            return self.identity(call);
-        }
-        if let Some(result) = is_counted.then(|| self.selected(name, &arguments, line)).flatten() {
-            return result;
-        }
-        let known = is_counted.then(|| self.of_machine(name, &arguments, line).or_else(|| of_texts(name, &arguments)));
-        let result = known.flatten().unwrap_or_else(|| {
-            let is_harmless = HARMLESS.split(' ').any(|harmless| harmless == name);
-            Value::unknown((!is_harmless).then(|| self.unclear(&format!("`{name}()`"), line)))
-        });
-        result.with(self.reader.computes(&arguments))
-    }
+pub(super) fn is_harmless(function: &str) -> bool {
+    HARMLESS.split(' ').any(|harmless| harmless == function)
+}
 
-    /// The functions that choose among their arguments. The result has only the origins of its own parts.
-    fn selected(&self, name: &str, arguments: &[Value], line: usize) -> Option<Value> {
-        Some(match (name, arguments) {
-            ("merge", _) => arguments.iter().fold(Value::object([]), |all, next| all.overridden(next)),
-            ("try", [first, others @ ..]) => others.iter().fold(first.clone(), |all, next| match all.shape {
-                Shape::Missing => next.clone().with(all.origins),
-                _ if all.json().is_some() || matches!(all.shape, Shape::Object(_, Some(_))) && is_free(next) => {
-                    with_secrets_of(all, next)
-                }
-                _ => all.or(next),
-            }),
-            ("lookup", [map, key, default]) => {
-                let found = self.part(map, &key.exact()?).with(key.origins.clone());
-                self.selected("try", &[found, default.clone()], line)?
-            }
-            ("concat", _) => {
-                Shape::List(arguments.iter().map(Value::items).collect::<Option<Vec<_>>>()?.concat()).into()
-            }
-            ("templatefile", [path, names]) => self.rendered(path, names, line).with(self.reader.computes([path])),
+impl InFile<'_> {
+    pub(super) fn own_function(&self, scope: &Scope<Self>, call: &Call, arguments: &[Value]) -> Option<Value> {
+        Some(match (call.name.as_str(), arguments) {
+            // Of these two, only the arguments that a result uses add their origins.
+            ("templatefile", [path, names]) => self.rendered(scope, path, names, call.line).with(scope.used([path])),
             ("read_terragrunt_config", [path, default @ ..]) => {
-                self.other_configuration(path, default.first(), line).with(self.reader.computes([path]))
+                self.other_configuration(path, default.first(), call.line).with(scope.used([path]))
             }
-            _ => return None,
+            ("get_env", [name, default @ ..]) => {
+                self.environment(name, default.first(), scope.is_chosen())?.with(scope.used(arguments))
+            }
+            (name, _) if name.starts_with("get_aws_") => self.identity(call),
+            (name, _) => self.of_machine(name, arguments, call.line)?.with(scope.used(arguments)),
         })
     }
 
     /// The functions that tell something of the checkout or the machine.
     fn of_machine(&self, name: &str, arguments: &[Value], line: usize) -> Option<Value> {
         let (folder, own) = (self.frame.folder.as_path(), self.frame.own_folder());
-        let text = |path: &Path| Value::text(path.to_string_lossy());
+        let text = |path: &Path| Value::text(&*path.to_string_lossy());
         let between = |from: &Path, to: &Path| Value::text(relative(&from.to_string_lossy(), &to.to_string_lossy()));
-        let commands = |names: &str| Json::from(Vec::from_iter(names.split(' '))).into();
         Some(match (name, arguments) {
-            ("get_env", [name, default @ ..]) => self.environment(name, default.first())?,
             ("run_cmd", _) => self.command(arguments),
             ("sops_decrypt_file", [path]) => self.decrypted(path, line),
             ("file", [path]) => self.content(own, path, line),
@@ -89,30 +55,33 @@ impl Scope<'_> {
                 "filebase64" | "filebase64sha256" | "filebase64sha512" | "filemd5" | "filesha1" | "filesha256"
                 | "filesha512",
                 [path],
-            ) => Value::unknown(self.content(own, path, line).origins),
+            ) => Value::unknown().with(self.content(own, path, line).all_origins()),
             ("fileexists", [path]) => self.exists(path),
             ("fileset" | "mark_glob_as_read", [path, ..]) => {
-                let start = path.partial().split([GAP, '*', '{', '?']).next().map(|start| clean(&own.join(start)));
-                self.reader.found.borrow_mut().read.extend(start);
-                Value::default()
+                let start =
+                    path.partial().known_start().split(['*', '{', '?']).next().map(|start| clean(&own.join(start)));
+                self.evaluation.found.borrow_mut().read.extend(start);
+                Value::unknown()
             }
-            ("mark_as_read", [path]) => self.locate(folder, path).map(|_| path.clone()).unwrap_or_default(),
+            ("mark_as_read", [path]) => self.locate(folder, path).map(|_| path.clone()).unwrap_or_else(Value::unknown),
             ("read_tfvars_file", [path]) => self.variable_file(path, line),
             ("find_in_parent_folders", []) => self.found_above(UNIT_FILE, None),
             ("find_in_parent_folders", [name, default @ ..]) => {
-                name.exact().map(|name| self.found_above(&name, default.first())).unwrap_or_default()
+                name.exact().map(|name| self.found_above(&name, default.first())).unwrap_or_else(Value::unknown)
             }
             ("abspath", [path]) => text(&clean(Path::new(&path.exact().filter(|path| path.starts_with('/'))?))),
             ("get_terragrunt_dir", []) => text(folder),
-            ("get_original_terragrunt_dir", []) => text(&clean(&self.reader.source.planned())),
+            ("get_original_terragrunt_dir", []) => text(&clean(&self.evaluation.source.planned())),
             ("get_parent_terragrunt_dir", _) => text(self.parent(arguments)?),
             ("path_relative_to_include", _) => between(self.parent(arguments)?, folder),
             ("path_relative_from_include", _) => between(folder, self.parent(arguments)?),
-            ("get_repo_root", []) => text(self.reader.root),
-            ("get_path_from_repo_root", []) => between(self.reader.root, folder),
-            ("get_path_to_repo_root", []) => between(folder, self.reader.root),
+            ("get_repo_root", []) => text(self.evaluation.root),
+            ("get_path_from_repo_root", []) => between(self.evaluation.root, folder),
+            ("get_path_to_repo_root", []) => between(folder, self.evaluation.root),
             // Only these two commands matter here.
-            _ if name.starts_with("get_terraform_commands_that_need_") => commands("plan apply"),
+            _ if name.starts_with("get_terraform_commands_that_need_") => {
+                Value::tuple(["plan", "apply"].map(Value::text))
+            }
             _ => return None,
         })
     }
@@ -123,16 +92,16 @@ impl Scope<'_> {
         // The call can be in a template, which is not rewritten.
         let written = file.content.get(call.span.clone()).unwrap_or_default();
         let is_replaceable = call.name == ACCOUNT_FUNCTION && written.starts_with(ACCOUNT_FUNCTION.as_bytes());
-        let found = &mut self.reader.found.borrow_mut();
-        match &self.reader.source.account {
+        let found = &mut self.evaluation.found.borrow_mut();
+        match &self.evaluation.source.account {
             Account::Known(account) if is_replaceable => {
                 found.account_calls.entry(file.path.clone()).or_default().insert((call.span.start, call.span.end));
-                Value::text(account).with([Origin::Account])
+                Value::text(account.as_str()).with([Origin::Account])
             }
-            Account::Later if is_replaceable => Value::unknown([Origin::Account]),
+            Account::Later if is_replaceable => Value::unknown().with([Origin::Account]),
             _ => {
                 found.needs_credentials = true;
-                Value::unknown([Origin::Identity(call.name.clone())])
+                Value::unknown().with([Origin::Identity(call.name.clone())])
             }
         }
     }
@@ -149,85 +118,36 @@ impl Scope<'_> {
         }
     }
 
-    fn environment(&self, name: &Value, default: Option<&Value>) -> Option<Value> {
+    fn environment(&self, name: &Value, default: Option<&Value>, is_chosen: bool) -> Option<Value> {
         // Messages have the name.
-        let name = name.exact().filter(|_| name.origins.is_empty())?;
-        let found = &mut self.reader.found.borrow_mut();
+        let name = name.exact().filter(|_| name.all_origins().is_empty())?;
+        let found = &mut self.evaluation.found.borrow_mut();
         found.environment.insert(name.clone());
-        let value = match (self.reader.source.environment().get(&name), default) {
+        let value = match (self.evaluation.source.environment().get(&name), default) {
             (EnvValue::Assigned(value), _) => return Some(Value::text(value)),
-            (EnvValue::Withheld, _) => return Some(Value::unknown([Origin::Withheld(name)])),
+            (EnvValue::Withheld, _) => return Some(Value::unknown().with([Origin::Withheld(name)])),
             (EnvValue::Inherited(value), _) => Value::text(value),
-            (EnvValue::NotUnicode, _) => Value::default(),
-            (EnvValue::Unset, Some(default)) => default.exact().map(Value::text).unwrap_or_default(),
+            (EnvValue::NotUnicode, _) => Value::unknown(),
+            (EnvValue::Unset, Some(default)) => default.exact().map(Value::text).unwrap_or_else(Value::unknown),
             (EnvValue::Unset, None) => {
-                found.unset.extend((!self.reader.is_idle.get()).then(|| name.clone()));
-                Value::default()
+                if is_chosen {
+                    found.unset.insert(name.clone());
+                }
+                Value::unknown()
             }
         };
         Some(value.with([Origin::Environment(name)]))
     }
 
     fn command(&self, arguments: &[Value]) -> Value {
-        let words = arguments.iter().map_while(|word| word.exact().filter(|_| word.origins.is_empty()));
+        let words = arguments.iter().map_while(|word| word.exact().filter(|_| word.all_origins().is_empty()));
         let words: Vec<String> = words.skip_while(|word| word.starts_with("--terragrunt-")).collect();
         let files = words.iter().map(|word| clean(&self.frame.folder.join(word))).filter(|file| file.is_file());
-        let origin = Origin::Command(words.iter().map(|word| self.reader.shown(Path::new(word))).collect());
-        let found = &mut self.reader.found.borrow_mut();
+        let origin = Origin::Command(words.iter().map(|word| self.evaluation.shown(Path::new(word))).collect());
+        let found = &mut self.evaluation.found.borrow_mut();
         found.read.extend(files);
         found.commands.insert(origin.clone());
         found.needs_credentials = true;
-        Value::unknown([origin])
-    }
-}
-
-/// Whether a value has nothing in it.
-fn is_free(value: &Value) -> bool {
-    value.fields().is_empty() && value.more().is_none()
-}
-
-/// The functions of texts.
-fn of_texts(name: &str, arguments: &[Value]) -> Option<Value> {
-    if let ("format", [format, values @ ..]) = (name, arguments) {
-        let (format, mut values) = (format.exact()?, values.iter());
-        let mut pieces = format.split('%');
-        let first = pieces.next()?.to_owned();
-        let next =
-            |all: String, piece: &str| Some(all + &values.next()?.partial() + piece.strip_prefix(['s', 'v', 'd'])?);
-        return pieces.try_fold(first, next).map(Value::text);
-    }
-    if let ("join", [between, list]) = (name, arguments) {
-        return Some(Value::text(Vec::from_iter(list.items()?.iter().map(Value::partial)).join(&between.exact()?)));
-    }
-    let texts: Vec<String> = arguments.iter().map(Value::exact).collect::<Option<_>>()?;
-    Some(match (name, Vec::from_iter(texts.iter().map(String::as_str)).as_slice()) {
-        ("jsondecode", [text]) => serde_json::from_str::<Json>(text).ok()?.into(),
-        ("yamldecode", [text]) => of_yaml(serde_saphyr::from_str(text).ok()?),
-        ("lower", [text]) => Value::text(text.to_lowercase()),
-        ("upper", [text]) => Value::text(text.to_uppercase()),
-        ("trimspace", [text]) => Value::text(text.trim()),
-        ("chomp", [text]) => Value::text(text.trim_end_matches(['\r', '\n'])),
-        ("trimprefix", [text, start]) => Value::text(text.strip_prefix(start).unwrap_or(text)),
-        ("trimsuffix", [text, end]) => Value::text(text.strip_suffix(end).unwrap_or(text)),
-        // Between slashes stands a regular expression.
-        ("replace", [text, from, to]) if from.len() < 2 || !from.starts_with('/') => {
-            Value::text(text.replace(from, to))
-        }
-        ("split", [between, text]) if !between.is_empty() => Json::from(Vec::from_iter(text.split(between))).into(),
-        ("basename", [path]) => Value::text(Path::new(path).file_name()?.to_str()?),
-        ("dirname", [path]) if !path.ends_with('/') && !path.contains("..") => {
-            Value::text(Path::new(path).parent()?.to_str().filter(|folder| !folder.is_empty()).unwrap_or("."))
-        }
-        _ => return None,
-    })
-}
-
-/// Readers of YAML differ in numbers, dates and words such as `no`, so only other texts count as known.
-fn of_yaml(read: Json) -> Value {
-    match read {
-        Json::Array(items) => Shape::List(items.into_iter().map(of_yaml).collect()).into(),
-        Json::Object(fields) => Value::object(fields.into_iter().map(|(name, field)| (name, of_yaml(field)))),
-        Json::String(text) if !text.starts_with(|first: char| first.is_ascii_digit()) => Value::text(text),
-        _ => Value::default(),
+        Value::unknown().with([origin])
     }
 }

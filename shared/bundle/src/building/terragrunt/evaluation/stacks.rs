@@ -3,15 +3,14 @@
 //! For `unit "orders" { path = "orders", values = { size = 5, token = get_env("TOKEN") } }`, the generated `size` is public and
 //! `token` is not, although both are constants in `.terragrunt-stack/orders/terragrunt.values.hcl`.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::{Reader, Scope, clean};
+use super::{Evaluation, InFile, body_value, clean};
 use crate::building::environment::EnvValue;
 use crate::building::terragrunt::origin::{ACCOUNT_FUNCTION, Origin, Origins};
 use crate::building::terragrunt::references::DEPENDENCY;
-use crate::building::terragrunt::value::{GAP, Value};
 use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, STACK_FOLDER, UNIT_FILE, VALUES_FILE};
+use crate::evaluator::value::Value;
 use crate::hcl::syntax::Block;
 
 /// It changes the blocks of a nested stack, which plangate does not follow.
@@ -27,7 +26,7 @@ pub(super) struct Generator {
     autoinclude: Origins,
 }
 
-impl Reader<'_> {
+impl Evaluation<'_> {
     /// The origins of the content of a file, if a stack generates it.
     pub(super) fn generated_origins(&self, file: &Path) -> Option<Origins> {
         let name = file.file_name()?.to_str()?;
@@ -94,12 +93,12 @@ impl Reader<'_> {
         let read_before = std::mem::take(&mut self.found.borrow_mut().environment);
         let generator = self.open(&file).ok().and_then(|stack| {
             stack.all().find_map(|frame| {
-                let scope = self.scope(frame);
+                let in_file = self.in_file(frame);
                 let mut blocks = frame.file.body.blocks_of("unit").chain(frame.file.body.blocks_of("stack"));
-                let path = |block: &Block| scope.value(block.body.value("path")?).exact();
+                let path = |block: &Block| in_file.scope().value(block.body.value("path")?).exact();
                 let block =
                     blocks.find(|block| path(block).is_some_and(|path| clean(&generated.join(path)) == folder))?;
-                scope.generator(block)
+                in_file.generator(block)
             })
         });
         let found = &mut *self.found.borrow_mut();
@@ -116,14 +115,14 @@ impl Reader<'_> {
     }
 }
 
-impl Scope<'_> {
+impl InFile<'_> {
     /// `None` if the source of the block is unknown.
     fn generator(&self, block: &Block) -> Option<Generator> {
         let own = self.file_origins();
-        let source = self.value(block.body.value("source")?);
+        let source = self.scope().value(block.body.value("source")?);
         let mut origins = &source.all_origins() | &own;
         let text = source.partial();
-        let start = text.split(GAP).next().unwrap_or_default();
+        let start = text.known_start();
         let is_remote = start.contains("::") || start.contains("://") || start.contains('@') || start.contains(".com/");
         if !is_remote {
             let copied = clean(&self.frame.folder.join(source.exact()?.split('?').next()?));
@@ -132,20 +131,19 @@ impl Scope<'_> {
                 return None;
             }
             let name = if block.kind == "unit" { UNIT_FILE } else { STACK_FILE };
-            origins.extend(self.reader.private(&copied.join(name)));
-            self.reader.found.borrow_mut().stack_sources.insert(copied);
+            origins.extend(self.evaluation.private(&copied.join(name)));
+            self.evaluation.found.borrow_mut().stack_sources.insert(copied);
         }
-        let values = block.body.value("values").map(|values| self.value(values));
+        let values = block.body.value("values").map(|values| self.scope().value(values));
         let values = values.unwrap_or_else(|| Value::object([])).with(own.clone());
 
         // These names are paths of other units, or are only evaluated in the generated file.
-        let names = BTreeMap::from_iter(["unit", "stack", DEPENDENCY].map(|name| (name.to_owned(), Value::default())));
-        let scope = Scope { names, ..self.clone() };
+        let scope = self.scope().with(["unit", "stack", DEPENDENCY].map(|name| (name.to_owned(), Value::unknown())));
         let mut autoinclude = origins.clone();
         for inner in block.body.blocks_of("autoinclude") {
-            autoinclude.extend(scope.body(&inner.body).all_origins());
+            autoinclude.extend(body_value(&scope, &inner.body).all_origins());
             for dependency in inner.body.blocks_of(DEPENDENCY) {
-                autoinclude.extend(scope.body(&dependency.body).all_origins());
+                autoinclude.extend(body_value(&scope, &dependency.body).all_origins());
             }
         }
         Some(Generator { values, source: origins, autoinclude })

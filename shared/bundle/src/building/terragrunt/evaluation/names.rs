@@ -1,0 +1,120 @@
+//! What names stand for in a file of a unit: `local`, `include`, `dependency`, `feature` and `values`.
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+
+use super::functions::is_harmless;
+use super::{DEPTH, InFile, Include, with_other_fields};
+use crate::building::terragrunt::origin::{Origin, Origins};
+use crate::building::terragrunt::references::DEPENDENCY;
+use crate::evaluator::functions::Concatenation;
+use crate::evaluator::scope::{Bounds, Context, Reference, Resolved, Scope};
+use crate::evaluator::value::Value;
+use crate::hcl::syntax::{Call, Expression};
+
+impl Context for InFile<'_> {
+    // A generated file is checked as one text, and each item of a loop keeps its own origins.
+    const BOUNDS: Bounds = Bounds {
+        depth: DEPTH,
+        loop_passes: 100_000,
+        concatenation: Concatenation { most_bytes: 16 * 1024 * 1024, keeps_alternatives: false },
+    };
+
+    fn depth(&self) -> &Cell<usize> {
+        &self.evaluation.depth
+    }
+
+    fn resolve(&self, reference: &Reference<'_>) -> Resolved {
+        let value = match (reference.name, reference.keys) {
+            ("local", [name, ..]) => return Resolved { value: self.local(name), used_keys: 1 },
+            ("local", []) => self.locals(),
+            ("include", keys) => self.includes(keys),
+            (DEPENDENCY, _) if reference.offset.is_some_and(|offset| self.is_bound_by_runner(offset)) => {
+                Value::unknown()
+            }
+            (name, _) => self.frame.shared.borrow().get(name).cloned().unwrap_or_else(|| {
+                let file = self.evaluation.shown(&self.frame.file.path);
+                Value::unknown().with([Origin::Unclear(format!("`{name}` in {file}"))])
+            }),
+        };
+        Resolved { value, used_keys: 0 }
+    }
+
+    fn call(scope: &Scope<Self>, call: &Call, arguments: &[Value]) -> Option<Value> {
+        scope.context.own_function(scope, call, arguments)
+    }
+
+    fn origin_of_function(&self, call: &Call) -> Option<Origin> {
+        if call.name.starts_with("get_aws_") {
+            self.evaluation.found.borrow_mut().needs_credentials = true;
+            return Some(Origin::Identity(call.name.clone()));
+        }
+        if is_harmless(&call.name) { None } else { Some(self.unclear(&format!("`{}()`", call.name), call.line)) }
+    }
+
+    fn note_use(&self, origins: &Origins, output: Option<&str>) {
+        for origin in origins {
+            if let Origin::Outputs(number) = origin
+                && let Some(dependency) = self.evaluation.found.borrow_mut().dependencies.get_mut(*number)
+            {
+                dependency.computed.extend(output.map(str::to_owned));
+                dependency.computes_all |= output.is_none();
+            }
+        }
+    }
+
+    fn note_too_deep(&self) {
+        let place = self.evaluation.shown(&self.frame.file.path);
+        let why = format!("it has more than {DEPTH} expressions and files inside each other: simplify it");
+        self.evaluation.found.borrow_mut().refusals.insert((place, why));
+    }
+}
+
+impl InFile<'_> {
+    /// Whether the reference at this byte is only passed on to an input, so that Terragrunt needs no value for it.
+    fn is_bound_by_runner(&self, offset: usize) -> bool {
+        let path = &self.frame.file.path;
+        self.evaluation.passed_references.borrow().contains(&(path.clone(), offset))
+            && !self.evaluation.exposed.borrow().contains(path)
+    }
+
+    fn definitions(&self) -> impl Iterator<Item = (&String, &Expression)> {
+        let blocks = self.frame.file.body.blocks_of("locals");
+        blocks.flat_map(|block| &block.body.attributes).map(|local| (&local.key, &local.value))
+    }
+
+    pub(super) fn locals(&self) -> Value {
+        Value::object(self.definitions().map(|(name, _)| (name.clone(), self.local(name))))
+    }
+
+    fn local(&self, name: &str) -> Value {
+        if let Some(known) = self.frame.locals.borrow().get(name) {
+            return known.clone();
+        }
+        let Some((_, expression)) = self.definitions().find(|(key, _)| *key == name) else { return Value::failure() };
+        // Terragrunt refuses a circle.
+        self.frame.locals.borrow_mut().insert(name.to_owned(), Value::failure());
+        let value = self.scope().value(expression).with(self.file_origins());
+        self.frame.locals.borrow_mut().insert(name.to_owned(), value.clone());
+        value
+    }
+
+    /// The variable `include`. `keys` are the known ones behind it.
+    fn includes(&self, keys: &[&str]) -> Value {
+        let mut all = BTreeMap::new();
+        for Include { name, frame, .. } in &self.frame.includes {
+            let included = self.evaluation.in_file(frame);
+            let exposed = if keys.get(usize::from(!name.is_empty())) == Some(&"locals") {
+                Value::object([("locals".to_owned(), included.locals())])
+            } else {
+                self.evaluation.exposed.borrow_mut().insert(frame.file.path.clone());
+                with_other_fields(&included.own())
+            };
+            if name.is_empty() {
+                return exposed;
+            }
+            all.insert(name.clone(), exposed);
+        }
+        Value::object(all)
+    }
+}
