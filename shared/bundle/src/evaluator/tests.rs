@@ -68,8 +68,8 @@ fn engine() -> String {
     std::env::var("PLANGATE_ENGINE").unwrap_or_else(|_| on_path().to_owned())
 }
 
-/// The results of one `console`.
-fn results_of_engine(expressions: &[String]) -> Vec<Json> {
+/// The results of one `console`. `None` is unknown to the engine, as `format("%d", null)` is to some versions.
+fn results_of_engine(expressions: &[String]) -> Vec<Option<Json>> {
     let folder = tempfile::tempdir().unwrap();
     let mut configuration = generator::LOCALS.to_owned();
     for (name, kind, default) in VARIABLES {
@@ -87,13 +87,16 @@ fn results_of_engine(expressions: &[String]) -> Vec<Json> {
     command.env("PATH", std::env::var_os("PATH").unwrap()).env("HOME", folder.path()).env("CHECKPOINT_DISABLE", "1");
     let mut console = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // Only ASCII passes the quoting of the console, and its normalization, unchanged.
-    let question = "join(\" \", [for result in local.results : urlencode(result)])\n";
+    let question = "[for result in local.results : urlencode(result)]\n";
     console.stdin.take().unwrap().write_all(question.as_bytes()).unwrap();
     let output = console.wait_with_output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let answer = String::from_utf8(output.stdout).unwrap();
-    // Warnings come before the result.
-    let results: Vec<Json> = answer.lines().last().unwrap().trim_matches('"').split(' ').map(url_decoded).collect();
+    // Warnings come before the list, which has a line for each item.
+    let lines = answer.lines().skip_while(|line| *line != "[").filter(|line| line.starts_with(' '));
+    let decoded = |line: &str| Some(url_decoded(line.strip_prefix("  \"")?.strip_suffix("\",")?));
+    let results: Vec<Option<Json>> = lines.map(decoded).collect();
+    assert!(results.iter().flatten().count() * 100 > expressions.len() * 98);
     assert_eq!(results.len(), expressions.len());
     results
 }
@@ -146,8 +149,10 @@ fn the_result_of_the_engine_is_one_that_the_evaluator_has_foreseen() {
     let [mut all, mut succeeded, mut known, mut partly_known] = [0; 4];
     for seed in 0..seeds {
         let mut generator = Generator::new(seed);
-        let expressions: Vec<String> = (0..2500).map(|_| generator.expression()).collect();
+        let mut expressions = if seed == 0 { generator.pairs() } else { Vec::new() };
+        expressions.extend((0..2500).map(|_| generator.expression()));
         for (expression, real) in expressions.iter().zip(results_of_engine(&expressions)) {
+            let Some(real) = real else { continue };
             // With `try`, the engine also judges whether a failure is foreseen.
             let guarded = format!("try({expression}, \"{FAILED}\")");
             if !fits(&evaluated::<true>(&guarded), &real) || !fits(&evaluated::<false>(&guarded), &real) {
@@ -231,6 +236,7 @@ fn a_result_that_is_made_of_a_secret_has_its_origin() {
     };
     let mut changed = 0;
     for ((expression, one), other) in expressions.iter().zip(results("\"sesame\"")).zip(results("\"so/long\"")) {
+        let (Some(one), Some(other)) = (one, other) else { continue };
         if one != other && one != FAILED && other != FAILED {
             changed += 1;
             let value = evaluated::<true>(&expression.replace("local.a", "secret"));

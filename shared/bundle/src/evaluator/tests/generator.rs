@@ -141,6 +141,17 @@ impl Generator {
         self.form(kind, depth)
     }
 
+    /// Each odd text in each form that takes a text. Chance alone would miss many of these pairs.
+    pub(super) fn pairs(&mut self) -> Vec<String> {
+        let mut expressions = Vec::new();
+        for form in KINDS.iter().flat_map(|kind| kind.forms).filter(|form| form.contains("«T»")) {
+            for text in KINDS[0].leaves {
+                expressions.push(self.filled(&form.replacen("«T»", text, 1), 'T', 1));
+            }
+        }
+        expressions
+    }
+
     /// A linear congruential generator, so that a seed means the same everywhere.
     fn below(&mut self, end: usize) -> usize {
         self.state = self.state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
@@ -157,7 +168,12 @@ impl Generator {
             return self.pick(kind.leaves).to_owned();
         }
         let forms = if self.below(6) == 0 { &COMMON_FORMS } else { kind.forms };
-        let mut pieces = self.pick(forms).split(['«', '»']);
+        let form = self.pick(forms);
+        self.filled(form, letter, depth)
+    }
+
+    fn filled(&mut self, form: &str, letter: char, depth: usize) -> String {
+        let mut pieces = form.split(['«', '»']);
         let mut text = pieces.next().unwrap().to_owned();
         while let (Some(place), Some(behind)) = (pieces.next(), pieces.next()) {
             let place = if place == "S" { letter } else { place.chars().next().unwrap() };
