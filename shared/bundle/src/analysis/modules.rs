@@ -171,7 +171,7 @@ impl Context for InModule<'_> {
             Block::Module(number) => self.modules.argument(*number, &format!("output.{name}"), "value"),
             Block::Resource { module, address } => self.modules.argument(*module, address, name).map(|argument| {
                 // The provider converts an argument to the type in its schema.
-                self.modules.once(*module, format!("{address}.{name}"), || widened(&argument, Conversion::ToAnyType))
+                self.modules.once(*module, format!("{address}.{name}"), || widened(&argument, Conversion::AnyType))
             }),
         };
         value.unwrap_or_else(Value::unknown)

@@ -40,7 +40,7 @@ impl Widening {
         let same = || Value::from(shape.clone());
         let list = match shape {
             Shape::Bool(_) | Shape::Number(_) => return same().or(to_string(&same())),
-            Shape::Text(text) if self.conversion == Conversion::ToAnyType => {
+            Shape::Text(text) if self.conversion == Conversion::AnyType => {
                 let number = text.exact().and_then(Number::parse).map(Shape::Number);
                 let flag = text.exact().and_then(parse_bool).map(Shape::Bool);
                 return [shape.clone()].into_iter().chain(number).chain(flag).map(Value::from).collect();
@@ -54,7 +54,7 @@ impl Widening {
         let is_set = matches!(list, Shape::Set { .. });
         let is_empty = matches!(&list, Shape::Tuple(items) if items.is_empty());
         let list = Value::from(list);
-        if self.conversion == Conversion::ToTexts || is_empty {
+        if self.conversion == Conversion::ScalarIntoText || is_empty {
             list
         } else if is_set {
             Value::list_of(list.any_item()).or(list)
@@ -92,16 +92,16 @@ pub(super) fn have_same_type(one: &Value, other: &Value) -> bool {
 /// A result of a conditional, after its conversion to a type that also fits `other`: `true ? 1 : "a"` is `"1"`.
 pub(super) fn unified(chosen: &Value, other: &Value) -> Value {
     if chosen.has_evident_type() && other.has_evident_type() {
-        return widened(chosen, Conversion::ToTexts);
+        return widened(chosen, Conversion::ScalarIntoText);
     }
     let is_tuple = !other.is_failure() && other.shapes().iter().all(|shape| matches!(shape, Shape::Tuple(_)));
     match chosen.items() {
         // Only its items can become sets.
         Some(items) if is_tuple => {
-            let items = items.iter().map(|item| widened(item, Conversion::ToSets));
+            let items = items.iter().map(|item| widened(item, Conversion::ListIntoSet));
             Value::from(Shape::Tuple(items.collect())).with(chosen.origins().clone())
         }
-        _ => widened(chosen, Conversion::ToSets),
+        _ => widened(chosen, Conversion::ListIntoSet),
     }
 }
 

@@ -55,11 +55,11 @@ pub(crate) enum Block {
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
 pub(crate) enum Conversion {
     /// `1` can become `"1"`.
-    ToTexts,
+    ScalarIntoText,
     /// A list can become a set, which has another order.
-    ToSets,
+    ListIntoSet,
     /// `"01"` can become `1`.
-    ToAnyType,
+    AnyType,
 }
 
 /// The engine's value is one of the alternatives, unless the engine fails. It cannot be printed, because it may be a secret.

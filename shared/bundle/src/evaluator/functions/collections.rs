@@ -19,7 +19,7 @@ pub(super) fn call(name: &str, arguments: &[Value]) -> Option<Value> {
         ("tolist", [list]) => or_null(Value::list_of(any_unified_item()), list),
         ("setunion" | "setintersection", _) => Value::set_of(any_unified_item()),
         ("setsubtract", [set, other]) => {
-            let conversion = if other.has_evident_type() { conversion_of(set) } else { Conversion::ToSets };
+            let conversion = if other.has_evident_type() { conversion_of(set) } else { Conversion::ListIntoSet };
             Value::set_of(widened(&set.any_item(), conversion))
         }
         ("concat" | "distinct", _) => Value::list_of(any_unified_item()),
@@ -39,7 +39,7 @@ pub(super) fn call(name: &str, arguments: &[Value]) -> Option<Value> {
 }
 
 fn conversion_of(value: &Value) -> Conversion {
-    if value.has_evident_type() { Conversion::ToTexts } else { Conversion::ToSets }
+    if value.has_evident_type() { Conversion::ScalarIntoText } else { Conversion::ListIntoSet }
 }
 
 /// After a conversion that gives its parts one type.
@@ -63,7 +63,7 @@ fn coalesced(arguments: &[Value]) -> Value {
     for argument in arguments {
         let candidate =
             argument.map_shapes(|shape| if is_skipped(shape) { Value::failure() } else { shape.clone().into() });
-        candidates.push(widened(&candidate, Conversion::ToSets));
+        candidates.push(widened(&candidate, Conversion::ListIntoSet));
         if argument.exact().is_some_and(|text| !text.is_empty()) {
             break;
         }

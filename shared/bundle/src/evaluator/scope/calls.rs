@@ -108,7 +108,7 @@ impl<C: Context> Scope<C> {
             self.can_fail.set(true);
         }
         // A map converts the default to the type of its items.
-        let default = if is_object { default.clone() } else { widened(default, Conversion::ToAnyType) };
+        let default = if is_object { default.clone() } else { widened(default, Conversion::AnyType) };
         let Some(name) = key.exact() else {
             return self.index(map, key).or(default.clone()).with(self.used([&default]));
         };
@@ -133,7 +133,7 @@ impl<C: Context> Scope<C> {
         }
         // The items of lists get one type, unlike those of tuples.
         self.can_fail.set(true);
-        let items = lists.iter().flatten().map(|item| widened(item, Conversion::ToSets));
+        let items = lists.iter().flatten().map(|item| widened(item, Conversion::ListIntoSet));
         Some(Shape::Tuple(items.collect()).into())
     }
 }

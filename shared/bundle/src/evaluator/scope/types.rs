@@ -13,13 +13,13 @@ impl<C: Context> Scope<C> {
             Some(Expression::Variable(name)) if name == "string" => to_string(value),
             Some(Expression::Variable(name)) if name == "number" => to_number(value),
             Some(Expression::Variable(name)) if name == "bool" => to_bool(value),
-            Some(Expression::Variable(name)) if name != "any" => widened(value, Conversion::ToSets),
+            Some(Expression::Variable(name)) if name != "any" => widened(value, Conversion::ListIntoSet),
             Some(Expression::Call(kind)) => {
                 let converted = value.map_shapes(|shape| self.collection(shape, &kind.name, kind.arguments.first()));
                 if value.can_be_null() { converted.or(Value::null()) } else { converted }
             }
             // The items of `list(any)` get one type, and a number from the environment arrives as a text.
-            _ => widened(value, Conversion::ToTexts),
+            _ => widened(value, Conversion::ScalarIntoText),
         }
     }
 
@@ -40,7 +40,7 @@ impl<C: Context> Scope<C> {
             }
             ("list", ..) => Value::list_of(typed(&value.any_item())),
             ("set", ..) => Value::set_of(typed(&value.any_item())),
-            _ => Value::list_of(widened(&value.any_item(), Conversion::ToAnyType)),
+            _ => Value::list_of(widened(&value.any_item(), Conversion::AnyType)),
         }
     }
 
