@@ -72,8 +72,8 @@ fn task() -> Result<ExitCode> {
     rustix::process::set_dumpable_behavior(DumpableBehavior::NotDumpable)
         .map_err(|error| RunnerError::unusable(format!("cannot protect the memory of the runner: {error}")))?;
     let stop = Stop::on_signals()?;
-    // Engines write their files for everybody to read.
-    rustix::process::umask(Mode::RWXG | Mode::RWXO);
+    // The engine inherits the usual umask, because packages keep the modes of their files. The runner sets the modes of its own files.
+    rustix::process::umask(Mode::WGRP | Mode::WOTH);
     engine::leftovers::inherit()?;
     let config = settings()?;
     let variables =
@@ -115,7 +115,7 @@ fn unique() -> Result<String> {
     Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect())
 }
 
-/// The time when the task begins.
+/// The current time.
 fn now() -> Result<Timestamp> {
     let seconds = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     let moment = i64::try_from(seconds).ok().and_then(|seconds| Timestamp::from_unix_seconds(seconds).ok());

@@ -49,6 +49,8 @@ pub enum Feature {
     MaskingFindings,
     Stops,
     WaysOut,
+    TokenExpiry,
+    CutPrompts,
 }
 
 impl Feature {
@@ -72,6 +74,8 @@ impl Feature {
             Self::MaskingFindings => (RecordFormat::V4, "a finding about a credential or a pattern of the policy"),
             Self::Stops => (RecordFormat::V4, "a stop"),
             Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
+            Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
+            Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),
