@@ -1080,7 +1080,8 @@ Resources:
           Action: states:SendTaskSuccess
           Resource: "*"
 
-  # The reviewer's models: only those of the parameter ReviewModelArns. The Converse API needs bedrock:InvokeModel.
+  # The reviewer's models: only those of the parameter ReviewModelArns. The Converse API needs bedrock:InvokeModel on the model, and on the
+  # account's default project.
   ReviewModelsPolicy:
     Type: AWS::IAM::ManagedPolicy
     Condition: HasReviewModels
@@ -1095,6 +1096,10 @@ Resources:
           Effect: Allow
           Action: bedrock:InvokeModel
           Resource: !Ref ReviewModelArns
+        - Sid: AskInTheDefaultProject
+          Effect: Allow
+          Action: bedrock:InvokeModel
+          Resource: !Sub arn:${AWS::Partition}:bedrock:${AWS::Region}:${AWS::AccountId}:project/default
 
   # admit: checks that the bundle is present and intact, and takes the workspace's lock or a place in its queue.
   AdmitRole:

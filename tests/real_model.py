@@ -18,7 +18,7 @@ from local.tools import FOLDER
 OLLAMA, PACKAGE = FOLDER / "ollama", "ollama=0.24.0=cpu*"
 MODEL, WEIGHTS = "HuggingFaceTB/SmolLM2-135M-Instruct", FOLDER / "model"
 FILES = ("config.json", "generation_config.json", "special_tokens_map.json", "tokenizer.json", "tokenizer_config.json", "model.safetensors")
-TEST = "cargo test --locked --workspace --test bindings -- --ignored --nocapture a_real_server"
+TEST = "cargo test --locked --workspace --test bindings -- --ignored a_real_server"
 # The default of Ollama on a machine with little graphics memory.
 CONTEXT = 4096
 

@@ -54,7 +54,11 @@ fn check_counts_the_environment_of_each_workspace() {
     let repository = shop();
     let top = repository.folder.path();
     write(top, "app/main.tf", "variable \"size\" {}\nvariable \"tag\" {}\nvariable \"zone\" {}\n");
-    write(top, "plangate.yaml", "public_env: [TF_VAR_tag]\nfolders:\n  app: {workspace: app, env: {TF_VAR_size: \"3\"}}\n");
+    write(
+        top,
+        "plangate.yaml",
+        "public_env: [TF_VAR_tag]\nfolders:\n  app: {workspace: app, env: {TF_VAR_size: \"3\"}}\n",
+    );
     let said = repo(None, &repository, top, &["check", "--json"], &[]);
     assert!(said.out.contains("no file gives a value to `zone`:"), "{said:?}");
 }

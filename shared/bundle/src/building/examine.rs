@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::definitions::{Definitions, Files};
+use crate::analysis::listings::Listings;
 use crate::analysis::reads::{Access, Analysis};
 use crate::building::dialects::dialects;
 use crate::building::ignore::IgnoreFile;
@@ -151,9 +152,10 @@ fn require_files_of_unit(
         scan(&tree.disk(folder), &prefix, &mut layout, &rules).ok();
     }
     let mut files: BTreeSet<String> = layout.iter().map(|(path, _)| path.to_owned()).collect();
+    let listings = Listings::default();
     for (pattern, access) in analysis.paths.keys() {
         if *access != Access::Written && !pattern.is_guess() {
-            files.extend(pattern.files(&tree));
+            files.extend(pattern.files(&tree, &listings));
         }
     }
     require_read_files(files.iter().map(String::as_str), &tree, std::slice::from_ref(analysis), inputs)

@@ -13,9 +13,7 @@ async fn asked(model: &str, resources: usize) -> Report {
     let submission = Submission { projection: projection.as_bytes(), policy: "Tags may change." };
     let model = OpenAi::new(model, &std::env::var("PLANGATE_MODEL_URL").unwrap(), None);
     let budgets = Budgets { seconds: 600, attempts: 1, tokens: 150_000 };
-    let report = ask(&model, &submission, &budgets, &Still::default()).await;
-    println!("{} bytes: {:?}, {:?}", projection.len(), report.tokens, report.answer);
-    report
+    ask(&model, &submission, &budgets, &Still::default()).await
 }
 
 #[tokio::test]

@@ -6,7 +6,6 @@ use std::path::PathBuf;
 
 use super::evaluation::clean;
 use super::unit::Unit;
-use super::value::GAP;
 use crate::analysis::definitions::file_names;
 use crate::building::outline::bodies;
 use crate::configuration::config::is_configuration_file;
@@ -26,7 +25,7 @@ impl Unit {
             let Some(path) = path else { continue };
             let name = path.trim_start_matches("./");
             // An expression that nothing defines is unknown.
-            let text = contents.partial().replace(GAP, "${unknown}");
+            let text = contents.partial().with_gaps_as("${unknown}");
             if let (true, Ok(body)) = (is_configuration_file(name), parse(text.as_bytes())) {
                 found.push((format!("{} (generated)", self.source.tree().in_planned(name)), body));
             }
@@ -37,7 +36,7 @@ impl Unit {
     /// The variables that it gives a value. `None` if that can be any of them.
     pub(crate) fn given_variables(&self, limits: &Limits) -> Option<BTreeSet<String>> {
         let inputs = self.configuration.get("inputs");
-        if inputs.is_set() && inputs.more().is_some() {
+        if inputs.is_set() && inputs.has_unknown_fields() {
             return None;
         }
         let mut names: BTreeSet<String> = inputs.fields().into_keys().collect();
@@ -60,7 +59,7 @@ impl Unit {
 
     /// Whether an input is exactly one output of a dependency. Then a bundle has only the name of that output.
     pub(crate) fn passes_output_to(&self, input: &str) -> bool {
-        let mut references = self.found.late.iter().map(|(_, reference, _)| reference);
+        let mut references = self.found.bound_by_runner.iter().map(|(_, reference, _)| reference);
         references.any(|reference| reference.input == input && !reference.is_nested && !reference.is_in_template)
     }
 

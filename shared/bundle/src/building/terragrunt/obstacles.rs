@@ -6,12 +6,12 @@ use std::path::{Component, Path};
 use super::evaluation::Dependency;
 use super::origin::{Origin, doubt};
 use super::unit::{Code, Unit};
-use super::value::{GAP, Value};
 use crate::Obstacle;
-use crate::building::plan_options::is_harmless;
 use crate::building::obstacles::Remedy;
+use crate::building::plan_options::is_harmless;
 use crate::configuration::config::is_configuration_file;
 use crate::content::names::UNIT_FILE;
+use crate::evaluator::value::{Shape, Value};
 use crate::hcl::parser::parse;
 use crate::hcl::syntax::Body;
 
@@ -188,7 +188,7 @@ impl Unit {
             )),
             // Staging leaves it out, or refuses it.
             Some(path)
-                if is_backend(path.trim_start_matches("./"), contents.partial().replace(GAP, "gap").as_bytes()) =>
+                if is_backend(path.trim_start_matches("./"), contents.partial().with_gaps_as("gap").as_bytes()) =>
             {
                 None
             }
@@ -199,7 +199,7 @@ impl Unit {
             }
         };
         let mut refusals = Vec::from_iter(self.generated().into_iter().filter_map(refused));
-        if self.configuration.get("generate").more().is_some() {
+        if self.configuration.get("generate").has_unknown_fields() {
             refusals.push((
                 Remedy::Edit,
                 "plangate cannot tell which files `generate` names: write it as blocks".to_owned(),
@@ -227,10 +227,11 @@ impl Unit {
             format!("the plan would lack `{name}` of `env_vars`: set this in the provider's block or in the workspace")
         }));
         for (name, block) in self.configuration.get("terraform").get("extra_arguments").fields() {
-            let arguments = block.get("arguments").items().unwrap_or_default();
-            let has_effect = arguments
-                .iter()
-                .map(Value::partial)
+            let arguments = block.get("arguments");
+            let lists = arguments.shapes().iter().filter(|shape| matches!(shape, Shape::Tuple(_)));
+            let has_effect = lists
+                .flat_map(Shape::entries)
+                .map(|(_, argument)| argument.partial().with_gaps_as("?"))
                 .any(|one| !is_harmless(&one) && one != "-auto-approve")
                 || ["required_var_files", "optional_var_files", "env_vars"].iter().any(|name| block.get(name).is_set());
             if has_effect && is_for(&block, "apply") && !is_for(&block, "plan") {
@@ -250,7 +251,7 @@ impl Unit {
     }
 
     fn refused(&self, number: usize, dependency: &Dependency) -> Option<(Remedy, String)> {
-        let (name, is_late) = (&dependency.name, self.found.late.iter().any(|(.., of)| *of == number));
+        let (name, is_bound) = (&dependency.name, self.found.bound_by_runner.iter().any(|(.., of)| *of == number));
         let is_unclear =
             |name: &&str| dependency.arguments.get(name).is_set() && dependency.arguments.get(name).flag().is_none();
         let unclear = ["enabled", "skip_outputs"].into_iter().find(is_unclear);
@@ -262,7 +263,7 @@ impl Unit {
             );
             return Some((Remedy::Edit, message));
         }
-        let is_read = dependency.has_outputs() && (is_late || dependency.is_computed());
+        let is_read = dependency.has_outputs() && (is_bound || dependency.is_computed());
         // Before there is a `plangate.yaml`, no folder has a workspace.
         let is_assigned = self.source.settings().folders.is_empty() || self.workspace_of(dependency).is_some();
         if is_read && !is_assigned { Some((Remedy::Setting, unassigned(name))) } else { None }
@@ -272,7 +273,7 @@ impl Unit {
 /// Whether `plangate.yaml` can declare an origin public.
 fn has_name(origin: &Origin) -> bool {
     match origin {
-        Origin::Unclear(_) => false,
+        Origin::Unclear(_) | Origin::Identity(_) => false,
         Origin::Command(words) => !words.is_empty(),
         _ => true,
     }
