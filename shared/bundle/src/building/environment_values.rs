@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use plangate_plan::projection::credentials_in;
-use plangate_records::config::repository::is_credential_name;
 
 use crate::analysis::definitions::file_names;
 use crate::building::environment::EnvValue;
@@ -226,6 +225,14 @@ impl Reader<'_> {
         };
         self.found.refusals.push(format!("`{name}` sets `{variable}`, which the runner would not get: {next}"));
     }
+}
+
+/// Whether a word of the name of a variable is usual for a credential, as in `db_password` or `api_key`.
+fn is_credential_name(name: &str) -> bool {
+    const ENDINGS: [&str; 9] =
+        ["token", "secret", "password", "passwd", "passphrase", "key", "jwt", "credential", "credentials"];
+    let name = name.to_ascii_lowercase();
+    name.split(['_', '-']).any(|word| word == "pat" || ENDINGS.iter().any(|ending| word.ends_with(ending)))
 }
 
 fn has_credential(text: &str) -> bool {

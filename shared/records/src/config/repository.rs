@@ -117,18 +117,12 @@ fn check_env_name(name: &str) -> Result<(), String> {
 fn is_credential_of_job(name: &str) -> bool {
     const ALL: [&str; 4] = ["ACTIONS_", "AWS_CONTAINER_", "TF_TOKEN_", "CI_REPOSITORY_URL"];
     const SOME: [&str; 9] = ["AWS_", "CI_", "GH_", "GITHUB_", "GITLAB_", "INPUT_", "PLANGATE_", "RUNNER_", "TFE_"];
+    const ENDINGS: [&str; 7] = ["TOKEN", "SECRET", "PASSWORD", "JWT", "_PAT", "ACCESS_KEY", "PRIVATE_KEY"];
     let name = name.to_ascii_uppercase();
+    // `AWS_ACCESS_KEY_ID` is one, and `AWS_KMS_KEY_ID` is none.
+    let stem = ["_ID", "_FILE", "_V1", "_V2"].iter().find_map(|suffix| name.strip_suffix(suffix)).unwrap_or(&name);
     ALL.iter().any(|start| name.starts_with(start))
-        || SOME.iter().any(|start| name.starts_with(start)) && is_credential_name(&name)
-}
-
-/// Whether a word of the name of a variable is usual for a credential, as in `db_password` or `AWS_ACCESS_KEY_ID`.
-#[must_use]
-pub fn is_credential_name(name: &str) -> bool {
-    const ENDINGS: [&str; 9] =
-        ["token", "secret", "password", "passwd", "passphrase", "key", "jwt", "credential", "credentials"];
-    let name = name.to_ascii_lowercase();
-    name.split(['_', '-']).any(|word| word == "pat" || ENDINGS.iter().any(|ending| word.ends_with(ending)))
+        || SOME.iter().any(|start| name.starts_with(start)) && ENDINGS.iter().any(|ending| stem.ends_with(ending))
 }
 
 /// The workspaces of a folder: one by id or name, or several with their values.
@@ -409,7 +403,7 @@ mod tests {
                 assert!(read(settings).unwrap_err().contains("is a credential of the CI job"), "{name}");
             }
         }
-        let listed = ["STAGE", "GITHUB_SHA", "CI_COMMIT_TAG", "AWS_DEFAULT_REGION", "TF_VAR_kms_key"];
+        let listed = ["STAGE", "GITHUB_SHA", "CI_COMMIT_TAG", "AWS_KMS_KEY_ID", "CI_CACHE_KEY", "TF_VAR_kms_key"];
         let settings = read(serde_json::json!({"public_env": listed[..2], "terragrunt": {"public_env": listed[2..]}}));
         assert_eq!(Vec::from_iter(settings.unwrap().public_env()), listed);
         let error = read(serde_json::json!({"public_env": ["STAGE=hunter2"]})).unwrap_err();
