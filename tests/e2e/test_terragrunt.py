@@ -384,12 +384,15 @@ def test_the_units_of_a_stack_are_generated_and_touched_by_its_changes(checkout,
     checkout.git("add", ".")
     checkout.git("commit", "-qm", "Add a stack")
 
+    def plan_change():
+        command = [deploy.binary("plangate", "dev"), "--json", "repo", "plan", "--since", "HEAD^", "--interval", "0.2"]
+        return subprocess.run(command, cwd=checkout.top, env=checkout.world.person("alice").environment, capture_output=True, text=True, check=False)
+
     def planned(files):
         """The input `text` in the plan of a commit with these files, if it touches the unit."""
         checkout.write(files)
         checkout.git("commit", "-qam", "Change")
-        command = [deploy.binary("plangate", "dev"), "--json", "repo", "plan", "--since", "HEAD^", "--interval", "0.2"]
-        done = subprocess.run(command, cwd=checkout.top, env=checkout.world.person("alice").environment, capture_output=True, text=True, check=False)
+        done = plan_change()
         assert done.returncode == 0, done.stderr
         (workspace,) = json.loads(done.stdout)["workspaces"]
         if not workspace["affected"]:
@@ -406,6 +409,49 @@ def test_the_units_of_a_stack_are_generated_and_touched_by_its_changes(checkout,
     assert values(checkout.planned()[0])["text"] == "THIRD", "the unit of the last commit is outdated"
     checkout.write({"units/app/terragrunt.hcl": template % "{ text = values.token }"})
     assert "the environment variable `SHOP_TOKEN`" in checkout.refusal() and hidden not in checkout.bundle()[1]
+
+    # Terragrunt leaves the values of the last stack.
+    without_values = 'unit "orders" {\nsource = "../units/app"\npath = "orders"\n%s\n}\n'
+    checkout.write({"units/app/terragrunt.hcl": template % '{ text = try(values.token, "none") }', "live/terragrunt.stack.hcl": without_values % ""})
+    assert hidden in (checkout.app.folder / "terragrunt.values.hcl").read_text() and hidden not in checkout.bundle()[1]
+    checkout.write({"units/app/terragrunt.hcl": template % "{}",
+                    "live/terragrunt.stack.hcl": 'locals { token = get_env("SHOP_TOKEN") }\n' + without_values % "autoinclude {\ninputs = { text = local.token }\n}"})
+    assert hidden not in checkout.bundle()[1] and hidden in (checkout.app.folder / "terragrunt.autoinclude.hcl").read_text()
+    checkout.write({"live/terragrunt.stack.hcl": without_values % ""})
+    assert values(checkout.planned()[0])["text"] == "default"
+
+    # The stack loses the unit.
+    checkout.write({"plangate.yaml": json.dumps({"folders": {"live/.terragrunt-stack/*": checkout.app.name[:-1] + "*"}})})
+    checkout.git("commit", "-qam", "Use a pattern")
+    checkout.write({"live/terragrunt.stack.hcl": (without_values % "").replace("orders", "other")})
+    assert "the stack no longer generates `live/.terragrunt-stack/orders`" in checkout.refusal()
+    checkout.git("commit", "-qam", "Remove the unit")
+    assert f"its workspace `{checkout.app.name}` keeps its resources" in plan_change().stderr
+
+
+def test_a_variable_that_the_job_withholds_decides_nothing_silently(checkout, added):
+    stage = 'get_env("STAGE", "test")'
+    generated = f'generate "a" {{\npath = "a.tf"\nif_exists = "overwrite"\ncontents = ""\ndisable = {stage} != "live"\n}}'
+    checkout.write({"live/app/live.tfvars": "size = 9", "live/app/live.yaml": "size: 9", "live/app/stage.sh": 'printf %s "${STAGE:-test}"'})
+    checkout.declare({"public_commands": ["sh"], "public_inputs": ["text"]})
+    for text in [
+        unit(f'merge({{ text = "a" }}, {stage} == "live" ? {{ size = 9 }} : {{}})'),
+        unit(f'try(yamldecode(file("${{{stage}}}.yaml")), {{}})'),
+        unit("{}", terraform=extra(f'optional_var_files = ["${{get_terragrunt_dir()}}/${{{stage}}}.tfvars"]')),
+        unit("{}", terraform=extra(f"optional_var_files = [{stage}]")),
+        unit("{}", more=generated),
+        unit('{ text = run_cmd("sh", "stage.sh") }'),
+        unit(f"{{ text = {stage} }}"),
+    ]:
+        checkout.write({"live/app/terragrunt.hcl": text})
+        added["PLANGATE_WITHHELD_ENV"] = "DEPLOY_KEY STAGE"
+        assert "`STAGE`, which the CI job" in checkout.refusal(), text
+        added["PLANGATE_WITHHELD_ENV"] = "DEPLOY_KEY"
+        checkout.bundle()
+    # A secret that only becomes an input comes from the workspace.
+    checkout.write({"live/app/terragrunt.hcl": unit("{ database_password = local.key }", more='locals { key = get_env("DEPLOY_KEY", "") }')})
+    checkout.app.change(secrets=[{"variable": "database_password", "parameter": checkout.app.parameter}])
+    checkout.planned()
 
 
 def test_no_secret_gets_into_a_bundle_or_a_message(checkout, added):

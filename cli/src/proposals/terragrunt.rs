@@ -63,7 +63,9 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
 /// # Errors
 /// Terragrunt is missing or fails.
 pub(crate) fn generate_stacks(folders: &[PathBuf], console: &Console) -> Result<(), CliError> {
-    let folders = Vec::from_iter(folders.iter().filter_map(|folder| std::path::absolute(folder).ok()));
+    // A unit can be behind a link, or not exist yet.
+    let real = |folder: &PathBuf| std::fs::canonicalize(folder).or_else(|_| std::path::absolute(folder)).ok();
+    let folders = Vec::from_iter(folders.iter().filter_map(real));
     let stacks = BTreeSet::from_iter(folders.iter().filter_map(|folder| stack_of(folder)));
     for stack in stacks {
         console.step("generating the stack with Terragrunt");

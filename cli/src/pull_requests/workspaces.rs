@@ -5,7 +5,7 @@ use std::path::Path;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
-use plangate_bundle::{EnvironmentValues, Limits, Source, UsageReader, configuration_folders};
+use plangate_bundle::{EnvironmentValues, Limits, STACK_FOLDER, Source, UsageReader, configuration_folders};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
@@ -102,6 +102,9 @@ pub(super) fn find(
     };
     let mut found: Vec<RepositoryWorkspace> =
         assigned.into_iter().map(|(folder, assignment)| named(&documents, folder, assignment)).collect();
+    if change.paths.iter().any(|path| path.ends_with("terragrunt.stack.hcl")) {
+        found.extend(without_units(&documents, settings, &found));
+    }
     let next = SettingsFile::read(top)?.map(|file| file.settings).unwrap_or_default();
     let mut after_merge = Vec::new();
     for folder in &present {
@@ -119,6 +122,32 @@ pub(super) fn find(
         (workspace.is_affected, workspace.is_deleted) = (workspace.id.is_ok(), true);
     }
     Ok(found)
+}
+
+/// The workspaces that fit a pattern for the units of a stack, and that have no folder. No diff shows that a stack has lost a unit.
+fn without_units(
+    documents: &[Document],
+    settings: &RepositorySettings,
+    found: &[RepositoryWorkspace],
+) -> Vec<RepositoryWorkspace> {
+    let mut missing = Vec::new();
+    let patterns = settings.folders.keys().map(|pattern| plain(pattern));
+    for pattern in patterns.filter(|pattern| pattern.contains(STACK_FOLDER) && pattern.matches('*').count() == 1) {
+        // As a folder, the pattern keeps its `*` in the names of its workspaces.
+        for assignment in settings.rule(pattern).ok().flatten().into_iter().flat_map(|rule| rule.assignments) {
+            let Some((start, end)) = assignment.workspace.split_once('*') else { continue };
+            for name in documents.iter().filter_map(|document| document.spec.get("name")?.as_str()) {
+                let Some(unit) = name.strip_prefix(start).and_then(|rest| rest.strip_suffix(end)) else { continue };
+                let assignment = Assignment { workspace: name.to_owned(), ..Assignment::default() };
+                missing.push(named(documents, pattern.replace('*', unit), assignment));
+            }
+        }
+    }
+    missing.retain(|workspace| found.iter().all(|other| other.id != workspace.id && other.folder != workspace.folder));
+    missing.retain(|workspace| {
+        settings.rule(&workspace.folder).ok().flatten().is_some_and(|rule| !rule.assignments.is_empty())
+    });
+    missing
 }
 
 /// Moves the workspaces of `deleted` folders to those that the change assigns to them.

@@ -29,6 +29,8 @@ pub(crate) struct Roles {
     linked: BTreeSet<String>,
     /// The files that units read.
     read_by_units: BTreeSet<String>,
+    /// The folders of which stacks make their units.
+    stack_sources: BTreeSet<String>,
 }
 
 impl Roles {
@@ -39,6 +41,7 @@ impl Roles {
             called: BTreeSet::new(),
             linked: BTreeSet::new(),
             read_by_units: BTreeSet::new(),
+            stack_sources: BTreeSet::new(),
         }
     }
 
@@ -48,6 +51,7 @@ impl Roles {
             self.outlines.insert(source.folder().to_owned(), outline);
         }
         self.called.extend(usage.modules.iter().chain(&usage.included_units).cloned());
+        self.stack_sources.extend(usage.stack_sources.iter().cloned());
         self.linked.extend(usage.files.iter().cloned());
         self.read_by_units.extend(usage.read_by_terragrunt().iter().cloned());
     }
@@ -69,6 +73,10 @@ impl Roles {
         }
         let Some(outline) = self.outlines.get(folder) else { return Role::Root };
         let has = |name: &str| self.top.join(folder).join(name).exists();
+        // A stack is planned through the units that it generates.
+        if has("terragrunt.stack.hcl") || self.stack_sources.contains(folder) {
+            return Role::Library;
+        }
         if outline.files.is_empty()
             || ["terragrunt.hcl", "terraform.tfstate", "terraform.tfstate.d"].into_iter().any(has)
         {

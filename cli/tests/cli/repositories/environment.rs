@@ -62,3 +62,16 @@ fn check_counts_the_environment_of_each_workspace() {
     let said = repo(None, &repository, top, &["check", "--json"], &[]);
     assert!(said.out.contains("no file gives a value to `zone`:"), "{said:?}");
 }
+
+#[test]
+fn check_takes_the_units_of_a_stack_for_root_modules_and_not_their_sources() {
+    let repository = shop();
+    let top = repository.folder.path();
+    let unit = "terraform { source = \"${get_repo_root()}/modules/queue\" }\n";
+    write(top, "live/terragrunt.stack.hcl", "unit \"a\" {\n  source = \"../units/queue\"\n  path = \"a\"\n}\n");
+    write(top, "units/queue/terragrunt.hcl", unit);
+    write(top, "live/.terragrunt-stack/a/terragrunt.hcl", unit);
+    let said = repo(None, &repository, top, &["check", "--json"], &[]).json();
+    assert_eq!(said["libraries"], json!(["live", "units/queue"]), "{said}");
+    assert_eq!(said["unassigned"], json!(["live/.terragrunt-stack/a"]), "{said}");
+}

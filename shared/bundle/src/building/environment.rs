@@ -36,6 +36,17 @@ impl Environment {
         }
     }
 
+    /// The withheld variables that a shell script reads as `$NAME` or `${NAME`, without those that a shell sets itself.
+    pub(crate) fn withheld_in(&self, script: &str) -> Vec<String> {
+        let mut names = BTreeSet::new();
+        for rest in script.split('$').skip(1) {
+            let rest = rest.strip_prefix('{').unwrap_or(rest);
+            names.extend(rest.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_').next());
+        }
+        names.retain(|name| !["_", "OLDPWD", "PWD", "SHLVL"].contains(name) && self.get(name) == EnvValue::Withheld);
+        names.into_iter().map(str::to_owned).collect()
+    }
+
     /// The names of all variables that are not unset.
     pub(crate) fn names(&self) -> BTreeSet<String> {
         let inherited = env::vars_os().filter_map(|(name, _)| name.into_string().ok());

@@ -135,7 +135,10 @@ impl Reader<'_> {
                 return;
             }
             EnvValue::Assigned(text) | EnvValue::Inherited(text) => shlex::split(&text),
-            EnvValue::Withheld | EnvValue::NotUnicode => None,
+            EnvValue::Withheld => {
+                return self.found.refusals.push(format!("the CI job does not pass on `{name}`: unset it"));
+            }
+            EnvValue::NotUnicode => None,
         };
         let Some(words) = words else {
             return self.found.refusals.push(format!("`{name}` cannot be read: correct its quotes, or unset it"));

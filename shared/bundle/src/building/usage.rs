@@ -32,8 +32,10 @@ pub struct Usage {
     pub dependencies: BTreeSet<String>,
     /// The folders whose `terragrunt.hcl` it includes.
     pub included_units: BTreeSet<String>,
+    /// The folders of which a stack generates it.
+    pub stack_sources: BTreeSet<String>,
     /// A folder of its configuration that git ignores, such as a module that a Makefile fetches. No change shows what it has.
-    pub untracked: Option<String>,
+    untracked: Option<String>,
     /// The files and folders that Terragrunt reads. They count even if no bundle has them.
     of_unit: BTreeSet<String>,
     folder: String,
@@ -130,6 +132,7 @@ impl<'l> UsageReader<'l> {
             folders.retain(|folder| **folder != usage.folder && !is_above(&usage.folder, folder));
         }
         usage.untracked = untracked(&source, folders.into_iter());
+        usage.stack_sources.extend(unit.stack_sources());
         usage.included_units.extend(unit.included_folders());
         (usage.dependencies, usage.of_unit) = (unit.dependencies(), unit.used_paths());
         for path in usage.of_unit.clone().iter().filter(|path| !path.is_empty()) {

@@ -26,6 +26,8 @@ pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";
 /// Where `terragrunt stack generate` writes the units of a stack, and what it writes beside each.
 pub const STACK_FOLDER: &str = ".terragrunt-stack";
 pub(crate) const VALUES_FILE: &str = "terragrunt.values.hcl";
+/// It changes the blocks of a nested stack, which plangate does not follow.
+pub(crate) const STACK_AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.stack.hcl";
 /// Terragrunt merges it over the unit in its folder.
 pub(crate) const AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.hcl";
 

@@ -264,6 +264,20 @@ fn a_generated_value_has_the_origins_that_it_has_in_its_stacks() {
     }
     assert!(!usage.includes("units/other/terragrunt.hcl"));
 
+    assert_eq!(Vec::from_iter(&usage.stack_sources), ["stacks/region", "units/app"]);
+
+    // What an earlier stack has left can be a secret.
+    for values in ["{ size = 2 }", "{ size = 2, token = \"other\" }"] {
+        let stack = format!("stack \"eu\" {{\n source = \"../stacks/region\"\n path = \"eu\"\n values = {values}\n}}");
+        write(top.path(), "live/terragrunt.stack.hcl", &stack);
+        let notes = String::from_iter(examine(&source, &limits).into_iter().map(|one| one.message + "\n"));
+        assert!(
+            notes.contains("token`, because the input depends on `live/.terragrunt-stack/eu/terragrunt.values.hcl`"),
+            "{notes}"
+        );
+        assert!(!notes.contains("`size`"), "{notes}");
+    }
+
     // Without its block, the unit is only an ignored folder.
     write(top.path(), "live/terragrunt.stack.hcl", "");
     assert!(examine(&source, &limits).iter().any(|one| one.message.contains("`size`")));

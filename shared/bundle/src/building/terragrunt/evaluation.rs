@@ -74,6 +74,9 @@ pub(super) struct Trace {
     pub(super) environment: BTreeSet<String>,
     /// Those that have neither a value nor a default.
     pub(super) unset: BTreeSet<String>,
+    /// Those that the CI job withholds, and that it computes with or that set anything but an input. An origin cannot account for
+    /// these, because they also decide what is absent, as in `get_env("STAGE", "") == "live" ? { size = 9 } : {}`.
+    pub(super) needed_from_job: BTreeSet<String>,
     pub(super) commands: Origins,
     /// The first byte and the end of each `get_aws_account_id()`, by its file.
     pub(super) account_calls: BTreeMap<PathBuf, BTreeSet<(usize, usize)>>,
@@ -153,12 +156,25 @@ pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<
         .replace(passed_references.iter().map(|(one, found)| (one.file.path.clone(), found.offset)).collect());
     let numbers = evaluation.define_shared_names(&frame);
     let configuration = evaluation.merged(&frame);
+    let mut needed_from_job = std::mem::take(&mut evaluation.found.borrow_mut().needed_from_job);
     // What goes to the engine as a whole can have any output.
     let passed = ["inputs", "generate", "terraform", "remote_state"].map(|name| configuration.fields().remove(name));
     evaluation.in_file(&frame).scope().used(passed.iter().flatten());
     let is_deep = frame.includes.iter().any(|include| include.strategy == "deep");
     let inputs: Vec<Value> = frame.all().map(|one| evaluation.in_file(one).attribute("inputs")).collect();
     let mut found = evaluation.found.take();
+    let mut settings = configuration.fields();
+    // Each input is judged with its variable, and the others have no effect on the plan.
+    settings
+        .retain(|name, _| !["inputs", "locals", "remote_state"].contains(&name.as_str()) && !name.starts_with("iam_"));
+    for origin in
+        settings.values().chain(found.dependencies.iter().map(|one| &one.arguments)).flat_map(Value::all_origins)
+    {
+        if let Origin::Withheld(name) = origin {
+            needed_from_job.insert(name);
+        }
+    }
+    found.needed_from_job = needed_from_job;
     for (one, reference) in passed_references {
         let Some(&number) = numbers.get(&reference.dependency) else { continue };
         // A deep merge looks into the values.

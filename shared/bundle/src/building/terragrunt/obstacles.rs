@@ -41,6 +41,10 @@ impl Unit {
     pub(crate) fn obstacles(&self) -> Vec<Obstacle> {
         let file = self.source.tree().in_planned(UNIT_FILE);
         let mut all = Vec::new();
+        // With the variable unknown, the other obstacles could be wrong.
+        if let Some(message) = self.refused_job() {
+            return vec![Obstacle::refusal(CODE, Remedy::Setting, &file, message)];
+        }
         for (place, message) in &self.found.refusals {
             all.push(Obstacle::refusal(CODE, Remedy::Edit, place, message));
         }

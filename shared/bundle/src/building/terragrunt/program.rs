@@ -139,7 +139,10 @@ fn cause(unit: &Unit, printed: &str) -> Option<String> {
         ("executable file not found", "a program is missing"),
     ];
     let known = known.into_iter().find(|(text, _)| printed.contains(text)).map(|(_, cause)| cause.to_owned());
-    let causes =
-        Vec::from_iter([diagnostic(), known, unit.unset_variables(), unit.withheld_variables()].into_iter().flatten());
+    let causes = Vec::from_iter(
+        [diagnostic(), known, unit.unset_variables(), unit.withheld_variables(), unit.identity_functions()]
+            .into_iter()
+            .flatten(),
+    );
     (!causes.is_empty()).then(|| causes.join("; "))
 }

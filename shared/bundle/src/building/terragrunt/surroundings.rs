@@ -11,10 +11,30 @@ impl Unit {
         difference(&origins).map(|difference| format!("the `source` {difference}"))
     }
 
+    /// The refusal of a unit that the job's hidden variables would make another one.
+    pub(super) fn refused_job(&self) -> Option<String> {
+        if self.found.needed_from_job.is_empty() {
+            return None;
+        }
+        let names = Vec::from_iter(self.found.needed_from_job.iter().map(String::as_str)).join("`, `");
+        Some(format!(
+            "the unit depends on `{names}`, which the CI job has and does not pass on. If that is no secret, add it to `public_env` \
+             in `plangate.yaml` of the target branch. Otherwise unset it in the job"
+        ))
+    }
+
+    /// Names the functions for which Terragrunt asks AWS with the proposer's credentials.
+    pub(super) fn identity_functions(&self) -> Option<String> {
+        let origins = self.configuration.all_origins();
+        let mut differences = origins.into_iter().filter(|origin| matches!(origin, Origin::Identity(_)));
+        difference(&[differences.next()?].into()).map(|difference| format!("a value {difference}"))
+    }
+
     /// Names the environment variables that the unit reads, and that the CI job does not pass on.
     pub(super) fn withheld_variables(&self) -> Option<String> {
         let mut names = Vec::from_iter(self.found.environment.iter().map(String::as_str));
         names.retain(|name| self.source.environment().get(name) == EnvValue::Withheld);
+        names.retain(|name| !self.found.needed_from_job.contains(*name));
         if names.is_empty() {
             return None;
         }

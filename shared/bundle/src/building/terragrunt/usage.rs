@@ -33,6 +33,11 @@ impl Unit {
         self.configuration.get("inputs").get(input).is_set()
     }
 
+    /// The folders of the repository of which stacks generate it.
+    pub(crate) fn stack_sources(&self) -> impl Iterator<Item = String> {
+        self.found.stack_sources.iter().filter_map(|folder| self.in_repository(folder))
+    }
+
     /// Whether it is known which block of a stack generates it, and from what.
     pub(crate) fn is_generated(&self) -> bool {
         self.found.generated.contains(&self.disk())
@@ -41,7 +46,7 @@ impl Unit {
     /// The files and folders that can change it, besides its own folder and its module. The empty path is all of the repository.
     pub(crate) fn used_paths(&self) -> BTreeSet<String> {
         let mut paths = &self.found.read | &self.found.stack_sources;
-        if matches!(self.code(), Code::Unknown) || !self.found.refusals.is_empty() {
+        if matches!(self.code(), Code::Unknown) || !self.found.refusals.is_empty() || self.refused_job().is_some() {
             paths.insert(self.source.top().to_owned());
         }
         let top = normalized(self.source.top().to_string_lossy().into_owned());

@@ -142,12 +142,25 @@ impl InFile<'_> {
     fn command(&self, arguments: &[Value]) -> Value {
         let words = arguments.iter().map_while(|word| word.exact().filter(|_| word.all_origins().is_empty()));
         let words: Vec<String> = words.skip_while(|word| word.starts_with("--terragrunt-")).collect();
-        let files = words.iter().map(|word| clean(&self.frame.folder.join(word))).filter(|file| file.is_file());
+        let mut files = Vec::from_iter(words.iter().map(|word| clean(&self.frame.folder.join(word))));
+        files.retain(|file| file.is_file());
+        let scripts = files.iter().filter_map(|file| script(file, self.evaluation.limits));
+        let environment = self.evaluation.source.environment();
+        let needed = Vec::from_iter(scripts.chain(words.clone()).flat_map(|text| environment.withheld_in(&text)));
         let origin = Origin::Command(words.iter().map(|word| self.evaluation.shown(Path::new(word))).collect());
         let found = &mut self.evaluation.found.borrow_mut();
         found.read.extend(files);
+        found.needed_from_job.extend(needed);
         found.commands.insert(origin.clone());
         found.needs_credentials = true;
         Value::unknown().with([origin])
     }
+}
+
+/// The text of a file that a command names, unless it is a large one or no text.
+fn script(file: &Path, limits: &crate::Limits) -> Option<String> {
+    if std::fs::metadata(file).ok()?.len() > limits.configuration_file_bytes {
+        return None;
+    }
+    std::fs::read_to_string(file).ok()
 }

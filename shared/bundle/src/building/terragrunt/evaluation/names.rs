@@ -54,6 +54,9 @@ impl Context for InFile<'_> {
 
     fn note_use(&self, origins: &Origins, output: Option<&str>) {
         for origin in origins {
+            if let Origin::Withheld(name) = origin {
+                self.evaluation.found.borrow_mut().needed_from_job.insert(name.clone());
+            }
             if let Origin::Outputs(number) = origin
                 && let Some(dependency) = self.evaluation.found.borrow_mut().dependencies.get_mut(*number)
             {

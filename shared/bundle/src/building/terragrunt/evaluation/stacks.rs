@@ -9,12 +9,11 @@ use super::{Evaluation, InFile, body_value, clean};
 use crate::building::environment::EnvValue;
 use crate::building::terragrunt::origin::{ACCOUNT_FUNCTION, Origin, Origins};
 use crate::building::terragrunt::references::DEPENDENCY;
-use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, STACK_FOLDER, UNIT_FILE, VALUES_FILE};
+use crate::content::names::{
+    AUTOINCLUDE_FILE, STACK_AUTOINCLUDE_FILE, STACK_FILE, STACK_FOLDER, UNIT_FILE, VALUES_FILE,
+};
 use crate::evaluator::value::Value;
 use crate::hcl::syntax::Block;
-
-/// It changes the blocks of a nested stack, which plangate does not follow.
-const STACK_AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.stack.hcl";
 
 /// What the block of a stack puts into the folder that it generates.
 #[derive(Clone)]
@@ -23,7 +22,8 @@ pub(super) struct Generator {
     values: Value,
     /// The origins of its `source`, and of the file that is copied from there.
     source: Origins,
-    autoinclude: Origins,
+    /// Those of its `autoinclude`, if it has one.
+    autoinclude: Option<Origins>,
     /// Whether a change of the repository shows each change of the stack file and of a local source.
     is_in_git: bool,
 }
@@ -39,7 +39,7 @@ impl Evaluation<'_> {
         Some(self.of_generated(
             file,
             match name {
-                AUTOINCLUDE_FILE => generator.autoinclude,
+                AUTOINCLUDE_FILE => generator.autoinclude.unwrap_or_else(|| [leftover(&self.shown(file))].into()),
                 // Each value has its own.
                 VALUES_FILE => Origins::new(),
                 _ => generator.source,
@@ -51,7 +51,12 @@ impl Evaluation<'_> {
     pub(super) fn with_stack_origins(&self, file: &Path, values: Value) -> Value {
         let Some(generator) = file.parent().and_then(|folder| self.generator(folder)) else { return values };
         let fields = values.fields().into_iter().map(|(name, value)| {
-            let origins = self.of_generated(file, generator.values.get(&name).all_origins());
+            let current = generator.values.get(&name);
+            let mut origins = self.of_generated(file, current.all_origins());
+            let is_other = current.json().is_some_and(|current| Some(current) != value.json());
+            if value.is_set() && (is_other || !current.is_set()) {
+                origins.insert(leftover(&self.shown(file)));
+            }
             (name, value.with(origins))
         });
         Value::object(fields)
@@ -94,14 +99,23 @@ impl Evaluation<'_> {
         }
         let read_before = std::mem::take(&mut self.found.borrow_mut().environment);
         let generator = self.open(&file).ok().and_then(|stack| {
-            stack.all().find_map(|frame| {
+            let mut is_left_over = true;
+            for frame in stack.all() {
                 let in_file = self.in_file(frame);
-                let mut blocks = frame.file.body.blocks_of("unit").chain(frame.file.body.blocks_of("stack"));
-                let path = |block: &Block| in_file.scope().value(block.body.value("path")?).exact();
-                let block =
-                    blocks.find(|block| path(block).is_some_and(|path| clean(&generated.join(path)) == folder))?;
-                in_file.generator(block)
-            })
+                for block in frame.file.body.blocks_of("unit").chain(frame.file.body.blocks_of("stack")) {
+                    let path = block.body.value("path").and_then(|path| in_file.scope().value(path).exact());
+                    let path = path.map(|path| clean(&generated.join(path)));
+                    if path.as_deref() == Some(folder) {
+                        return in_file.generator(block);
+                    }
+                    is_left_over &= path.is_some_and(|path| !folder.starts_with(path));
+                }
+            }
+            if is_left_over {
+                let why = format!("the stack no longer generates `{}`: delete that folder", self.shown(folder));
+                self.found.borrow_mut().refusals.insert((self.shown(&file), why));
+            }
+            None
         });
         let found = &mut *self.found.borrow_mut();
         for name in &found.environment {
@@ -115,6 +129,11 @@ impl Evaluation<'_> {
         found.environment.extend(read_before);
         generator
     }
+}
+
+/// Terragrunt does not delete what a stack has generated before. That can be a secret of which the stack file no longer shows anything.
+fn leftover(file: &str) -> Origin {
+    Origin::Unclear(format!("`{file}`, which its stack has not generated like this"))
 }
 
 impl InFile<'_> {
@@ -148,6 +167,7 @@ impl InFile<'_> {
                 autoinclude.extend(body_value(&scope, &dependency.body).all_origins());
             }
         }
+        let autoinclude = block.body.blocks_of("autoinclude").next().map(|_| autoinclude);
         let is_in_git = !origins.iter().any(|origin| matches!(origin, Origin::File(_)));
         Some(Generator { values, source: origins, autoinclude, is_in_git })
     }
