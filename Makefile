@@ -117,7 +117,7 @@ test-real: setup build real-tools descriptions ## take configurations through th
 
 .PHONY: test-model
 test-model: setup ## ask a small real model through Ollama, which it installs with micromamba
-	@$(PYTHON) -m tests.real_model
+	@$(PYTHON) -m tests.real_model cargo test --locked --workspace --test bindings -- --ignored a_real_server
 
 .PHONY: test-access-analyzer
 test-access-analyzer: prerequisites ## compare the access rules with AWS's samples for IAM Access Analyzer; POLICY_SAMPLES is a clone of them (docs/guides/findings.md)

@@ -1,4 +1,4 @@
-"""Serves a small model with Ollama on the loopback interface, and runs the test that asks it: `make test-model` does so.
+"""Serves a small model with Ollama on the loopback interface, and runs a command with its address in PLANGATE_MODEL_URL: `make test-model` does so.
 
 Ollama comes from conda-forge, and the model (269 MB, Apache-2.0) from Hugging Face. Both stay in target/tools.
 """
@@ -18,7 +18,6 @@ from local.tools import FOLDER
 OLLAMA, PACKAGE = FOLDER / "ollama", "ollama=0.24.0=cpu*"
 MODEL, WEIGHTS = "HuggingFaceTB/SmolLM2-135M-Instruct", FOLDER / "model"
 FILES = ("config.json", "generation_config.json", "special_tokens_map.json", "tokenizer.json", "tokenizer_config.json", "model.safetensors")
-TEST = "cargo test --locked --workspace --test bindings -- --ignored a_real_server"
 # The default of Ollama on a machine with little graphics memory.
 CONTEXT = 4096
 
@@ -56,7 +55,7 @@ def main() -> int:
             try:
                 wait_for(port, server)
                 subprocess.run([OLLAMA / "bin/ollama", "create", "small", "--file", recipe], env=environment, capture_output=True, check=True)
-                return subprocess.run(TEST.split(), env={**os.environ, "PLANGATE_MODEL_URL": f"http://127.0.0.1:{port}/v1"}, check=False).returncode
+                return subprocess.run(sys.argv[1:], env={**os.environ, "PLANGATE_MODEL_URL": f"http://127.0.0.1:{port}/v1"}, check=False).returncode
             finally:
                 server.terminate()
 

@@ -16,6 +16,7 @@ ACCOUNT = "111122223333"
 
 # What roles of the control plane act on beside the gate's own resources, and why. Each has to be in use.
 NOT_THE_GATES = {
+    f"arn:aws:bedrock:eu-central-1:{ACCOUNT}:project/default": "Converse needs it beside the permission on a model, and it opens no model by itself",
     f"arn:aws:lambda:eu-central-1:{ACCOUNT}:function:plangate-review-ws-*": "review functions of workspaces, whose names onboarding alone can give",
     **{f"arn:aws:iam::{ACCOUNT}:role/plangate/{phase}/{whose}": "passed to ECS tasks; onboarding alone makes roles there (R20)"
        for phase in ("plan", "apply") for whose in ("${GateName}/*", "ws-*")},

@@ -80,7 +80,7 @@ fn public_env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>,
     let names: Vec<String> = or_empty(deserializer)?;
     let names: Vec<String> = names.iter().map(|name| name.trim().to_owned()).collect();
     for name in &names {
-        check_env_name(name).map_err(D::Error::custom)?;
+        check_public(name).map_err(D::Error::custom)?;
     }
     Ok(names)
 }
@@ -89,7 +89,10 @@ fn public_env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<String>,
 fn env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, String>, D::Error> {
     let mut texts = BTreeMap::new();
     for (name, value) in or_empty::<D, BTreeMap<String, Value>>(deserializer)? {
-        check_env_name(&name).map_err(D::Error::custom)?;
+        if name.is_empty() || name.contains(['=', '\0']) {
+            return Err(D::Error::custom("a key of `env` is not the name of a variable: write `NAME: VALUE`"));
+        }
+        check_public(&name).map_err(D::Error::custom)?;
         match value {
             Value::String(text) if !text.contains('\0') => texts.insert(name, text),
             _ => return Err(D::Error::custom(format!("`{name}` in `env` needs a text: write its value in quotes"))),
@@ -98,13 +101,7 @@ fn env<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, St
     Ok(texts)
 }
 
-fn check_env_name(name: &str) -> Result<(), String> {
-    let is_name = !name.is_empty() && !name.contains(|letter: char| letter.is_whitespace() || "=*$\0".contains(letter));
-    if !is_name {
-        // Behind `=` can be a secret.
-        let start = name.split('=').next().unwrap_or_default().escape_debug();
-        return Err(format!("`{start}` is not the whole name of one environment variable"));
-    }
+fn check_public(name: &str) -> Result<(), String> {
     if is_credential_of_job(name) {
         return Err(format!(
             "`{name}` is a credential of the CI job, which can never be public: take it out of the list"
@@ -406,8 +403,12 @@ mod tests {
         let listed = ["STAGE", "GITHUB_SHA", "CI_COMMIT_TAG", "AWS_KMS_KEY_ID", "CI_CACHE_KEY", "TF_VAR_kms_key"];
         let settings = read(serde_json::json!({"public_env": listed[..2], "terragrunt": {"public_env": listed[2..]}}));
         assert_eq!(Vec::from_iter(settings.unwrap().public_env()), listed);
-        let error = read(serde_json::json!({"public_env": ["STAGE=hunter2"]})).unwrap_err();
-        assert_eq!(error, "`STAGE` is not the whole name of one environment variable");
+        for (env, cause) in
+            [(serde_json::json!({"A=b": ""}), "NAME: VALUE"), (serde_json::json!({"A": 10}), "in quotes")]
+        {
+            let error = read(serde_json::json!({"folders": {"a": {"workspace": "a", "env": env}}})).unwrap_err();
+            assert!(error.contains(cause), "{error}");
+        }
     }
 
     #[test]
