@@ -6,6 +6,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::suggestion::nearest;
 use plangate_guardrails::toggles::ReassemblyRules;
+use plangate_plan::provider_target::account_of;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::workspace::{EngineName, SecretReference, Variants};
 use plangate_wire::{ApiErrorBody, Document, DocumentAnswer, DocumentsAnswer, Reason};
@@ -183,7 +184,7 @@ pub(crate) fn proposed_workspace(api: &Api<'_>, id_or_name: &str) -> Result<Prop
         engine_workspace: field("/engine_workspace").and_then(|name| serde_json::from_value(name).ok()),
         account: field("/estate/apply_role")
             .or_else(|| field("/apply_role"))
-            .and_then(|role| role.as_str()?.split(':').nth(4).map(str::to_owned)),
+            .and_then(|role| account_of(role.as_str()?).map(str::to_owned)),
         var_files: field("/var_files").and_then(|files| serde_json::from_value(files).ok()).unwrap_or_default(),
         variables: field("/variables").and_then(|values| serde_json::from_value(values).ok()).unwrap_or_default(),
         secrets: answer.as_ref().map(|_| {

@@ -5,7 +5,9 @@ use std::path::Path;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::RepositoryName;
-use plangate_bundle::{EnvironmentValues, Limits, STACK_FOLDER, Source, UsageReader, configuration_folders};
+use plangate_bundle::{
+    EnvironmentValues, Limits, STACK_FILE, STACK_FOLDER, Source, UsageReader, configuration_folders,
+};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
@@ -102,7 +104,7 @@ pub(super) fn find(
     };
     let mut found: Vec<RepositoryWorkspace> =
         assigned.into_iter().map(|(folder, assignment)| named(&documents, folder, assignment)).collect();
-    if change.paths.iter().any(|path| path.ends_with("terragrunt.stack.hcl")) {
+    if change.paths.iter().any(|path| path.ends_with(STACK_FILE)) {
         found.extend(without_units(&documents, settings, &found));
     }
     let next = SettingsFile::read(top)?.map(|file| file.settings).unwrap_or_default();

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_bundle::{Limits, Outline, Source, Usage};
+use plangate_bundle::{Limits, Outline, STACK_FILE, Source, Usage};
 
 /// What a folder with configuration is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -74,7 +74,7 @@ impl Roles {
         let Some(outline) = self.outlines.get(folder) else { return Role::Root };
         let has = |name: &str| self.top.join(folder).join(name).exists();
         // A stack is planned through the units that it generates.
-        if has("terragrunt.stack.hcl") || self.stack_sources.contains(folder) {
+        if has(STACK_FILE) || self.stack_sources.contains(folder) {
             return Role::Library;
         }
         if outline.files.is_empty()

@@ -42,7 +42,7 @@ pub use configuration::programs::{LocalExec, without_keys};
 pub use configuration::values::{Value, typed};
 pub use configuration::versions::engine_fits;
 pub use content::archive::inspect;
-pub use content::names::STACK_FOLDER;
+pub use content::names::{STACK_FILE, STACK_FOLDER};
 pub use error::BundleError;
 pub use limits::Limits;
 pub use verifying::inputs::Inputs;

@@ -2,9 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::env;
+use std::sync::LazyLock;
 
-/// The CI job starts the program with few of its variables, and lists the names of all others here, separated by spaces.
-const WITHHELD: &str = "PLANGATE_WITHHELD_ENV";
+/// The names of the CI job's variables that it has not passed to this process. The job separates them by spaces.
+static WITHHELD: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
+    env::var("PLANGATE_WITHHELD_ENV").unwrap_or_default().split_whitespace().map(str::to_owned).collect()
+});
 
 /// It cannot be printed, because it may be a secret.
 #[derive(Clone, PartialEq, Eq)]
@@ -31,7 +34,7 @@ impl Environment {
         }
         match env::var_os(name) {
             Some(value) => value.into_string().map_or(EnvValue::NotUnicode, EnvValue::Inherited),
-            None if withheld().iter().any(|withheld| withheld == name) => EnvValue::Withheld,
+            None if WITHHELD.contains(name) => EnvValue::Withheld,
             None => EnvValue::Unset,
         }
     }
@@ -50,10 +53,6 @@ impl Environment {
     /// The names of all variables that are not unset.
     pub(crate) fn names(&self) -> BTreeSet<String> {
         let inherited = env::vars_os().filter_map(|(name, _)| name.into_string().ok());
-        inherited.chain(withheld()).chain(self.assigned.keys().cloned()).collect()
+        inherited.chain(WITHHELD.iter().cloned()).chain(self.assigned.keys().cloned()).collect()
     }
-}
-
-fn withheld() -> Vec<String> {
-    env::var(WITHHELD).unwrap_or_default().split_whitespace().map(str::to_owned).collect()
 }

@@ -34,8 +34,8 @@ pub struct Usage {
     pub included_units: BTreeSet<String>,
     /// The folders of which a stack generates it.
     pub stack_sources: BTreeSet<String>,
-    /// A folder of its configuration that git ignores, such as a module that a Makefile fetches. No change shows what it has.
-    untracked: Option<String>,
+    /// Whether git ignores a folder of its configuration, such as a module that a Makefile fetches. No diff shows a change there.
+    has_ignored_folder: bool,
     /// The files and folders that Terragrunt reads. They count even if no bundle has them.
     of_unit: BTreeSet<String>,
     folder: String,
@@ -56,7 +56,7 @@ impl Usage {
     #[must_use]
     pub fn includes(&self, path: &str) -> bool {
         // This file decides what every bundle contains.
-        if path == IGNORE_FILE_NAME || self.untracked.is_some() {
+        if path == IGNORE_FILE_NAME || self.has_ignored_folder {
             return true;
         }
         let is_used = |used: &str| path == used || is_above(used, path) || is_above(path, used);
@@ -117,7 +117,7 @@ impl<'l> UsageReader<'l> {
         let source = source.clone().beside(&self.repository);
         let mut usage = self.read_folder(&source)?;
         let Some(unit) = Unit::read(&source, self.limits)? else {
-            usage.untracked = untracked(&source, usage.modules.iter().chain([&usage.folder]));
+            usage.has_ignored_folder = any_ignored(&source, usage.modules.iter().chain([&usage.folder]));
             return Ok(usage);
         };
         if let Some(folder) = unit.module() {
@@ -131,7 +131,7 @@ impl<'l> UsageReader<'l> {
         if unit.is_generated() {
             folders.retain(|folder| **folder != usage.folder && !is_above(&usage.folder, folder));
         }
-        usage.untracked = untracked(&source, folders.into_iter());
+        usage.has_ignored_folder = any_ignored(&source, folders.into_iter());
         usage.stack_sources.extend(unit.stack_sources());
         usage.included_units.extend(unit.included_folders());
         (usage.dependencies, usage.of_unit) = (unit.dependencies(), unit.used_paths());
@@ -241,9 +241,8 @@ impl<'l> UsageReader<'l> {
     }
 }
 
-/// The first of these folders of a configuration that git ignores.
-fn untracked<'f>(source: &Source, mut folders: impl Iterator<Item = &'f String>) -> Option<String> {
-    folders.find(|folder| source.checkout().ignored(folder).is_some()).cloned()
+fn any_ignored<'f>(source: &Source, mut folders: impl Iterator<Item = &'f String>) -> bool {
+    folders.any(|folder| source.checkout().ignored(folder).is_some())
 }
 
 /// The folders below `top` that have configuration files, relative to it. Links are not followed.

@@ -22,7 +22,8 @@ pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
 
 /// The files that make a folder a unit or a stack of Terragrunt.
 pub(crate) const TERRAGRUNT_FILES: [&str; 3] = [UNIT_FILE, "terragrunt.hcl.json", STACK_FILE];
-pub(crate) const STACK_FILE: &str = "terragrunt.stack.hcl";
+/// The file that makes a folder a Terragrunt stack.
+pub const STACK_FILE: &str = "terragrunt.stack.hcl";
 /// Where `terragrunt stack generate` writes the units of a stack, and what it writes beside each.
 pub const STACK_FOLDER: &str = ".terragrunt-stack";
 pub(crate) const VALUES_FILE: &str = "terragrunt.values.hcl";

@@ -25,9 +25,9 @@ impl Unit {
 
     /// Names the functions for which Terragrunt asks AWS with the proposer's credentials.
     pub(super) fn identity_functions(&self) -> Option<String> {
-        let origins = self.configuration.all_origins();
-        let mut differences = origins.into_iter().filter(|origin| matches!(origin, Origin::Identity(_)));
-        difference(&[differences.next()?].into()).map(|difference| format!("a value {difference}"))
+        let mut origins = self.configuration.all_origins();
+        origins.retain(|origin| matches!(origin, Origin::Identity(_)));
+        difference(&origins).map(|difference| format!("a value {difference}"))
     }
 
     /// Names the environment variables that the unit reads, and that the CI job does not pass on.
