@@ -174,7 +174,7 @@ pub(crate) fn provider(target: &ProviderTarget) -> String {
     format!("provider {}: {target}", inert(&target.provider))
 }
 
-/// The first names of a list, with the number of the others.
+/// The first names of a list, and how many more it has.
 pub(crate) fn some_of(names: &[&str]) -> String {
     const SHOWN: usize = 5;
     let first = inert(&names.get(..SHOWN).unwrap_or(names).join(", "));

@@ -35,7 +35,7 @@ pub(super) fn added(
             None => drop(new_entries.insert(folder, all)),
         }
     }
-    // From the end, so that the lines of the others stay valid.
+    // From the end, so that earlier line numbers stay valid.
     longer_entries.sort_by_key(|(line, ..)| std::cmp::Reverse(*line));
     for (line, key, further) in longer_entries {
         extend_entry(&mut lines, line, &json!({ key: expected.folders.get(key) }), &json!(further));

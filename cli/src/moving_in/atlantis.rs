@@ -139,7 +139,7 @@ impl Atlantis {
         self.projects.iter().filter(|project| project.folder == folder).collect()
     }
 
-    /// The project whose state `workspace` has.
+    /// The project with the same state as `workspace`.
     pub(super) fn project_of(&self, workspace: &LocalWorkspace) -> Option<&Project> {
         let fitting = self.projects.iter().filter(|project| project.is(workspace));
         fitting.max_by_key(|project| project.backend_config.len())

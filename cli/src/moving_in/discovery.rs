@@ -59,7 +59,7 @@ impl Hints {
     }
 }
 
-/// The workspaces of the root module in `folder`. The name of each is only the end that separates it from the others.
+/// The workspaces of the root module in `folder`. Each is named only by the suffix that distinguishes it.
 ///
 /// # Errors
 /// What is not known, and how to give it.

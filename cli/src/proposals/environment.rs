@@ -1,4 +1,4 @@
-//! The environment variables that would change a plan by hand. A proposal takes those that are public, and refuses the others.
+//! The environment variables that would change a plan by hand. A proposal takes public ones, and refuses undeclared ones.
 
 use plangate_bundle::{Bundle, BundleError, DEFAULT_WORKSPACE, Dialect, EnvironmentValues, Limits, Source};
 
@@ -40,7 +40,7 @@ pub(super) fn note_unset(names: &[String], console: &Console) {
 
 /// Refuses a `TF_WORKSPACE` that would give `terraform.workspace` another value than the workspace does.
 pub(super) fn check_engine_workspace(bundle: &Bundle, workspace: Option<&ProposedWorkspace>) -> Result<(), CliError> {
-    // Only a caller who may read the workspace knows its secrets.
+    // `secrets` is `None` without the grant `read`, and then `engine_workspace` is unknown too.
     let Some(workspace) = workspace.filter(|workspace| workspace.secrets.is_some()) else { return Ok(()) };
     let Some(reader) = bundle.obstacles().iter().find(|obstacle| obstacle.code == "engine-workspace") else {
         return Ok(());

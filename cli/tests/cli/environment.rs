@@ -1,4 +1,4 @@
-//! Values of the environment: a proposal takes those that are public, and refuses the others by name.
+//! Values of the environment: a proposal takes public ones, and refuses undeclared ones by name.
 
 use std::path::Path;
 

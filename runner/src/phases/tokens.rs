@@ -14,7 +14,7 @@ use crate::phases::plan_document;
 /// apply has to reach the cluster within them.
 const LIFETIMES: [(&str, u32); 2] = [("k8s-aws-v1.", 14 * 60), ("ya29.", 59 * 60)];
 
-/// Words in the types of data sources that issue credentials. Others can have an end too, such as that of a certificate.
+/// Words in the types of data sources that issue credentials. The expiry of another data source, such as a certificate, does not count.
 const ISSUERS: [&str; 3] = ["token", "credentials", "auth"];
 
 #[derive(Deserialize)]

@@ -137,7 +137,7 @@ struct Surroundings {
     written_to: String,
     /// For each round, whether the configuration uses a provider.
     has_provider: [bool; 3],
-    /// Whether the repository has a lock file. Nobody removes an entry from it.
+    /// Whether the repository has a lock file. Its entries are never removed.
     commits_lock_file: bool,
 }
 

@@ -15,7 +15,7 @@ use crate::stage::{DOCUMENT, SEALED, Stage, WS};
 
 const TOKEN: &str = "a-token-of-the-plan-role";
 
-/// A run whose plan runs `script`, with `$T` for `/tmp`, and whose document has the paths `named` below it.
+/// A run that executes `script` in its plan, with `$T` for `/tmp`. Its plan document has the paths `named` below `/tmp`.
 fn program(script: &str, named: &[&str]) -> Program {
     let mut stage = Stage::planning();
     of_today(&mut stage);

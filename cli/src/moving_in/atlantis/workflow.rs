@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::{Project, items, keys, text_of, texts_of};
 use crate::repository::scripts::{commands, engine_calls, option_name};
 
-/// Options whose value can be the next argument.
+/// Options that can take the next argument as their value.
 const WITH_VALUE: [&str; 3] = ["-backend-config", "-var", "-var-file"];
 
 /// Completes `project` by the workflow with this name. Without one, it has the default workflow.
@@ -46,7 +46,7 @@ pub(super) fn apply(top: &Path, project: &mut Project, name: Option<&str>, workf
 struct Reader<'a> {
     top: &'a Path,
     project: &'a mut Project,
-    /// The environment variables whose values are known.
+    /// The environment variables with known values.
     variables: BTreeMap<String, String>,
     is_unit: bool,
     /// Whether the engine gets the project's workspace. For `run`, it is only the name of a clone and of a lock.

@@ -1,4 +1,4 @@
-//! The functions whose results depend on the repository, or that only matter here as paths.
+//! The functions that read the repository, or that only matter here as paths.
 
 use crate::configuration::check::join;
 use crate::evaluator::functions::{Concatenation, unknown_result};

@@ -32,7 +32,7 @@ pub(crate) struct Listings {
 }
 
 impl Listings {
-    /// The files of an area whose paths end with `end`. Like the engines, it follows links.
+    /// The files of an area with `end` as the suffix of their paths. Like the engines, it follows links.
     pub(super) fn files(&self, tree: &Tree, area: &Area, end: &str) -> Vec<String> {
         let mut known = self.files.borrow_mut();
         let files = known.entry(area.clone()).or_insert_with(|| {

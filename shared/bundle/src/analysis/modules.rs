@@ -1,4 +1,4 @@
-//! What names stand for in a configuration: variables, local values, resources and modules.
+//! Resolves the names in a configuration: variables, local values, resources and modules.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -232,7 +232,7 @@ impl InModule<'_> {
     }
 }
 
-/// The keys of the instances of a block with this `for_each`. It is a map or a set, whose keys are its values.
+/// The keys of the instances of a block with this `for_each`. It is a map, or a set with its values as keys.
 fn instance_keys(collection: &Value) -> Value {
     collection.map_shapes(|shape| {
         let one = Value::from(shape.clone());

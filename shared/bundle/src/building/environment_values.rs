@@ -85,7 +85,7 @@ struct Reader<'a> {
     source: &'a Source,
     limits: &'a Limits,
     declared: BTreeMap<String, Variable>,
-    /// The variables whose values come from a source that wins over the one that is read.
+    /// The variables that a source of higher precedence has set.
     set: BTreeSet<String>,
     found: EnvironmentValues,
     /// The public values of arguments.

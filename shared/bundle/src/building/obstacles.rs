@@ -305,7 +305,7 @@ fn of_block(block: &Block) -> Vec<Option<(Kind, usize)>> {
     }
 }
 
-/// The first `local-exec` provisioner whose command needs a Docker daemon. `docker login` and `docker manifest` need none.
+/// The first `local-exec` provisioner with a command that needs a Docker daemon. `docker login` and `docker manifest` need none.
 fn docker_command(block: &Block) -> Option<(Kind, usize)> {
     const COMMANDS: [&str; 8] = ["build", "buildx", "compose", "image", "pull", "push", "run", "tag"];
     let calls_docker = |text: &str| {

@@ -12,7 +12,7 @@ pub struct Outline {
     pub files: Vec<String>,
     /// Whether it has a `backend` or `cloud` block.
     pub has_backend: bool,
-    /// Whether it has a `provider` block or reads a remote state, as modules for others rarely do.
+    /// Whether it has a `provider` block or reads a remote state, as reusable modules rarely do.
     pub has_providers: bool,
     /// Whether it has a resource or calls a module.
     pub has_resources: bool,

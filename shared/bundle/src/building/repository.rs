@@ -228,7 +228,7 @@ fn include_modules(collector: &mut Collector<'_>, analysis: &Analysis) -> Result
     analysis.modules.iter().try_for_each(|module| collector.include(&module.folder).map(drop))
 }
 
-/// The refusal of the call `key` in the folder `caller`, whose `folder` does not exist.
+/// The refusal of the call `key` in the folder `caller`, if its source `folder` does not exist.
 pub(super) fn missing_module(source: &Source, folder: &str, key: &str, caller: &str) -> BundleError {
     // git does not know that a missing path is a folder, which rules like `vendor/` need.
     let file = format!("{folder}/main.tf");

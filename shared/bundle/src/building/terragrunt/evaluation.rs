@@ -164,7 +164,7 @@ pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<
     let inputs: Vec<Value> = frame.all().map(|one| evaluation.in_file(one).attribute("inputs")).collect();
     let mut found = evaluation.found.take();
     let mut settings = configuration.fields();
-    // Each input is judged with its variable, and the others have no effect on the plan.
+    // Each input is judged with its variable, and `locals`, the backend and `iam_*` do not reach the plan.
     settings
         .retain(|name, _| !["inputs", "locals", "remote_state"].contains(&name.as_str()) && !name.starts_with("iam_"));
     for origin in

@@ -1,4 +1,4 @@
-//! What names stand for in a file of a unit: `local`, `include`, `dependency`, `feature` and `values`.
+//! Resolves the names in a file of a unit: `local`, `include`, `dependency`, `feature` and `values`.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
