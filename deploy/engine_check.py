@@ -48,7 +48,7 @@ HELD = """
 resource "terraform_data" "held" {
   depends_on = [terraform_data.first]
   provisioner "local-exec" {
-    command = "touch ../waits; while [ ! -e ../goes ]; do sleep 0.05; done"
+    command = "touch ../waits; while [ -e ../waits ] && [ ! -e ../goes ]; do sleep 0.05; done"
   }
 }
 """
