@@ -86,7 +86,7 @@ pub(crate) fn build_bundle(
         }
         if top_folder.as_ref() != Some(&own) {
             bundle = Bundle::build_with_modules(
-                &source.with_top_folder(top_folder.clone()),
+                &source.clone().with_top_folder(top_folder.clone()),
                 &downloads.modules,
                 known,
                 &limits,
@@ -102,7 +102,7 @@ pub(crate) fn build_bundle(
             }
         }
     }
-    environment::check_engine_workspace(&bundle, workspace)?;
+    environment::check_engine_workspace(&source, &bundle, workspace)?;
     let is_default = workspace.is_none_or(|workspace| workspace.engine_workspace.is_none());
     let concerns_the_run = |code: &str| code == "eks-token" || code == "engine-workspace" && is_default;
     let obstacles = bundle.obstacles().iter().filter(|one| one.blocks || concerns_the_run(one.code));

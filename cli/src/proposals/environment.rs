@@ -39,15 +39,18 @@ pub(super) fn note_unset(names: &[String], console: &Console) {
 }
 
 /// Refuses a `TF_WORKSPACE` that would give `terraform.workspace` another value than the workspace does.
-pub(super) fn check_engine_workspace(bundle: &Bundle, workspace: Option<&ProposedWorkspace>) -> Result<(), CliError> {
+pub(super) fn check_engine_workspace(
+    source: &Source,
+    bundle: &Bundle,
+    workspace: Option<&ProposedWorkspace>,
+) -> Result<(), CliError> {
     // `secrets` is `None` without the grant `read`, and then `engine_workspace` is unknown too.
     let Some(workspace) = workspace.filter(|workspace| workspace.secrets.is_some()) else { return Ok(()) };
     let Some(reader) = bundle.obstacles().iter().find(|obstacle| obstacle.code == "engine-workspace") else {
         return Ok(());
     };
-    let selected = std::env::var_os("TF_WORKSPACE").unwrap_or_default();
     let own = workspace.engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
-    if selected.is_empty() || selected == own {
+    if !source.selects_other_workspace_than(own) {
         return Ok(());
     }
     let detail = format!(

@@ -79,6 +79,14 @@ fn a_value_that_the_plan_would_lack_is_refused_with_what_to_write() {
 }
 
 #[test]
+fn an_engine_workspace_under_env_counts_like_one_of_the_process() {
+    let top = repository(&json!({"folders": {"app": {"workspace": workspace_id(), "env": {"TF_WORKSPACE": "live"}}}}));
+    let said = propose(top.path(), json!({}), &[], &[]);
+    assert!(said.code == 3 && said.err.contains("`TF_WORKSPACE` selects another one"), "{said:?}");
+    assert!(is_uploaded(&propose(top.path(), json!({"engine_workspace": "live"}), &[], &[])));
+}
+
+#[test]
 fn for_a_secret_the_refusal_names_only_the_secrets_of_the_workspace() {
     let listed = repository(&json!({"public_env": ["TF_VAR_seed", "TF_VAR_replicas", "TF_CLI_ARGS_plan"]}));
     let url = format!("postgres://shop:{VALUE}@db.example/shop");

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 use crate::analysis::definitions::file_names;
 use crate::building::checkout::Checkout;
-use crate::building::environment::Environment;
+use crate::building::environment::{EnvValue, Environment};
 use crate::building::git::Git;
 use crate::configuration::check::join;
 use crate::configuration::unit::UnitNotes;
@@ -159,6 +159,16 @@ impl Source {
     /// Whether the settings declare an environment variable public, for all workspaces or for this one.
     pub(super) fn is_public_env(&self, name: &str) -> bool {
         self.environment.assigned.contains_key(name) || self.settings.public_env().any(|public| public == name)
+    }
+
+    /// Whether `TF_WORKSPACE` is set to another engine workspace than this one.
+    #[must_use]
+    pub fn selects_other_workspace_than(&self, name: &str) -> bool {
+        match self.environment.get("TF_WORKSPACE") {
+            EnvValue::Unset => false,
+            EnvValue::Assigned(selected) | EnvValue::Inherited(selected) => !selected.is_empty() && selected != name,
+            EnvValue::Withheld | EnvValue::NotUnicode => true,
+        }
     }
 
     /// The same folder, for a workspace that acts in this AWS account.
