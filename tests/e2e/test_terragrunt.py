@@ -414,8 +414,9 @@ def test_the_units_of_a_stack_are_generated_and_touched_by_its_changes(checkout,
     without_values = 'unit "orders" {\nsource = "../units/app"\npath = "orders"\n%s\n}\n'
     checkout.write({"units/app/terragrunt.hcl": template % '{ text = try(values.token, "none") }', "live/terragrunt.stack.hcl": without_values % ""})
     assert hidden in (checkout.app.folder / "terragrunt.values.hcl").read_text() and hidden not in checkout.bundle()[1]
+    autoinclude = "autoinclude {\ninputs = { text = local.token }\n}"
     checkout.write({"units/app/terragrunt.hcl": template % "{}",
-                    "live/terragrunt.stack.hcl": 'locals { token = get_env("SHOP_TOKEN") }\n' + without_values % "autoinclude {\ninputs = { text = local.token }\n}"})
+                    "live/terragrunt.stack.hcl": 'locals { token = get_env("SHOP_TOKEN") }\n' + without_values % autoinclude})
     assert hidden not in checkout.bundle()[1] and hidden in (checkout.app.folder / "terragrunt.autoinclude.hcl").read_text()
     checkout.write({"live/terragrunt.stack.hcl": without_values % ""})
     assert values(checkout.planned()[0])["text"] == "default"
