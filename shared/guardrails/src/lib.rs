@@ -21,6 +21,7 @@ pub mod policy;
 pub mod providers;
 pub mod reassembly;
 pub mod record;
+pub mod revisions;
 mod sides;
 pub mod test_case;
 pub mod toggles;

@@ -1,0 +1,40 @@
+//! Replacements that are a new revision. AWS never changes such an object: each edit registers the next one under the same name, and
+//! the old one holds no data.
+
+use plangate_plan::actions::Actions;
+use plangate_plan::projection::ResourceChange;
+use plangate_plan::value::Value;
+
+use crate::sides::{self, has_unseen};
+
+/// The types, each with the attribute that names its series of revisions. They are part of the digest of the rule set.
+pub(super) const TYPES: [(&str, &str); 5] = [
+    ("aws_api_gateway_deployment", "rest_api_id"),
+    ("aws_apigatewayv2_deployment", "api_id"),
+    ("aws_batch_job_definition", "name"),
+    ("aws_ecs_task_definition", "family"),
+    ("aws_lambda_layer_version", "layer_name"),
+];
+
+/// Whether a change of a projection is a new revision.
+#[must_use]
+pub fn is_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
+    if !can_be_revision(&resource.kind, &resource.actions) {
+        return false;
+    }
+    let [before, after] = sides::of_projection(resource);
+    continues_series(&resource.kind, &before, &after)
+}
+
+/// Whether type and actions are those of a revision.
+pub(super) fn can_be_revision(kind: &str, actions: &Actions) -> bool {
+    let is_replaced = matches!(actions, Actions::DeleteThenCreate | Actions::CreateThenDelete);
+    is_replaced && TYPES.iter().any(|(listed, _)| *listed == kind)
+}
+
+/// Whether both sides belong to one series. With another `family` or `region`, a task definition is an ordinary replacement.
+pub(super) fn continues_series(kind: &str, before: &Value<'_>, after: &Value<'_>) -> bool {
+    let Some((_, series)) = TYPES.iter().find(|(listed, _)| *listed == kind) else { return false };
+    let stays = |name: &str| before.get(name) == after.get(name) && !has_unseen(after.get(name));
+    !after.get(series).is_empty() && stays(series) && stays("region")
+}
