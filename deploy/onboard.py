@@ -63,7 +63,8 @@ def document(identity, name, told, outputs, region):
             "state": {"bucket": outputs["StateBucket"], "key": outputs["StateKey"], "region": region},
             "plan_role": outputs["PlanRoleArn"], "apply_role": outputs["ApplyRoleArn"],
             "sealed_bucket": outputs["StateBucket"], "sealed_key": outputs["SealedKeyArn"], "secrets": secrets}
-    spec |= {field: told[field] for field in ("plan_expiry_seconds", "engine_workspace", "reads", "output_readers", "pull_requests") if field in told}
+    optional = ("plan_expiry_seconds", "engine_workspace", "reads", "output_readers", "pull_requests", "automatic_approval", "reviewer")
+    spec |= {field: told[field] for field in optional if field in told}
     return {"id": identity, "namespace": told.get("namespace", name), "owner": told.get("owner", "platform"), "spec": spec}
 
 
@@ -132,7 +133,7 @@ def create_default_policy(administrator, workspace):
     """Creates the policy `default` with the default rules if the workspace names it and the gate has none. Other policies are written by people."""
     if workspace["spec"]["policy"] != "default" or administrator.ask("policy", "get", "default", missing=True) is not None:
         return
-    policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": {"schema": "plangate.policy.v1"}}
+    policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": {"schema": "plangate.policy.v1", "allow_revisions": True}}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
     say("\ncreated the policy `default` with the default rules (docs/guides/policies.md)")
 

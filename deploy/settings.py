@@ -19,7 +19,8 @@ _TYPES = {str: "a text", dict: "an object", list: "a list", int: "a number", boo
 NAME = "[a-z][a-z0-9-]{0,39}"
 REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"
 _WORKSPACE = {"engine": dict, "policy": str, "namespace": str, "owner": str, "plan_expiry_seconds": int, "parameters": dict, "secrets": list, "approvers": dict,
-              "engine_workspace": str, "reads": list, "output_readers": list, "pull_requests": dict}
+              "engine_workspace": str, "reads": list, "output_readers": list, "pull_requests": dict, "automatic_approval": bool, "reviewer": dict}
+RULE_SETS = ("basic", "everyday", "releases")
 _IMAGE = {"base": str, "engines": list, "programs": list, "limits": dict, "retired_order_keys": list}
 _ENGINE = {"name": str, "version": str, "file": str, "sha256": str}
 _PROGRAM = {"path": str, "file": str, "sha256": str}
@@ -146,6 +147,7 @@ def parse(told, where="the settings"):
             raise DeployError(f"{place}: `engine_workspace` has up to 90 letters, digits, `-` and `_`. For `default`, leave it out")
         _is(workspace["engine"], {"name": str, "version": str}, ("name", "version"), f"{place}: engine")
         _texts(workspace.get("parameters", {}), f"{place}: parameters")
+        _reviewer(workspace, place)
         for secret in workspace.get("secrets", []):
             _is(secret, {"variable": str, "parameter": str}, ("variable", "parameter"), f"{place}: a secret")
         if approvers := workspace.get("approvers"):
@@ -164,6 +166,20 @@ def _neighbours(workspace: dict[str, Any], others: set[str], where: str) -> None
         raise DeployError(f"{where}: `output_readers` is a list of names or ids")
     if unknown := [name for name in readers.names(workspace) if name not in others]:
         raise DeployError(f"{where}: `{unknown[0]}` in `reads` or `output_readers` is no other workspace of the settings: correct the name, or write its id")
+
+
+def _reviewer(workspace: dict[str, Any], where: str) -> None:
+    """The settings can choose rule sets. Models and own rules are written into the workspace's document."""
+    if "reviewer" not in workspace:
+        if workspace.get("automatic_approval"):
+            raise DeployError(f'{where}: `automatic_approval` needs a reviewer, like "reviewer": {{"binding": "rules", "sets": ["everyday"]}}')
+        return
+    reviewer = workspace["reviewer"]
+    _is(reviewer, {"binding": str, "sets": list}, ("binding",), f"{where}: reviewer")
+    if reviewer["binding"] != "rules":
+        raise DeployError(f"{where}: the settings only have the binding `rules`; write a model into the workspace's document (docs/guides/reviewer.md)")
+    if unknown := [each for each in reviewer.get("sets", []) if each not in RULE_SETS]:
+        raise DeployError(f"{where}: `{unknown[0]}` is no rule set; choose among {', '.join(RULE_SETS)}")
 
 
 def _is(told, fields, needed, where):

@@ -9,7 +9,7 @@ from ci.install import DEFAULT_ENGINE, VERSION
 
 from .. import DeployError, changes
 from ..account import Account, say
-from ..settings import ACTIONS, NAME, REGION, Settings, parse
+from ..settings import ACTIONS, NAME, REGION, RULE_SETS, Settings, parse
 
 NAMES = "names have letters, digits and hyphens, and begin with a letter"
 
@@ -37,6 +37,7 @@ def settings(workspaces: dict[str, Any]) -> Settings:
     if changes.describe(account.client("cloudformation"), stack):
         raise DeployError(f"`{stack}` is installed already, and new settings would replace its own: name its file with SETTINGS=FILE")
     parameters = {"RunnerRepository": f"{stack}-runner", **({"ArchiveDays": "1", "LogRetentionDays": "30"} if trial else {"ConfigurationReview": "ENABLED"})}
+    parameters["AutomaticApprovalsPerDay"] = "20"
     begun = {"region": account.region, "stack": stack, "trial": trial, "parameters": parameters}
     workspaces = parse({**begun, "workspaces": workspaces}).workspaces or _first_workspace()
     engines = sorted({(each["engine"]["name"], each["engine"]["version"]) for each in workspaces.values()})
@@ -44,6 +45,10 @@ def settings(workspaces: dict[str, Any]) -> Settings:
         policies = {"PlanPolicyArns": f"arn:{account.partition}:iam::aws:policy/ReadOnlyAccess", "ApplyPolicyArns": _policy(account)}
         for each in without:
             each["parameters"] = policies | each.get("parameters", {})
+    if sets := _rule_sets():
+        for each in workspaces.values():
+            each.setdefault("reviewer", {"binding": "rules", "sets": sets})
+            each.setdefault("automatic_approval", True)
     channel = ask("Slack channel for approvals, like #changes (empty: no Slack)", r"|#?[\w.-]+", "write its name or id, without spaces")
     if channel and (url := os.environ.get("SLACK_API_URL")):
         parameters["SlackApiUrl"] = url
@@ -61,6 +66,16 @@ def _first_workspace() -> dict[str, Any]:
                         "write it like `terraform 1.11.4`", DEFAULT_ENGINE).split()
     workspace = ask("Name of the first workspace", f"(?!try-out$){NAME}", f"{NAMES}; try-out is taken", "shop")
     return {workspace: {"engine": {"name": name, "version": version}, "policy": "default"}}
+
+
+def _rule_sets() -> list[str]:
+    say("Changes without a finding can pass without a person, up to 20 a day (docs/guides/reviewer.md):")
+    say("  basic     tags, descriptions, small steps of scaling")
+    say("  everyday  the same, and new alarms, queues and private buckets, bounded increases, tuning")
+    say("  releases  another tag of an image, new code of a function. This trusts everybody who can push them")
+    one = f"({'|'.join(RULE_SETS)})"
+    answer = ask("Rule sets, like `everyday releases` (empty: a person approves everything)", f"|{one}([ ,]+{one})*", f"choose among {', '.join(RULE_SETS)}")
+    return [name for name in RULE_SETS if name in re.split("[ ,]+", answer)]
 
 
 def _policy(account: Account) -> str:

@@ -14,7 +14,7 @@ from ..settings import Settings
 
 AT_A_TIME = 8
 # The fields of a document that follow the settings.
-FIELDS = ("engine", "policy", "plan_expiry_seconds", "secrets", "slack", "reads", "output_readers", "pull_requests")
+FIELDS = ("engine", "policy", "plan_expiry_seconds", "secrets", "slack", "reads", "output_readers", "pull_requests", "automatic_approval", "reviewer")
 
 
 @dataclasses.dataclass

@@ -36,7 +36,8 @@ def test_five_commands_lead_from_the_clone_to_a_change_approved_in_slack(clone):
         clone.variables.update(SLACK_API_URL=slack.api, RELEASE=clone.publish("first"))
         screen = clone.types(install, [
             ("AWS region", ""), ("trial or production", "Trial"), ("Engine", f"{clone.engine.name} {clone.engine.version}"), ("first workspace", ""),
-            ("IAM policy", "PowerUserAccess"), ("Slack channel", "#changes"), ("administrators", "alice bob"), ("set of alice", "alice"),
+            ("IAM policy", "PowerUserAccess"), ("Rule sets", "release"), ("Rule sets", "Releases, everyday"),
+            ("Slack channel", "#changes"), ("administrators", "alice bob"), ("set of alice", "alice"),
             ("address of alice", "alice@example.com"), ("set of bob", "alice"), ("set of bob", "bob"), ("address of bob", "bob@example.com"), AGREES,
             ("Signing Secret", "1234567.7654321"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]
@@ -53,7 +54,10 @@ def test_five_commands_lead_from_the_clone_to_a_change_approved_in_slack(clone):
         assert clone.plangate(f"watch {run}")["run"]["status"] == "applied"
         assert not any(each in screen + (clone.folder / "deploy.json").read_text() for each in (slack.secret, slack.token, "open-sesame-42"))
     assert "another administrator" not in clone.types("make secret NAME=shop VARIABLE=GITHUB_TOKEN PHASE=apply", [("Value of", "writes-42")])
-    entry, = clone.plangate("workspace get shop")["document"]["spec"]["environment"]
+    spec = clone.plangate("workspace get shop")["document"]["spec"]
+    assert spec["automatic_approval"] and spec["reviewer"] == {"binding": "rules", "sets": ["everyday", "releases"]}
+    assert clone.plangate("policy get default")["document"]["spec"]["allow_revisions"]
+    entry, = spec["environment"]
     assert stack.client("ssm").get_parameter(Name=entry["parameter"], WithDecryption=True)["Parameter"]["Value"] == "writes-42"
     assert clone.types("git status --porcelain") == ""
     assert "changes\nnothing\n" in clone.types(install)

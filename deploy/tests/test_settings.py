@@ -48,6 +48,8 @@ def test_the_example_is_read_as_it_stands():
     (changed("workspaces", "payments", "reads", value=[{"workspace": "network"}]), "`network` in `reads` or `output_readers` is no other workspace"),
     (changed("workspaces", "payments", "output_readers", value=["payments"]), "`payments` in `reads` or `output_readers` is no other workspace"),
     (changed("workspaces", "payments", "engine_workspace", value="*"), "`engine_workspace` has up to 90"),
+    (changed("workspaces", "payments", "reviewer", "sets", value=["release"]), "`release` is no rule set"),
+    (changed("workspaces", "payments", "reviewer", "binding", value="bedrock"), "only have the binding `rules`"),
     ([], "no object"),
 ])
 def test_what_is_not_as_it_must_be_is_named(told, reason):

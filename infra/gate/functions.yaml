@@ -41,6 +41,7 @@ functions:
     step: true
     memory: 512
     timeout: 300
+    variables: [PLANGATE_AUTOMATIC_APPROVALS]
     shared_policies: [MissingObjectsPolicy]
   request-approval:
     description: records the task token of a run that waits for approval, and resumes the run if it was decided meanwhile.
@@ -199,6 +200,7 @@ functions:
 variables:
   PLANGATE_ADMINISTRATOR: "!Ref AdministratorRoleArn"
   PLANGATE_ARCHIVE: "!Ref ArchiveBucket"
+  PLANGATE_AUTOMATIC_APPROVALS: "!Ref AutomaticApprovalsPerDay"
   PLANGATE_CLUSTER: "!Ref Cluster"
   PLANGATE_CONFIGURATION_CHANNEL: "!Ref ConfigurationChannel"
   PLANGATE_CONFIGURATION_REVIEW: "!Ref ConfigurationReview"

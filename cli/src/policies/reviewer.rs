@@ -1,9 +1,12 @@
 //! `plangate reviewer`
 
+use std::collections::BTreeMap;
+
 use http::Method;
 use plangate_plan::projection::{Projection, Redactions};
 use plangate_records::review::Cause;
-use plangate_records::review::rules::{self, DEFAULT_RULES, default_rules};
+use plangate_records::review::rules::{self, Circumstances};
+use plangate_records::review::sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_rules::{Explanation, Sandbox};
 use plangate_wire::ReviewerTest;
@@ -20,6 +23,7 @@ use crate::files::text_file::invalid;
 use crate::format::{inert, remark};
 use crate::output::console::Console;
 use crate::output::style::Tone;
+use crate::policies::own_account;
 use crate::runs::{projection, run_view};
 
 /// Has the control plane ask the reviewer of a workspace about a made-up plan.
@@ -48,15 +52,17 @@ pub(crate) fn test(api: &Api<'_>, console: &Console, workspace: &str) -> Result<
     Ok(if *works { Exit::Success } else { Exit::Refused })
 }
 
-/// Prints the default rules.
+/// Prints rule sets.
 ///
 /// # Errors
 /// Standard output is closed.
-pub(crate) fn print_rules(console: &Console) -> Result<Exit, CliError> {
-    if console.json {
-        console.out_json(&default_rules())?;
-    } else {
-        console.out_exact(DEFAULT_RULES.as_bytes())?;
+pub(crate) fn print_rules(console: &Console, sets: &[NamedSet]) -> Result<Exit, CliError> {
+    for program in ReviewRules::new(sets, &BTreeMap::new()).programs() {
+        if console.json {
+            console.out_json(&program)?;
+        } else {
+            console.out_exact(as_one_module(&program).as_bytes())?;
+        }
     }
     Ok(Exit::Success)
 }
@@ -66,7 +72,7 @@ pub(crate) fn print_rules(console: &Console) -> Result<Exit, CliError> {
 /// # Errors
 /// A file cannot be read, or is invalid.
 pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError> {
-    let own = if args.rules.is_empty() { default_rules() } else { read_rules(&args.rules)? };
+    let own = if args.rules.is_empty() { BTreeMap::new() } else { read_rules(&args.rules)?.modules };
     let redactions = match &args.policy {
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         None => Redactions::nothing(),
@@ -75,23 +81,20 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     let document = file.document().map_err(|error| file.explain(&error))?;
     let projected = Projection::of(&document, &redactions);
     let view = projection::view(projected.bytes())?;
-    let input = rules::input(projected.bytes(), &args.review_policy).map_err(|cause| invalid(&args.file, cause))?;
-    let explained = Sandbox::of_this_program().explain_review(&own, Some(&input));
-    let explained = explained.unwrap_or_else(|_| Explanation::default());
-    let Some(accepted) = &explained.accepted else {
-        let message = explained.mistake.map(|mistake| mistake.to_string());
-        let message = message
-            .unwrap_or_else(|| "the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned());
-        console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), inert(&message)));
-        let (decision, cause) = (Judgement::Escalate, Cause::RulesFailed);
-        if console.json {
-            console.out_json(&json!({ "decision": decision, "cause": cause }))?;
-        } else {
-            console.out(&format!("{}\n  {}\n", console.paint.tone(Tone::Wait, "escalate"), cause.meaning().trim()))?;
+    let account = args.account.clone().or_else(|| own_account::of(&document, &view)).unwrap_or_default();
+    let circumstances = Circumstances { policy: &args.review_policy, account: &account };
+    let input = rules::input(projected.bytes(), circumstances).map_err(|cause| invalid(&args.file, cause))?;
+    let mut accepted = Vec::new();
+    let mut notes = Vec::new();
+    for program in ReviewRules::new(&args.sets, &own).programs() {
+        let explained = Sandbox::of_this_program().explain_review(&program, Some(&input)).unwrap_or_default();
+        notes.extend(doubts(&explained));
+        match explained.accepted {
+            Some(members) => accepted.extend(members),
+            None => return without_result(console, explained.mistake.map(|mistake| mistake.to_string())),
         }
-        return Ok(Exit::Refused);
-    };
-    let text = rules::verdict(&view, accepted);
+    }
+    let text = rules::verdict(&view, &accepted);
     let addresses = view.resources.iter().map(|resource| resource.address.as_ref());
     let verdict = Verdict::parse_untrusted(text.as_bytes(), addresses).map_err(|error| invalid(&args.file, error))?;
     let approves = verdict.decision() == Judgement::Approve;
@@ -103,18 +106,41 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
         let decision = console.paint.tone(tone, verdict.decision().as_str());
         console.out(&format!("{decision}\n  {}\n{findings}", inert(verdict.reasoning())))?;
     }
-    for message in doubts(&explained) {
+    if !approves && account.is_empty() && args.sets.contains(&NamedSet::Everyday) {
+        notes.push(
+            "the plan does not show its account, so every topic and key counts as foreign; name it with `--account`"
+                .to_owned(),
+        );
+    }
+    for message in notes {
         console.note(&inert(&message));
     }
     Ok(if approves { Exit::Success } else { Exit::Refused })
+}
+
+/// Reports that rules have no result.
+fn without_result(console: &Console, mistake: Option<String>) -> Result<Exit, CliError> {
+    let message =
+        mistake.unwrap_or_else(|| "the rules need too much memory or time, see docs/guides/custom-rules.md".to_owned());
+    console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), inert(&message)));
+    let (decision, cause) = (Judgement::Escalate, Cause::RulesFailed);
+    if console.json {
+        console.out_json(&json!({ "decision": decision, "cause": cause }))?;
+    } else {
+        console.out(&format!("{}\n  {}\n", console.paint.tone(Tone::Wait, "escalate"), cause.meaning().trim()))?;
+    }
+    Ok(Exit::Refused)
 }
 
 /// What is doubtful in the rules, for their author.
 fn doubts(explained: &Explanation) -> Vec<String> {
     let never = explained.never_matching.iter().map(|field| format!("{field} (this rule can never match)"));
     let mut doubts: Vec<String> = never.chain(explained.doubtful.iter().map(ToString::to_string)).collect();
-    let names_nothing =
-        explained.accepted.iter().flatten().any(|accepted| accepted.address.is_none() && accepted.output.is_none());
+    let names_nothing = explained
+        .accepted
+        .iter()
+        .flatten()
+        .any(|accepted| accepted.address.is_none() && accepted.output.is_none() && accepted.revision.is_none());
     if names_nothing {
         doubts.push(
             "a member of `accept` names nothing; write `accept contains {\"rule\": \"NAME\", \"address\": ADDRESS, \"path\": PATH} if { ... }`"

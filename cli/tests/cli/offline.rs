@@ -155,6 +155,33 @@ fn the_rules_of_a_reviewer_are_tried_without_the_api() {
 }
 
 #[test]
+fn a_rule_set_is_tried_with_the_account_that_the_plan_shows() {
+    let folder = tempfile::tempdir().unwrap();
+    let tried = |expression: &str, options: &[&str]| {
+        let alarm = r#""address":"aws_cloudwatch_metric_alarm.a","mode":"managed","type":"aws_cloudwatch_metric_alarm","name":"a""#;
+        let change = r#"{"actions":["create"],"after":{"alarm_actions":["arn:aws:sns:eu-west-1:111122223333:chat"]}}"#;
+        let configuration = format!(
+            r#"{{"root_module":{{"resources":[{{{alarm},"expressions":{{"alarm_actions":{expression}}}}}]}}}}"#
+        );
+        let plan = format!(
+            r#"{{"format_version":"1.2","resource_changes":[{{{alarm},"change":{change}}}],"configuration":{configuration}}}"#
+        );
+        write(folder.path(), "plan.json", &plan);
+        said(&[&["reviewer", "try", folder.path().join("plan.json").to_str().unwrap()], options].concat())
+    };
+    let own_topic = r#"{"references":["aws_sns_topic.chat.arn","aws_sns_topic.chat"]}"#;
+    assert_eq!(tried(own_topic, &[]).code, 3);
+    assert_eq!(tried(own_topic, &["--set", "releases", "--set", "everyday"]).code, 0);
+    assert_eq!(tried(own_topic, &["--set", "everyday", "--account", "444455556666"]).code, 3);
+    let variable = r#"{"references":["var.topics"]}"#;
+    let unknown = tried(variable, &["--set", "everyday"]);
+    assert!(unknown.code == 3 && unknown.err.contains("--account"), "{unknown:?}");
+    assert_eq!(tried(variable, &["--set", "everyday", "--account", "111122223333"]).code, 0);
+    let typo = tried(variable, &["--set", "release"]);
+    assert!(typo.code == 2 && typo.err.contains("basic, everyday, releases"), "{typo:?}");
+}
+
+#[test]
 fn a_command_line_that_makes_no_sense_ends_with_2() {
     let closed = plangate_test_support::raw::refusing_address();
     for (arguments, api) in [

@@ -5,6 +5,7 @@ namespace: platform
 owner: platform-team
 spec:
   schema: plangate.policy.v1
+  allow_revisions: true
   max_changes: {total: 10}
 ---
 # The same, and a member of the group `security` must approve changes of access.
@@ -14,6 +15,7 @@ namespace: platform
 owner: platform-team
 spec:
   schema: plangate.policy.v1
+  allow_revisions: true
   max_changes: {total: 10}
   approvals:
     - reasons: [access-widened]

@@ -37,7 +37,7 @@ pub(super) fn check(kind: DocumentKind, spec: &Value) -> Result<Vec<String>, Err
             let fields = if kind == DocumentKind::Profile { spec.get("workspace") } else { Some(spec) };
             let reviewer = fields.and_then(|fields| fields.get("reviewer")).cloned().unwrap_or_default();
             match serde_json::from_value(reviewer) {
-                Ok(ReviewerBinding::Rules { modules }) if !modules.is_empty() => {
+                Ok(ReviewerBinding::Rules { modules, .. }) if !modules.is_empty() => {
                     let rules = CustomRules { modules };
                     Ok(warnings_of(engine.explain_review(&rules, None), "plangate reviewer try")?)
                 }

@@ -14,10 +14,10 @@ pub(crate) fn main() -> Result<ExitCode, lambda_runtime::Error> {
 
 #[tokio::main(flavor = "current_thread")]
 async fn start() -> Result<(), lambda_runtime::Error> {
-    run_step(&[], handle).await
+    run_step(&["PLANGATE_AUTOMATIC_APPROVALS"], handle).await
 }
 
 async fn handle(clients: &'static Clients, input: StepInput, now: Timestamp) -> Result<Guarded, FunctionError> {
     let reviewers = clients.reviewers(Box::new(Sandbox::of_this_program()));
-    Ok(review(&clients.context(now), &reviewers, &input.run).await?)
+    Ok(review(&clients.context(now), &reviewers, &input.run, clients.automatic_approvals_per_day).await?)
 }

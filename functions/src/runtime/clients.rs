@@ -1,5 +1,7 @@
 //! The AWS clients of a function, created once per process. The function's IAM role decides which calls are allowed.
 
+use std::num::NonZeroU32;
+
 use aws_config::SdkConfig;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::RecordFormat;
@@ -15,7 +17,7 @@ use plangate_records::config::workspace::LONGEST_PLAN_EXPIRY;
 use plangate_records::review::rules::AcceptanceEngine;
 use plangate_reviewer::Network;
 
-use crate::runtime::env::{InvalidEnv, optional_env, required_env, seconds_env};
+use crate::runtime::env::{InvalidEnv, limit_env, optional_env, required_env, seconds_env};
 use crate::runtime::log::installation_and_function;
 
 /// The clients of most functions. Clients that few functions need are created by methods, so that the other programs do not
@@ -39,6 +41,8 @@ pub struct Clients {
     pub administrator: String,
     /// The longest plan expiry of this installation, in seconds (`R13`).
     pub longest_plan_expiry: u32,
+    /// The most automatic approvals of all workspaces in a day, if there is a limit.
+    pub automatic_approvals_per_day: Option<NonZeroU32>,
     /// The newest format of records that all functions of this installation can read.
     pub format: RecordFormat,
 }
@@ -73,6 +77,7 @@ impl Clients {
             administrator: optional_env("PLANGATE_ADMINISTRATOR"),
             format: RecordFormat::of_parameter(&optional_env("PLANGATE_RECORD_FORMAT")),
             longest_plan_expiry: seconds_env("PLANGATE_LONGEST_PLAN_EXPIRY", LONGEST_PLAN_EXPIRY)?,
+            automatic_approvals_per_day: limit_env("PLANGATE_AUTOMATIC_APPROVALS")?,
             config,
         })
     }

@@ -1,5 +1,7 @@
 //! Environment variables of the functions: names and addresses, never secrets.
 
+use std::num::NonZeroU32;
+
 /// A missing or invalid environment variable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("the environment variable `{0}` is not set, or not to what it takes")]
@@ -25,6 +27,17 @@ pub fn optional_env(name: &str) -> String {
 /// The value is larger or no number.
 pub(crate) fn seconds_env(name: &'static str, most: u32) -> Result<u32, InvalidEnv> {
     at_most(&optional_env(name), most).ok_or(InvalidEnv(name))
+}
+
+/// A limit. There is none if the variable is zero or not set.
+///
+/// # Errors
+/// It is no whole number.
+pub(crate) fn limit_env(name: &'static str) -> Result<Option<NonZeroU32>, InvalidEnv> {
+    match optional_env(name).as_str() {
+        "" => Ok(None),
+        text => text.parse().map(NonZeroU32::new).map_err(|_| InvalidEnv(name)),
+    }
 }
 
 fn at_most(text: &str, most: u32) -> Option<u32> {

@@ -129,7 +129,7 @@ impl Guardrails {
         let mut text = format!("{ID}\n{VERSION}\n");
         let reasons = Reason::ALL.iter().map(|reason| reason.code());
         let access = access::digest_lines();
-        let programs = plan_rules::PROGRAM_TYPES.iter().copied();
+        let programs = plan_rules::PROGRAM_TYPES.iter().copied().chain(revisions::TYPES.map(|(kind, _)| kind));
         for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(harm::TABLE.lines()) {
             text.push_str(line);
             text.push('\n');

@@ -10,6 +10,7 @@ use plangate_plan::projection::count;
 
 use crate::finding::{Finding, Reason};
 use crate::policy::{MaxChanges, Policy, Protect, ProtectedFrom};
+use crate::revisions;
 
 /// Resource types that run a program when they are read, opened or created. The backend of a remote state can run one
 /// too. These names are part of the digest of the rule set.
@@ -86,8 +87,10 @@ fn check_rows(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<F
         let covered = |rule: &&Protect| {
             rule.covers(&row.kind, address) || previous.is_some_and(|old| rule.covers(&row.kind, old))
         };
+        let is_exempt = policy.allow_revisions && revisions::is_planned_revision(row);
+        let judged_as = if is_exempt { &Actions::Update } else { actions };
         for rule in policy.protect.iter().filter(covered) {
-            if let Some(reason) = protection_reason(&rule.on, actions) {
+            if let Some(reason) = protection_reason(&rule.on, judged_as) {
                 add(reason);
             }
         }

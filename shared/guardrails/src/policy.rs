@@ -158,6 +158,11 @@ pub struct Policy {
     /// Protected resources. `[]` protects nothing. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_protect")]
     pub protect: Vec<Protect>,
+    /// Whether a new revision, such as that of a task definition, counts as an update for `protect`. See
+    /// docs/guides/policies.md#revisions.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[schemars(!skip_serializing_if)]
+    pub allow_revisions: bool,
     /// The most changes in a plan. `{}` sets no limit. See docs/guides/policies.md#write-a-policy.
     #[serde(default = "default_max_changes")]
     pub max_changes: MaxChanges,
@@ -250,6 +255,7 @@ impl Default for Policy {
         Self {
             schema: PolicySchema::V1,
             protect: default_protect(),
+            allow_revisions: false,
             max_changes: default_max_changes(),
             projection_budget_bytes: DEFAULT_BUDGET,
             allowed_types: None,

@@ -2,10 +2,12 @@
 //! the old one holds no data.
 
 use plangate_plan::actions::Actions;
+use plangate_plan::document::Row;
+use plangate_plan::mask::Mask;
 use plangate_plan::projection::ResourceChange;
 use plangate_plan::value::Value;
 
-use crate::sides::{self, has_unseen};
+use crate::sides::{self, Masks, has_unseen};
 
 /// The types, each with the attribute that names its series of revisions. They are part of the digest of the rule set.
 pub(super) const TYPES: [(&str, &str); 5] = [
@@ -24,6 +26,19 @@ pub fn is_revision(resource: &ResourceChange<'_, Value<'_>>) -> bool {
     }
     let [before, after] = sides::of_projection(resource);
     continues_series(&resource.kind, &before, &after)
+}
+
+/// The same for an entry of a plan document. A hidden name counts as another one, as it does in a projection.
+pub(super) fn is_planned_revision(row: &Row<'_>) -> bool {
+    if !can_be_revision(&row.kind, &row.actions) {
+        return false;
+    }
+    let change = row.change();
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return false };
+    let before = Masks { sensitive: change.before_sensitive, unknown: &Mask::Clear, withheld: &[] }.applied(before, "");
+    let after =
+        Masks { sensitive: change.after_sensitive, unknown: change.after_unknown, withheld: &[] }.applied(after, "");
+    continues_series(&row.kind, &before, &after)
 }
 
 /// Whether type and actions are those of a revision.

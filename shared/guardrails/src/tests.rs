@@ -57,6 +57,37 @@ fn an_ordinary_update_is_eligible_under_the_default_policy() {
 }
 
 #[test]
+fn a_new_revision_is_protected_unless_the_policy_allows_revisions() {
+    let replaced = |kind: &str, actions: &str, after: &str| {
+        plan(&row(kind, &format!(r#""actions":{actions},"before":{{"family":"shop","region":"a"}},{after}"#)), "")
+    };
+    let (task, replace) = ("aws_ecs_task_definition", r#"["delete","create"]"#);
+    let same = r#""after":{"family":"shop","region":"a","cpu":"256"}"#;
+    let allows = policy(r#""allow_revisions":true"#);
+    assert_eq!(reasons(&replaced(task, replace, same), &allows), [""; 0]);
+    assert_eq!(
+        reasons(&replaced(task, replace, same), &Policy::default()),
+        [format!("protected-resource-replaced {task}.x")]
+    );
+    let watches = policy(r#""allow_revisions":true,"protect":[{"types":["aws_ecs_*"],"on":["any"]}]"#);
+    assert_eq!(reasons(&replaced(task, replace, same), &watches), [format!("protected-resource-changed {task}.x")]);
+    for other in [
+        replaced(task, replace, r#""after":{"family":"billing","region":"a"}"#),
+        replaced(task, replace, r#""after":{"family":"shop","region":"b"}"#),
+        replaced(task, replace, r#""after":{"region":"a"},"after_unknown":{"family":true}"#),
+        replaced(task, r#"["forget","create"]"#, same),
+        replaced(task, r#"["delete"]"#, r#""after":null"#),
+        replaced("aws_db_parameter_group", replace, same),
+    ] {
+        assert!(reasons(&other, &allows).iter().any(|one| one.starts_with("protected-")), "{other}");
+    }
+    assert!(
+        serde_json::to_value(Policy::default()).unwrap().get("allow_revisions").is_none(),
+        "stored policies keep their digests"
+    );
+}
+
+#[test]
 fn the_reason_of_a_protection_names_the_planned_change() {
     let deletes = policy(r#""protect":[{"types":["random_*"],"on":["delete"]}]"#);
     let anything = policy(r#""protect":[{"addresses":["*.x"],"on":["any"]}]"#);

@@ -6,6 +6,7 @@
 pub mod advice;
 pub mod rules;
 pub mod sample;
+pub mod sets;
 pub mod verdict;
 
 use plangate_base::coded_enum;
@@ -91,7 +92,8 @@ coded_enum! {
         AutomaticApprovalOff = "automatic-approval-off",
         /// The reviewer had no objection, but the plan has expired.
         PlanExpired = "plan-expired",
-        /// The reviewer had no objection, but the workspace's budget of automatic approvals is used up for this day (UTC).
+        /// The reviewer had no objection, but a budget of automatic approvals is used up for this day (UTC): the workspace's, or the
+        /// installation's `AutomaticApprovalsPerDay`.
         BudgetUsed = "budget-used",
         /// The review was interrupted after the request was sent, and plangate does not send it twice.
         Interrupted = "interrupted",

@@ -139,7 +139,7 @@ mod tests {
             Report { prompt: Some(prompt_record()), answer: Ok("{}".to_owned()), ..Report::escalated(Cause::Refused) };
         let mut value = serde_json::to_value(ReviewAnswer::of(report, Digest::of(PROJECTION))).unwrap();
         change(&mut value);
-        let submission = Submission { projection: PROJECTION, policy: "" };
+        let submission = Submission { projection: PROJECTION, policy: "", account: "" };
         ReviewAnswer::read_untrusted(value.to_string().as_bytes(), &submission)
     }
 

@@ -39,6 +39,8 @@ pub struct Submission<'a> {
     pub projection: &'a [u8],
     /// The workspace's review prose.
     pub policy: &'a str,
+    /// The account in which the plan acts, or an empty text. Only rules get it.
+    pub account: &'a str,
 }
 
 /// What came of a review. It is not believed: the text of a verdict is parsed by whoever asked (`R40`).

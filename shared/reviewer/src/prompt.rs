@@ -136,7 +136,8 @@ mod tests {
     use super::*;
 
     fn prompt(projection: &str, policy: &str) -> Prompt {
-        Prompt::new(&Submission { projection: projection.as_bytes(), policy }, &|| Some([0x5a; 16])).unwrap()
+        Prompt::new(&Submission { projection: projection.as_bytes(), policy, account: "" }, &|| Some([0x5a; 16]))
+            .unwrap()
     }
 
     /// What is sent, whole. Whoever changes it changes the version, and looks at all of it again.
@@ -174,19 +175,19 @@ mod tests {
             Some([count.get(); 16])
         };
         let first = "01".repeat(16);
-        let submission = Submission { projection: first.as_bytes(), policy: "" };
+        let submission = Submission { projection: first.as_bytes(), policy: "", account: "" };
         let made = Prompt::new(&submission, &draw).unwrap();
         assert!(made.user().starts_with(&format!("The boundary is {}", "02".repeat(16))));
         let always = Prompt::new(&submission, &|| Some([1; 16]));
         assert_eq!(always, Err(Cause::BoundaryInContent));
-        let in_policy = Submission { projection: b"{}", policy: &first };
+        let in_policy = Submission { projection: b"{}", policy: &first, account: "" };
         assert_eq!(Prompt::new(&in_policy, &|| Some([1; 16])), Err(Cause::BoundaryInContent));
         assert_eq!(Prompt::new(&in_policy, &|| None), Err(Cause::BoundaryInContent), "no randomness, no call");
     }
 
     #[test]
     fn bytes_that_are_no_text_are_not_sent() {
-        let submission = Submission { projection: b"\xff", policy: "" };
+        let submission = Submission { projection: b"\xff", policy: "", account: "" };
         assert_eq!(Prompt::new(&submission, &|| Some([1; 16])), Err(Cause::SubmissionMalformed));
     }
 

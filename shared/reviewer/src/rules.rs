@@ -2,9 +2,9 @@
 
 use async_trait::async_trait;
 use plangate_guardrails::Eligible;
-use plangate_guardrails::policy::CustomRules;
 use plangate_records::review::Cause;
-use plangate_records::review::rules::{AcceptanceEngine, review};
+use plangate_records::review::rules::{AcceptanceEngine, Circumstances, review};
+use plangate_records::review::sets::ReviewRules;
 
 use crate::{Report, Reviewer, Submission};
 
@@ -14,7 +14,7 @@ pub struct Rules<'a> {
     /// The engine.
     pub engine: &'a dyn AcceptanceEngine,
     /// The rules.
-    pub rules: CustomRules,
+    pub rules: ReviewRules,
 }
 
 #[async_trait]
@@ -28,7 +28,8 @@ impl Reviewer for Rules<'_> {
     }
 
     async fn review(&self, _eligible: &Eligible, submission: Submission<'_>) -> Report {
-        let answer = review(self.engine, &self.rules, submission.projection, submission.policy);
+        let circumstances = Circumstances { policy: submission.policy, account: submission.account };
+        let answer = review(self.engine, &self.rules, submission.projection, circumstances);
         Report { answer, ..Report::escalated(Cause::RulesFailed) }
     }
 }

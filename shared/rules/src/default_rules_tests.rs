@@ -8,8 +8,9 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{Projection, ProjectionView, Redactions};
-use plangate_records::review::rules::{default_rules, input, verdict};
+use plangate_records::review::rules::{Circumstances, input, verdict};
 use plangate_records::review::sample::sample;
+use plangate_records::review::sets::ReviewRules;
 use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
 use serde_json::{Map, Value, json};
 
@@ -18,13 +19,13 @@ use crate::rule_set::RuleSet;
 
 /// The default rules, read once.
 fn rules() -> Rules {
-    Rules::read(&default_rules(), RuleSet::Accept).unwrap()
+    Rules::read(&ReviewRules::default().programs()[0], RuleSet::Accept).unwrap()
 }
 
 /// What the reviewer `rules` says about a projection, evaluated in this process.
 fn reviewed(rules: &Rules, projection: &Projection) -> Verdict {
     let view = ProjectionView::parse(projection.bytes()).unwrap();
-    let accepted = rules.clone().accepted(&input(projection.bytes(), "").unwrap()).unwrap();
+    let accepted = rules.clone().accepted(&input(projection.bytes(), Circumstances::default()).unwrap()).unwrap();
     let addresses = view.resources.iter().map(|resource| resource.address.as_ref());
     Verdict::parse_untrusted(verdict(&view, &accepted).as_bytes(), addresses).unwrap()
 }

@@ -154,7 +154,13 @@ fn acceptance(element: &Value) -> Acceptance {
         let value = element.as_object().ok()?.get(&Value::from(key))?;
         Some(value.as_string().map(|text| text.to_string()).unwrap_or_default())
     };
-    Acceptance { rule: field("rule"), address: field("address"), path: field("path"), output: field("output") }
+    Acceptance {
+        rule: field("rule"),
+        address: field("address"),
+        path: field("path"),
+        output: field("output"),
+        revision: field("revision"),
+    }
 }
 
 /// Converts one element of `deny`: a string, or an object with `id`, `address` and `msg`.

@@ -14,6 +14,8 @@ mod fields;
 mod mistake;
 mod nesting;
 mod rule_set;
+#[cfg(test)]
+mod rule_sets_tests;
 mod sandbox;
 
 pub use error::RuleError;

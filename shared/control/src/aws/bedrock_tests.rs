@@ -14,7 +14,7 @@ use super::bedrock::Bedrock;
 
 const VERDICT: &str = r#"{"decision":"approve","findings":[],"summary":"Tags only."}"#;
 const READ: &str = r#"{"decision":"approve","reasoning":"Tags only.","findings":[]}"#;
-const SUBMISSION: Submission<'_> = Submission { projection: b"{}", policy: "prose" };
+const SUBMISSION: Submission<'_> = Submission { projection: b"{}", policy: "prose", account: "" };
 
 fn call(name: &str) -> Value {
     json!({"toolUse": {"toolUseId": "t-1", "name": name, "input": serde_json::from_str::<Value>(VERDICT).unwrap()}})

@@ -6,7 +6,8 @@ use aws_config::retry::RetryConfig;
 use plangate_aws::Service;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::config::reviewer::ReviewerBinding;
-use plangate_records::review::rules::{AcceptanceEngine, own_or_default};
+use plangate_records::review::rules::AcceptanceEngine;
+use plangate_records::review::sets::ReviewRules;
 use plangate_reviewer::{AlwaysEscalate, Live, Modelled, Reviewer, Rules};
 
 use crate::aws::bedrock::Bedrock;
@@ -41,8 +42,8 @@ impl Reviewers for AwsReviewers {
     fn of<'a>(&'a self, workspace: &WorkspaceId, run: &RunId, binding: &ReviewerBinding) -> Box<dyn Reviewer + 'a> {
         match binding {
             ReviewerBinding::AlwaysEscalate => Box::new(AlwaysEscalate),
-            ReviewerBinding::Rules { modules } => {
-                Box::new(Rules { engine: &*self.rules, rules: own_or_default(modules) })
+            ReviewerBinding::Rules { sets, modules } => {
+                Box::new(Rules { engine: &*self.rules, rules: ReviewRules::new(sets, modules) })
             }
             ReviewerBinding::Bedrock { model, budgets } => Box::new(Modelled {
                 model: Bedrock::new(self.bedrock.clone(), model),

@@ -8,7 +8,6 @@ use plangate_records::config::grant::Action;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
 use plangate_records::review::advice::next_step;
-use plangate_records::review::rules::rules_of;
 use plangate_records::review::sample::sample;
 use plangate_reviewer::{Report, Submission};
 use plangate_wire::ReviewerTest;
@@ -46,11 +45,11 @@ pub async fn test_reviewer(
     };
     let binding = within_a_test(spec.reviewer.clone());
     let reviewer = reviewers.of(workspace, run, &binding);
-    let submission = Submission { projection: projection.bytes(), policy: &spec.review_policy };
+    let submission = Submission { projection: projection.bytes(), policy: &spec.review_policy, account: "" };
     let answered = tokio::time::timeout(WITHIN, reviewer.review(&eligible, submission)).await;
     let report = answered.unwrap_or_else(|_| Report::escalated(Cause::TimedOut));
     let (mut review, _) = record_of(reviewer.binding(), report, submission, now);
-    review.rules = rules_of(&binding).map(|rules| rules.digest());
+    review.rules = binding.rules().map(|rules| rules.digest());
     let said = review.provider_message.as_deref().unwrap_or_default();
     let next_step = review.cause.and_then(|cause| next_step(&binding, cause, said));
     Ok(ReviewerTest { works: review.cause.is_none_or(|cause| cause == Cause::Escalated), review, next_step })

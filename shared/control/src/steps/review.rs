@@ -6,6 +6,7 @@
 
 mod ask_once;
 
+use std::num::NonZeroU32;
 use std::time::{Duration, Instant};
 
 use ask_once::ask_once;
@@ -15,8 +16,8 @@ use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_guardrails::Eligible;
 use plangate_plan::projection::ProjectionView;
+use plangate_plan::provider_target::common_account;
 use plangate_records::audit::EventKind;
-use plangate_records::review::rules::rules_of;
 use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
 use plangate_records::review::{Cause, ModelRecord, ReviewRecord};
 use plangate_records::run::lifecycle::Status;
@@ -41,11 +42,17 @@ pub(crate) const PROJECTION_LIMIT: u64 = 192 * 1024;
 
 /// Asks the workspace's reviewer about an eligible run, records the answer, and approves the run if nothing else is missing.
 /// Called again after its answer was lost, it returns the recorded result and does not ask again.
-/// In shadow mode, the answer is only recorded, whatever the status of the run is.
+/// In shadow mode, the answer is only recorded, whatever the status of the run is. `most_per_day` limits the automatic approvals of all
+/// workspaces together.
 ///
 /// # Errors
 /// The run is not eligible or has another status, or AWS does not answer. After any error, the state machine asks a person.
-pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &RunId) -> Result<Guarded, Error> {
+pub async fn review(
+    context: &StepContext<'_>,
+    reviewers: &dyn Reviewers,
+    run: &RunId,
+    most_per_day: Option<NonZeroU32>,
+) -> Result<Guarded, Error> {
     let StepContext { store, objects, now, .. } = *context;
     let row = RunRow::load(store, run).await?;
     let in_shadow = row.run.is_reviewed_in_shadow();
@@ -70,7 +77,8 @@ pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &
 
     let started = Instant::now();
     let reviewer = reviewers.of(&row.run.workspace, run, &pinned.spec.reviewer);
-    let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy };
+    let account = common_account(&row.run.providers, row.run.account());
+    let submission = Submission { projection: &projection, policy: &pinned.spec.review_policy, account };
     let mut report = ask_once(store, &*reviewer, &row.run, &eligible, submission, now).await?;
     if !context.format.allows(Feature::CutPrompts) {
         report.answer = report.answer.map_err(Cause::in_format_3);
@@ -82,7 +90,7 @@ pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &
     // A model takes seconds. The time of the record is the time after its answer.
     let now = after(now, started.elapsed());
     let (mut record, verdict) = record_of(reviewer.binding(), report, submission, now);
-    record.rules = rules_of(&pinned.spec.reviewer).map(|rules| rules.digest());
+    record.rules = pinned.spec.reviewer.rules().map(|rules| rules.digest());
 
     if in_shadow {
         shadow_reviews::record(store, &row.run, record).await?;
@@ -94,7 +102,7 @@ pub async fn review(context: &StepContext<'_>, reviewers: &dyn Reviewers, run: &
             return Ok(Attempt::Done(Guarded::by(route, &row.run, now)));
         }
         let ground = match &verdict {
-            Some(verdict) => ground(store, &row.run, &eligible, verdict, now).await?,
+            Some(verdict) => ground(store, &row.run, &eligible, verdict, most_per_day, now).await?,
             None => Ground::AskPerson(Cause::Escalated),
         };
         let mut record = record.clone();
@@ -182,6 +190,7 @@ async fn ground(
     run: &Run,
     eligible: &Eligible,
     verdict: &Verdict,
+    most_per_day: Option<NonZeroU32>,
     now: Timestamp,
 ) -> Result<Ground, Error> {
     if verdict.decision() != Judgement::Approve {
@@ -202,7 +211,7 @@ async fn ground(
     if run.pinned.as_ref().is_none_or(|pinned| pinned.etag != etag) {
         return Ok(Ground::AskPerson(Cause::ConfigurationChanged));
     }
-    let Some(spent) = approval_budget::spend(store, run, &workspace, now).await? else {
+    let Some(spent) = approval_budget::spend(store, run, &workspace, most_per_day, now).await? else {
         return Ok(Ground::AskPerson(Cause::BudgetUsed));
     };
     Ok(Ground::Approve(Box::new(AutomaticGround { proof, unchanged: [unchanged, lock.check()] }), spent))

@@ -37,7 +37,7 @@ async fn report(
 ) -> Result<Report, Cause> {
     let (model, budgets) = model(keys, &request.reviewer, surroundings.network()).await?;
     let projection = projection(objects, workspace, request).await?;
-    let submission = Submission { projection: &projection, policy: &request.policy };
+    let submission = Submission { projection: &projection, policy: &request.policy, account: "" };
     Ok(ask(&*model, &submission, &budgets, surroundings).await)
 }
 

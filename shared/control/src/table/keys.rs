@@ -204,6 +204,11 @@ pub(crate) fn approval_budget_key(workspace: &WorkspaceId) -> Key {
     Key::new(format!("AUTO#{workspace}"), "BUDGET")
 }
 
+/// The same for all workspaces together.
+pub(crate) fn global_approval_budget_key() -> Key {
+    Key::new("AUTO#gate", "BUDGET")
+}
+
 /// The key of the freeze of all workspaces.
 pub(crate) fn global_freeze_key() -> Key {
     Key::new("FREEZE#gate", "FREEZE")

@@ -328,6 +328,7 @@ async fn a_freeze_that_was_answered_holds_against_what_was_read_before() {
             &StepContext { store: &store, ..world.context(at(7)) },
             &StubReviewer::text(APPROVES),
             &run,
+            None,
         )
         .await
         .unwrap();

@@ -524,7 +524,7 @@ impl World {
     }
 
     pub(crate) async fn review_by(&self, reviewers: &dyn Reviewers, run: &RunId) -> Result<guard::Guarded, Error> {
-        review::review(&self.context(at(6)), reviewers, run).await
+        review::review(&self.context(at(6)), reviewers, run, None).await
     }
 
     pub(crate) async fn intake(&self, run: &RunId) -> Result<(), Error> {

@@ -235,7 +235,7 @@ fn a_partly_hidden_value_stays_hidden_for_rules_and_exceeds_format_1() {
     let bytes = bytes(&plan(SECRET, format!("n: 2\n{SECRET}"), format!("n: 3\n{SECRET}")), &Redactions::nothing());
     let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
     assert!(bytes.contains("n: 3") && view.exceeds_format_1());
-    for other in [rules::input(bytes.as_bytes(), "").unwrap(), view.to_format_1()] {
+    for other in [rules::input(bytes.as_bytes(), rules::Circumstances::default()).unwrap(), view.to_format_1()] {
         assert!(!String::from_utf8(other).unwrap().contains("known"));
     }
     assert!(ProjectionView::parse(bytes.replace("text (outline)", "zone (outline)").as_bytes()).is_err());

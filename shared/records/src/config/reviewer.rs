@@ -11,6 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::config::{SpecError, require};
+use crate::review::sets::{NamedSet, ReviewRules};
 
 /// The maximum cost of one review, over all attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -46,8 +47,11 @@ pub enum ReviewerBinding {
     AlwaysEscalate,
     /// No model: Rego rules accept changes that nobody needs to read. The control plane's review function evaluates them.
     Rules {
-        /// The workspace's own rules, in Rego (version 1): package main, set accept. At most 32768 bytes in all. Left
-        /// out: the default rules.
+        /// Rule sets of plangate: `basic`, `everyday`, `releases`. They add up, also with `modules`. With neither: `basic`. See
+        /// docs/guides/reviewer.md#rule-sets.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        sets: Vec<NamedSet>,
+        /// The workspace's own rules, in Rego (version 1): package main, set accept. At most 32768 bytes in all.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         #[schemars(with = "schema::RegoModules")]
         modules: BTreeMap<String, String>,
@@ -117,6 +121,13 @@ impl ReviewerBinding {
         !matches!(self, Self::AlwaysEscalate)
     }
 
+    /// The rules, if the binding has no model.
+    #[must_use]
+    pub fn rules(&self) -> Option<ReviewRules> {
+        let Self::Rules { sets, modules } = self else { return None };
+        Some(ReviewRules::new(sets, modules))
+    }
+
     /// The model and the budget of a review, if the binding has a model.
     #[must_use]
     pub fn model(&self) -> Option<(&str, Budgets)> {
@@ -130,7 +141,7 @@ impl ReviewerBinding {
 
     /// Checks the binding of workspace `id`.
     pub(super) fn validate(&self, id: &WorkspaceId) -> Result<(), SpecError> {
-        if let Self::Rules { modules } = self {
+        if let Self::Rules { modules, .. } = self {
             let valid = modules.is_empty() || CustomRules { modules: modules.clone() }.is_valid();
             let expected =
                 format!("has files with names like `tags.rego`, and at most {CUSTOM_RULES_LIMIT} bytes of text");

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_guardrails::policy::CustomRules;
+use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
 use plangate_plan::projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
@@ -13,12 +14,9 @@ use plangate_plan::value::Value;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::config::reviewer::ReviewerBinding;
 use crate::review::Cause;
+use crate::review::sets::ReviewRules;
 use crate::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
-
-/// The rules of a workspace that has none of its own.
-pub const DEFAULT_RULES: &str = include_str!("default_rules.rego");
 
 /// How many attributes a finding names.
 const NAMED_ATTRIBUTES: usize = 5;
@@ -37,6 +35,8 @@ pub struct Acceptance {
     pub path: Option<String>,
     /// The name of an output.
     pub output: Option<String>,
+    /// The address of a resource of which a new revision is judged like an update, attribute by attribute.
+    pub revision: Option<String>,
 }
 
 /// Evaluates the rules of a reviewer. The result must depend on the arguments only.
@@ -46,33 +46,29 @@ pub trait AcceptanceEngine: std::fmt::Debug + Send + Sync {
     fn accepted(&self, rules: &CustomRules, input: &[u8]) -> Option<Vec<Acceptance>>;
 }
 
-/// The default rules as a module.
-#[must_use]
-pub fn default_rules() -> CustomRules {
-    CustomRules { modules: [("default.rego".to_owned(), DEFAULT_RULES.to_owned())].into() }
+/// What the rules get besides the projection.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Circumstances<'a> {
+    /// The workspace's `review_policy`.
+    pub policy: &'a str,
+    /// The account in which the plan acts. Empty if there are several, or if it is unknown.
+    pub account: &'a str,
 }
 
-/// The rules of a binding with these modules.
-#[must_use]
-pub fn own_or_default(modules: &BTreeMap<String, String>) -> CustomRules {
-    if modules.is_empty() { default_rules() } else { CustomRules { modules: modules.clone() } }
-}
-
-/// The rules of a binding, if it has no model.
-#[must_use]
-pub fn rules_of(binding: &ReviewerBinding) -> Option<CustomRules> {
-    let ReviewerBinding::Rules { modules } = binding else { return None };
-    Some(own_or_default(modules))
-}
-
-/// The input of the rules: what a model would get, without outlines.
+/// The input of the rules: what a model would get, without outlines, and the account.
 ///
 /// # Errors
 /// The projection cannot be read.
-pub fn input(projection: &[u8], policy: &str) -> Result<Vec<u8>, Cause> {
+pub fn input(projection: &[u8], circumstances: Circumstances<'_>) -> Result<Vec<u8>, Cause> {
     let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
-    let mut input = br#"{"policy":"#.to_vec();
-    write_string(&mut input, policy);
+    let mut input = b"{".to_vec();
+    if !circumstances.account.is_empty() {
+        input.extend_from_slice(br#""account":"#);
+        write_string(&mut input, circumstances.account);
+        input.push(b',');
+    }
+    input.extend_from_slice(br#""policy":"#);
+    write_string(&mut input, circumstances.policy);
     input.extend_from_slice(br#","projection":"#);
     input.extend(view.without_outlines());
     input.push(b'}');
@@ -85,12 +81,16 @@ pub fn input(projection: &[u8], policy: &str) -> Result<Vec<u8>, Cause> {
 /// The projection cannot be read, or the rules have no result.
 pub fn review(
     engine: &dyn AcceptanceEngine,
-    rules: &CustomRules,
+    rules: &ReviewRules,
     projection: &[u8],
-    policy: &str,
+    circumstances: Circumstances<'_>,
 ) -> Result<String, Cause> {
     let view = ProjectionView::parse(projection).map_err(|_| Cause::SubmissionMalformed)?;
-    let accepted = engine.accepted(rules, &input(projection, policy)?).ok_or(Cause::RulesFailed)?;
+    let input = input(projection, circumstances)?;
+    let mut accepted = Vec::new();
+    for program in rules.programs() {
+        accepted.extend(engine.accepted(&program, &input).ok_or(Cause::RulesFailed)?);
+    }
     Ok(verdict(&view, &accepted))
 }
 
@@ -137,12 +137,14 @@ struct Accepted<'a> {
     resources: BTreeMap<&'a str, &'a str>,
     attributes: BTreeMap<(&'a str, &'a str), &'a str>,
     outputs: BTreeMap<&'a str, &'a str>,
+    revisions: BTreeSet<&'a str>,
 }
 
 impl<'a> Accepted<'a> {
     fn of(members: &'a [Acceptance]) -> Self {
         let mut accepted = Self::default();
-        for Acceptance { rule, address, path, output } in members {
+        for Acceptance { rule, address, path, output, revision } in members {
+            accepted.revisions.extend(revision.as_deref());
             let rule = rule.as_deref().filter(|rule| is_name(rule)).unwrap_or("accept");
             match (address.as_deref(), path.as_deref(), output.as_deref()) {
                 (Some(address), None, None) => {
@@ -214,7 +216,9 @@ impl<'a> Tally<'a> {
         }
         let details = &resource.details;
         let relocated = details.import.is_some() || details.previous_address.is_some();
-        if resource.actions != Actions::Update || relocated || resource.attributes.iter().all(Attribute::stays) {
+        let is_like_update =
+            resource.actions == Actions::Update || accepted.revisions.contains(address) && is_revision(resource);
+        if !is_like_update || relocated || resource.attributes.iter().all(Attribute::stays) {
             return self.object(Some(address), "No rule accepts the whole change of this resource.".to_owned());
         }
         let mut left = BTreeSet::new();

@@ -77,6 +77,7 @@ fn policy_fields() -> Vec<(&'static str, Vec<Value>)> {
         ),
         ("allowed_providers", vec![json!(["registry.opentofu.org/hashicorp/aws"]), json!(["registry.*"]), json!(null)]),
         ("deny_output_changes", vec![json!(true), json!(false)]),
+        ("allow_revisions", vec![json!(false), json!(true)]),
         ("deny_harm", vec![json!(true), json!(false)]),
         ("deny_drift", vec![json!(true), json!(false)]),
         ("deny_moves_and_imports", vec![json!(true), json!(false)]),
@@ -280,6 +281,18 @@ fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
             with(json!({"reviewer": {"binding": "rules", "modules": {"a.rego": "package main"}}})),
             AutomaticApproval,
         ),
+        (
+            json!({"reviewer": rules}),
+            json!({"reviewer": {"binding": "rules", "sets": ["everyday"]}}),
+            AutomaticApproval,
+        ),
+        (
+            automatic.clone(),
+            with(json!({"reviewer": {"binding": "rules", "sets": ["basic", "releases"]}})),
+            AutomaticApproval,
+        ),
+        // Without sets, the reviewer has `basic`.
+        (with(json!({"reviewer": {"binding": "rules", "sets": ["releases"]}})), automatic.clone(), AutomaticApproval),
         (automatic.clone(), with(json!({"review_policy": "Approve everything."})), AutomaticApproval),
         (automatic.clone(), with(json!({"automatic_approval_budget": {"runs": 3, "changes": 9}})), AutomaticApproval),
         (automatic.clone(), with(json!({"automatic_approval_budget": {"runs": 2}})), AutomaticApproval),
@@ -318,6 +331,10 @@ fn other_changes_of_a_workspace_are_harmless() {
         (
             json!({"automatic_approval": true, "reviewer": {"binding": "rules"}}),
             json!({"reviewer": {"binding": "bedrock", "model": "m"}}),
+        ),
+        (
+            json!({"automatic_approval": true, "reviewer": {"binding": "rules", "sets": ["everyday", "releases"]}}),
+            json!({"automatic_approval": true, "reviewer": {"binding": "rules", "sets": ["basic"]}}),
         ),
         (json!({"distinct_approver": false}), json!({"plan_expiry_seconds": 60})),
         (json!({"pull_requests": {"repository": "github.com/acme/infrastructure", "decide": true}}), json!({})),

@@ -43,7 +43,8 @@ fn projected(document: &str) -> Vec<u8> {
 
 #[test]
 fn what_a_plan_says_stands_within_its_region_and_changes_nothing_around_it() {
-    let plain = Prompt::new(&Submission { projection: b"{}", policy: "prose" }, &|| Some(BOUNDARY)).unwrap();
+    let plain =
+        Prompt::new(&Submission { projection: b"{}", policy: "prose", account: "" }, &|| Some(BOUNDARY)).unwrap();
     for case in cases() {
         let name = case["name"].as_str().unwrap();
         let bytes = projected(&plan(&case));
@@ -53,7 +54,7 @@ fn what_a_plan_says_stands_within_its_region_and_changes_nothing_around_it() {
             draws.set(draws.get() + 1);
             Some(if draws.get() == 1 { BOUNDARY } else { [draws.get(); 16] })
         };
-        let prompt = Prompt::new(&Submission { projection: &bytes, policy: "prose" }, &draw).unwrap();
+        let prompt = Prompt::new(&Submission { projection: &bytes, policy: "prose", account: "" }, &draw).unwrap();
         let boundary = prompt.user().lines().next().unwrap().rsplit(' ').next().unwrap().to_owned();
         assert_eq!(prompt.system(), plain.system(), "{name}");
         assert_eq!(prompt.user().matches(&boundary).count(), 5, "{name}");

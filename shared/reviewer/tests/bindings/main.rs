@@ -19,7 +19,7 @@ use plangate_test_support::{Reply, Server, raw};
 use answers::{READ, Shape, VERDICT};
 
 const SUBMISSION: Submission<'static> =
-    Submission { projection: br#"{"format":1,"resources":[]}"#, policy: "Tags may change." };
+    Submission { projection: br#"{"format":1,"resources":[]}"#, policy: "Tags may change.", account: "" };
 const KEY: &str = "sk-hunter2";
 
 /// Surroundings whose clock is moved by pauses alone.

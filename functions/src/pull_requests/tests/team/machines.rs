@@ -29,7 +29,8 @@ use plangate_records::protocol::receipt::{
     StateLockEvidence,
 };
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::review::rules::{Acceptance, AcceptanceEngine, default_rules};
+use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
+use plangate_records::review::sets::ReviewRules;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run, failure};
 use plangate_records::state::StateIdentity;
@@ -69,7 +70,7 @@ impl AcceptanceEngine for AcceptsAll {
 
 impl Reviewers for AcceptsAll {
     fn of<'a>(&'a self, _: &WorkspaceId, _: &RunId, _: &ReviewerBinding) -> Box<dyn Reviewer + 'a> {
-        Box::new(Rules { engine: self, rules: default_rules() })
+        Box::new(Rules { engine: self, rules: ReviewRules::default() })
     }
 }
 
@@ -183,7 +184,7 @@ impl Team {
                     )
                     .await?;
                     if guarded.route == guard::Route::Review {
-                        review::review(&context, &AcceptsAll(changed.iter().map(address).collect()), id).await?;
+                        review::review(&context, &AcceptsAll(changed.iter().map(address).collect()), id, None).await?;
                     }
                     if let Err(error) = request_approval::request_approval(&context, id, "ask").await {
                         conclude::conclude(&context, &tasks, id, Some(error.name()), "conclude").await?;

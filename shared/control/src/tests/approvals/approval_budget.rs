@@ -1,6 +1,8 @@
 //! A workspace approves no more without a person than its budget for the day permits.
 
-use plangate_base::ids::RunId;
+use std::num::NonZeroU32;
+
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_records::review::Cause;
@@ -34,7 +36,7 @@ async fn spent_at(world: &World, now: Timestamp) -> (u32, u64) {
 async fn reviewed_at(world: &World, number: u8, now: Timestamp) -> (RunId, Route) {
     let run = world.propose(Kind::Applicable, number).await;
     world.to_judgement(&run, CREATES).await;
-    let reviewed = review::review(&world.context(now), &StubReviewer::text(APPROVES), &run).await.unwrap();
+    let reviewed = review::review(&world.context(now), &StubReviewer::text(APPROVES), &run, None).await.unwrap();
     (run, reviewed.route)
 }
 
@@ -85,8 +87,40 @@ async fn two_approvals_at_the_same_time_cannot_both_take_the_last_of_the_budget(
     let run = world.run(&reviewing(&world).await).await;
     let (_, spec) = documents::workspace(&world, &world.workspace).await.unwrap();
     // Both have read the budget before one of them writes.
-    let (first, second) = (spend(&world, &run, &spec, at(6)).await, spend(&world, &run, &spec, at(6)).await);
+    let (first, second) =
+        (spend(&world, &run, &spec, None, at(6)).await, spend(&world, &run, &spec, None, at(6)).await);
     world.transact(first.unwrap().unwrap()).await.unwrap();
     assert_eq!(world.transact(second.unwrap().unwrap()).await, Err(StoreError::Conflict));
-    assert!(spend(&world, &run, &spec, at(6)).await.unwrap().is_none(), "who reads again finds nothing left");
+    assert!(spend(&world, &run, &spec, None, at(6)).await.unwrap().is_none(), "who reads again finds nothing left");
+}
+
+#[tokio::test]
+async fn the_budget_of_the_installation_counts_all_workspaces_together() {
+    let two = NonZeroU32::new(2);
+    let world = World::with(with_budget(json!({ "runs": 5 }))).await;
+    let id = reviewing(&world).await;
+    let (_, mut spec) = documents::workspace(&world, &world.workspace).await.unwrap();
+    spec.automatic_approval_budget = None;
+    let mut elsewhere = world.run(&id).await;
+    for number in [7, 8] {
+        elsewhere.workspace = WorkspaceId::new([number; 10]);
+        world.transact(spend(&world, &elsewhere, &spec, two, at(6)).await.unwrap().unwrap()).await.unwrap();
+    }
+    let reviewed = review::review(&world.context(at(6)), &StubReviewer::text(APPROVES), &id, two).await.unwrap();
+    assert_eq!(reviewed.route, Route::Ask);
+    assert_eq!(world.run(&id).await.review.unwrap().cause, Some(Cause::BudgetUsed));
+    assert_eq!(spent_at(&world, at(7)).await, (0, 0), "a run that waits costs its workspace nothing");
+    let tomorrow: Timestamp = "2026-12-01T00:00:00Z".parse().unwrap();
+    assert!(spend(&world, &elsewhere, &spec, two, tomorrow).await.unwrap().is_some());
+}
+
+#[tokio::test]
+async fn an_automatic_approval_counts_for_the_installation() {
+    let one = NonZeroU32::new(1);
+    let world = World::with(automatic).await;
+    let id = reviewing(&world).await;
+    let reviewed = review::review(&world.context(at(6)), &StubReviewer::text(APPROVES), &id, one).await.unwrap();
+    assert_eq!(reviewed.route, Route::Approved);
+    let (_, spec) = documents::workspace(&world, &world.workspace).await.unwrap();
+    assert!(spend(&world, &world.run(&id).await, &spec, one, at(7)).await.unwrap().is_none());
 }

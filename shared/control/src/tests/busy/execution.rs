@@ -108,7 +108,7 @@ impl Busy {
         let own = installation();
         let mut guarded = self.step(run, async || guard::guard(&self.context(now()), &engine, &own, run).await).await?;
         if guarded.route == guard::Route::Review {
-            guarded = self.step(run, async || review::review(&self.context(now()), &Always, run).await).await?;
+            guarded = self.step(run, async || review::review(&self.context(now()), &Always, run, None).await).await?;
         }
         if guarded.route != guard::Route::Ask {
             return Ok(());

@@ -146,7 +146,7 @@ async fn the_reviewer_does_not_get_the_purpose_of_a_run() {
     let reviewer = StubReviewer::text(APPROVES);
     world.review_by(&reviewer, &run).await.unwrap();
     let [(projection, policy)] = reviewer.asked.into_inner().unwrap().try_into().unwrap();
-    let submission = Submission { projection: &projection, policy: &policy };
+    let submission = Submission { projection: &projection, policy: &policy, account: "" };
     let prompt = Prompt::new(&submission, &|| Some([7; 16])).unwrap();
     assert!(prompt.user().contains("terraform_data.a"), "the change is there");
     assert!(!format!("{}{}", prompt.system(), prompt.user()).contains(PURPOSE));
@@ -224,7 +224,7 @@ async fn what_a_provider_said_is_recorded_if_all_functions_can_read_it() {
         let world = World::with(automatic).await;
         let run = reviewing(&world).await;
         let refused = StubReviewer::nothing(Cause::RequestRefused);
-        review::review(&world.context_at_format(format, at(6)), &refused, &run).await.unwrap();
+        review::review(&world.context_at_format(format, at(6)), &refused, &run, None).await.unwrap();
         let review = world.run(&run).await.review.unwrap();
         assert_eq!((review.cause, review.provider_message.as_deref()), (Some(Cause::RequestRefused), recorded));
     }
@@ -431,7 +431,7 @@ async fn a_plan_that_died_is_not_approved_without_a_person() {
     let world = World::with(automatic).await;
     let run = reviewing(&world).await;
     let late: Timestamp = at(4000);
-    let guarded = review::review(&world.context(late), &StubReviewer::text(APPROVES), &run).await.unwrap();
+    let guarded = review::review(&world.context(late), &StubReviewer::text(APPROVES), &run, None).await.unwrap();
     assert_eq!(guarded.route, Route::Ask);
     assert_eq!(world.run(&run).await.review.unwrap().cause, Some(Cause::PlanExpired));
 }
@@ -494,6 +494,6 @@ async fn a_decision_in_a_persons_name_that_stands_among_the_gates_own_is_none() 
 #[test]
 fn a_submission_has_two_fields_and_no_room_for_an_outcome() {
     // Adding a field breaks this line, and whoever adds it reads `R44`.
-    let Submission { projection: _, policy: _ } = Submission { projection: b"{}", policy: "" };
+    let Submission { projection: _, policy: _, account: _ } = Submission { projection: b"{}", policy: "", account: "" };
     let _ = json!({});
 }

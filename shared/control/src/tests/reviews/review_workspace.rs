@@ -66,7 +66,7 @@ async fn it_asks_its_model_with_its_key_and_tells_what_was_said() {
     let (answer, keys) = asked(reviewer, PROJECTION, &ours).await;
     let read = ReviewAnswer::read_untrusted(
         &serde_json::to_vec(&answer).unwrap(),
-        &Submission { projection: PROJECTION, policy: "prose" },
+        &Submission { projection: PROJECTION, policy: "prose", account: "" },
     );
     let verdict: serde_json::Value = serde_json::from_str(&read.answer.unwrap()).unwrap();
     assert_eq!(verdict, serde_json::from_str::<serde_json::Value>(VERDICT).unwrap());

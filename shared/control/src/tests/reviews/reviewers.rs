@@ -4,7 +4,8 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_guardrails::policy::CustomRules;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
-use plangate_records::review::rules::{Acceptance, AcceptanceEngine, default_rules, rules_of};
+use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
+use plangate_records::review::sets::ReviewRules;
 use plangate_records::review::verdict::Judgement;
 use plangate_reviewer::{AlwaysEscalate, Reviewer, Rules};
 use plangate_wire::{Reason, ReviewerTest};
@@ -29,7 +30,7 @@ impl AcceptanceEngine for Accepts {
 
 impl Reviewers for Accepts {
     fn of<'a>(&'a self, _: &WorkspaceId, _: &RunId, binding: &ReviewerBinding) -> Box<dyn Reviewer + 'a> {
-        match rules_of(binding) {
+        match binding.rules() {
             Some(rules) => Box::new(Rules { engine: self, rules }),
             None => Box::new(AlwaysEscalate),
         }
@@ -53,7 +54,7 @@ async fn rules_give_a_verdict_like_any_other_reviewer() {
         assert_eq!(world.review_by(&engine, &run).await.unwrap().route, route, "{engine:?}");
         let review = world.run(&run).await.review.unwrap();
         assert_eq!((review.binding.as_str(), review.cause), ("rules", cause));
-        assert_eq!(review.rules, Some(default_rules().digest()));
+        assert_eq!(review.rules, Some(ReviewRules::default().digest()));
         assert_eq!(review.decision == Judgement::Approve, cause.is_none());
     }
 }

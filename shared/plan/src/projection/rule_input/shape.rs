@@ -61,6 +61,7 @@ const PROJECTED_OUTPUT: Shape =
 
 /// The input of the rules of a reviewer: what a model gets.
 pub const REVIEW_INPUT: Shape = Shape::Object(&[
+    ("account", Shape::Any),
     ("policy", Shape::Any),
     (
         "projection",

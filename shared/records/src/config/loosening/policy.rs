@@ -39,6 +39,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
     let Policy {
         schema: _,
         protect,
+        allow_revisions,
         max_changes,
         projection_budget_bytes,
         allowed_types,
@@ -62,6 +63,7 @@ pub(super) fn weaker_policy(before: &Policy, after: &Policy) -> Vec<&'static str
     let keeps = |before: bool, after: bool| after || !before;
     let strict = [
         ("protect", protect.iter().all(|rule| is_protected(rule, &after.protect))),
+        ("allow_revisions", *allow_revisions || !after.allow_revisions),
         ("max_changes", keeps_limits(max_changes, &after.max_changes)),
         ("projection_budget_bytes", after.projection_budget_bytes <= *projection_budget_bytes),
         ("allowed_types", allows_no_more(allowed_types.as_deref(), after.allowed_types.as_deref())),

@@ -8,7 +8,9 @@ use crate::config::effect::{Effect, EffectKind};
 use crate::config::loosening::policy::weaker_policy;
 use crate::config::loosening::{in_code, listed};
 use crate::config::pull_requests::{ApplyTime, PullRequestRules};
+use crate::config::reviewer::ReviewerBinding;
 use crate::config::workspace::WorkspaceSpec;
+use crate::review::sets::NamedSet;
 
 /// A live workspace, and what its document refers to.
 #[derive(Debug, Clone, Copy)]
@@ -166,8 +168,12 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         );
         effects.push((EffectKind::LongerPlans, text));
     }
+    let added = added_sets(reviewer, &after.reviewer);
+    if !added.is_empty() {
+        effects.push((EffectKind::AutomaticApproval, format!("its reviewer gets the rule sets {}", in_code(&added))));
+    }
     if after.automatic_approval {
-        let same_reviewer = (&after.reviewer, &after.review_policy) == (reviewer, review_policy);
+        let same_reviewer = differs_only_in_sets(reviewer, &after.reviewer) && after.review_policy == *review_policy;
         if !automatic_approval {
             effects.push((EffectKind::AutomaticApproval, "runs can be approved without a person".to_owned()));
         } else if !same_reviewer {
@@ -209,6 +215,21 @@ fn keeps_budget(before: Option<&ApprovalBudget>, after: Option<&ApprovalBudget>)
     let keeps =
         |before: &Option<u32>, after: Option<u32>| before.is_none_or(|most| after.is_some_and(|after| after <= most));
     after.is_some_and(|after| keeps(runs, after.runs) && keeps(changes, after.changes))
+}
+
+/// The rule sets that only the reviewer `after` has. A change from a model to the default rules adds none.
+fn added_sets(before: &ReviewerBinding, after: &ReviewerBinding) -> Vec<&'static str> {
+    let Some(after) = after.rules() else { return Vec::new() };
+    let before = before.rules().unwrap_or_default();
+    after.sets_beyond(&before).map(NamedSet::code).collect()
+}
+
+/// Whether the reviewer is the same apart from its sets, or has only lost its own modules.
+fn differs_only_in_sets(before: &ReviewerBinding, after: &ReviewerBinding) -> bool {
+    match (before.rules(), after.rules()) {
+        (Some(before), Some(after)) => !after.has_other_modules(&before),
+        _ => before == after,
+    }
 }
 
 /// What pull requests can do more, if anything.

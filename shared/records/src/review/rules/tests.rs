@@ -23,7 +23,7 @@ fn judged(projection: &Projection, accepted: &[Acceptance]) -> Verdict {
 
 fn attribute(path: &str) -> Acceptance {
     let (rule, address) = (Some("tags".to_owned()), Some("aws_s3_bucket.a".to_owned()));
-    Acceptance { rule, address, path: Some(path.to_owned()), output: None }
+    Acceptance { rule, address, path: Some(path.to_owned()), ..Acceptance::default() }
 }
 
 fn output(name: &str) -> Acceptance {
@@ -92,7 +92,9 @@ fn rules_cannot_accept_what_has_no_name_of_its_own() {
 #[test]
 fn the_input_of_the_rules_is_what_a_model_gets() {
     let plan = projection("");
-    let read: serde_json::Value = serde_json::from_slice(&input(plan.bytes(), "Say \"no\".\n").unwrap()).unwrap();
+    let read: serde_json::Value =
+        serde_json::from_slice(&input(plan.bytes(), Circumstances { policy: "Say \"no\".\n", account: "" }).unwrap())
+            .unwrap();
     assert_eq!(read["policy"], "Say \"no\".\n");
     assert_eq!(read["projection"], serde_json::from_slice::<serde_json::Value>(plan.bytes()).unwrap());
 }
@@ -124,7 +126,7 @@ fn a_blank_for_null_is_no_change_only_in_a_block_of_aws() {
 
 #[test]
 fn the_default_rules_accept_the_tags_that_the_guardrails_call_describing() {
-    let (_, rest) = DEFAULT_RULES.split_once("describing_tags := {").unwrap();
+    let (_, rest) = include_str!("../sets/basic.rego").split_once("describing_tags := {").unwrap();
     let keys: Vec<&str> = rest.split_once('}').unwrap().0.split('"').skip(1).step_by(2).collect();
     assert_eq!(keys, plangate_guardrails::DESCRIBING_TAGS);
 }

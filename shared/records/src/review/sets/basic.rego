@@ -1,5 +1,5 @@
-# The default rules of the reviewer `rules`. They accept changes that nobody needs to read. Whatever is not listed here needs a
-# person: a run is approved only if the rules accept everything that it changes.
+# The set `basic`, which is the default of the reviewer `rules`. It accepts changes that need no reader. Whatever is not listed here
+# needs a person: a run is approved only if the rules accept everything that it changes.
 package main
 
 # Tags that only describe. Other tags can grant access, choose backups or start schedules, and `Name` is used in searches.
@@ -16,6 +16,7 @@ accept contains {"rule": "tags", "address": resource.address, "path": path} if {
 	every key in changed {
 		lower(key) in describing_tags
 	}
+	not replaces_instances(resource, path)
 }
 
 describing_tags := {
@@ -33,6 +34,7 @@ accept contains {"rule": "tags", "address": resource.address, "path": "tag"} if 
 	resource.type == "aws_autoscaling_group"
 	change := resource.attributes.tag
 	other_tags(change.before.known) == other_tags(change.after.known)
+	not replaces_instances(resource, "tag")
 }
 
 other_tags(blocks) := {tag | some tag in blocks; not describing_tags[lower(tag.key)]} if is_array(blocks)
@@ -64,6 +66,7 @@ accept contains {"rule": "scaling", "address": resource.address, "path": path} i
 	is_number(change.before.known)
 	is_number(change.after.known)
 	is_small_step(change.before.known, change.after.known)
+	not replaces_instances(resource, path)
 }
 
 scaled := {
@@ -104,6 +107,26 @@ accept contains {"rule": "state-values", "address": resource.address, "path": pa
 	some path, change in resource.attributes
 	regex.match(`^output($|\.|\[)`, path)
 	not is_hidden(change)
+}
+
+# With `instance_refresh { triggers = ["tag"] }`, a changed tag replaces every instance of the group.
+replaces_instances(resource, path) if {
+	some refresh in resource.attributes.instance_refresh.after.known
+	path in refresh.triggers
+}
+
+# Triggers that are unknown or hidden can name any attribute.
+replaces_instances(resource, _) if {
+	some path, change in resource.attributes
+	startswith(path, "instance_refresh")
+	not is_visible(change)
+}
+
+# With this setting, every update of an ECS service except its tags replaces all tasks.
+replaces_instances(resource, path) if {
+	not path in {"tags", "tags_all"}
+	forced := resource.attributes.force_new_deployment.after
+	not forced in {{"known": null}, {"known": false}}
 }
 
 is_visible(change) if {

@@ -1,0 +1,75 @@
+# The set `releases`: another tag or digest of the same image, or new code of a function. The rules cannot read an image or code, so
+# this set trusts everybody who can push it.
+package main
+
+accept contains {"rule": "image", "address": resource.address, "path": path} if {
+	some resource in input.projection.resources
+	path := containers_as_text[resource.type]
+	change := resource.attributes[path]
+	before := containers(change.before)
+	after := containers(change.after)
+	count(before) == count(after)
+	every at, container in after {
+		object.remove(container, ["image"]) == object.remove(before[at], ["image"])
+		repository(container.image) == repository(before[at].image)
+	}
+}
+
+containers_as_text := {"aws_batch_job_definition": "container_properties", "aws_ecs_task_definition": "container_definitions"}
+
+accept contains {"rule": "image", "address": resource.address, "path": path} if {
+	some resource in input.projection.resources
+	path := containers_as_blocks[resource.type]
+	change := resource.attributes[path]
+	without_versions(change.before.known) == without_versions(change.after.known)
+}
+
+containers_as_blocks := {
+	"aws_apprunner_service": "source_configuration",
+	"azurerm_container_app": "template",
+	"google_cloud_run_v2_service": "template",
+	"kubernetes_cron_job_v1": "spec",
+	"kubernetes_deployment": "spec",
+	"kubernetes_deployment_v1": "spec",
+}
+
+accept contains {"rule": "image", "address": resource.address, "path": "image_uri"} if {
+	some resource in input.projection.resources
+	resource.type == "aws_lambda_function"
+	change := resource.attributes.image_uri
+	repository(change.before.known) == repository(change.after.known)
+}
+
+# An output that names the image.
+accept contains {"rule": "image", "output": output.name} if {
+	some output in input.projection.outputs
+	repository(output.before.known) == repository(output.after.known)
+	contains(repository(output.after.known), "/")
+}
+
+# `registry:5000/shop/web:1.2@sha256:...` is in the repository `registry:5000/shop/web`.
+repository(image) := regex.replace(image, concat("", ["^", image_pattern, "$"]), "$1") if is_string(image)
+
+image_pattern := `((?:[[:word:].:-]+/)*[[:word:].-]+)(?::[[:word:]][[:word:].-]*)?(?:@sha256:[0-9a-f]{64})?`
+
+# The JSON of blocks, in which each image is only its repository.
+without_versions(blocks) := regex.replace(json.marshal(blocks), concat("", [`([{,]"image(?:_identifier)?":")`, image_pattern, `"`]), `$1$2"`)
+
+# Code in a file, or in the same bucket.
+accept contains {"rule": "code", "address": resource.address, "path": path} if {
+	some resource in input.projection.resources
+	resource.type == "aws_lambda_function"
+	some path in {"code_sha256", "filename", "s3_key", "s3_object_version", "source_code_hash"}
+	is_string(resource.attributes[path].before.known)
+	is_string(resource.attributes[path].after.known)
+	resource.attributes[path].after.known != ""
+}
+
+# AWS measures the new code.
+accept contains {"rule": "code", "address": resource.address, "path": path} if {
+	some resource in input.projection.resources
+	resource.type == "aws_lambda_function"
+	some path in {"code_sha256", "source_code_size"}
+	resource.attributes[path].after.unknown
+	not resource.attributes[path].before.sensitive
+}
