@@ -109,8 +109,23 @@ impl<'a> Api<'a> {
         body: &impl Serialize,
         retry: RetryPolicy,
     ) -> Result<T, CliError> {
+        self.send_with_query(method, path, &[], body, retry)
+    }
+
+    /// The same with parameters in the address.
+    ///
+    /// # Errors
+    /// As [`Api::send`].
+    pub(crate) fn send_with_query<T: DeserializeOwned>(
+        &self,
+        method: &Method,
+        path: &[&str],
+        query: &[(&str, &str)],
+        body: &impl Serialize,
+        retry: RetryPolicy,
+    ) -> Result<T, CliError> {
         let body = serde_json::to_vec(body).map_err(|error| CliError::Machine(error.to_string()))?;
-        self.decode(method, path, &self.request(method, &self.base.join(path, &[])?, &body, retry)?)
+        self.decode(method, path, &self.request(method, &self.base.join(path, query)?, &body, retry)?)
     }
 
     /// Sends a `DELETE` request with an id of its own.

@@ -13,6 +13,9 @@ pub(crate) enum ReviewerCommand {
     Test {
         /// Id or name of the workspace
         workspace: String,
+        /// Ask about a plan of almost 128 KiB, to see whether the model reads it whole. That costs about 35,000 tokens
+        #[arg(long)]
+        largest: bool,
     },
     /// Review a plan document with the rules of a reviewer. This needs no API
     Try(Try),

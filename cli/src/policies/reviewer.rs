@@ -30,14 +30,19 @@ use crate::runs::{projection, run_view};
 ///
 /// # Errors
 /// The API refuses or does not respond.
-pub(crate) fn test(api: &Api<'_>, console: &Console, workspace: &str) -> Result<Exit, CliError> {
+pub(crate) fn test(api: &Api<'_>, console: &Console, workspace: &str, largest: bool) -> Result<Exit, CliError> {
     let id = workspace_id(api, workspace)?;
     let path = ["v1", "workspaces", id.as_str(), "test-reviewer"];
     console.status("asking the reviewer about a made-up plan");
+    let query: &[(&str, &str)] = if largest { &[("size", "largest")] } else { &[] };
     // Each request costs money.
-    let answer: ReviewerTest = api.send(&Method::POST, &path, &json!({}), RetryPolicy::OnlyIfNotReceived)?;
+    let answer: ReviewerTest =
+        api.send_with_query(&Method::POST, &path, query, &json!({}), RetryPolicy::OnlyIfNotReceived)?;
     console.clear_status();
-    let ReviewerTest { works, review, next_step } = &answer;
+    if largest && !answer.largest {
+        console.note("this control plane is older than 0.4, and has asked about a small plan");
+    }
+    let ReviewerTest { works, review, next_step, .. } = &answer;
     if console.json {
         console.out_json(&answer)?;
     } else {

@@ -6,14 +6,14 @@ use std::sync::LazyLock;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_control::Error;
 use plangate_control::access::{identify, not_permitted};
 use plangate_control::background::reviewer_test::test_reviewer;
 use plangate_control::ports::reviewers::Reviewers;
 use plangate_control::ports::store::Store;
 use plangate_control::refused_callers::RefusedCallers;
+use plangate_control::{Error, Refusal};
 use plangate_rules::Sandbox;
-use plangate_wire::{Release, Route, RouteMatch};
+use plangate_wire::{Reason, Release, Route, RouteMatch};
 
 use crate::api::refusals::refuse;
 use crate::api::routes::no_such_route;
@@ -55,7 +55,12 @@ async fn answer(
         return no_such_route();
     };
     let workspace: WorkspaceId = id.parse().map_err(|_| not_permitted())?;
+    let largest = match event.query()?.get("size").map(String::as_str) {
+        None | Some("small") => false,
+        Some("largest") => true,
+        Some(_) => return Err(Refusal::new(Reason::InvalidRequest, "`size` is `small` or `largest`").into()),
+    };
     let [random @ .., _, _, _, _, _, _] = random().unwrap_or_default();
     let run = RunId::new(now, random);
-    Ok(HttpAnswer::of(200, &test_reviewer(store, reviewers, &caller, &workspace, &run, now).await?)?)
+    Ok(HttpAnswer::of(200, &test_reviewer(store, reviewers, &caller, &workspace, &run, largest, now).await?)?)
 }

@@ -10,6 +10,9 @@ use serde::{Deserialize, Serialize};
 pub struct ReviewerTest {
     /// Whether the reviewer gave a verdict.
     pub works: bool,
+    /// Whether the plan had the largest size.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub largest: bool,
     /// The review, as the record of a run would have it.
     pub review: ReviewRecord,
     /// What to do if it does not work.

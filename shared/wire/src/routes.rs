@@ -164,6 +164,7 @@ plangate_base::coded_enum! {
         /// Asks the reviewer once about a made-up plan. The model gets 20 seconds. Requests are limited to one a
         /// second. See docs/guides/reviewer.md#test-a-reviewer.
         TestReviewer = "POST /v1/workspaces/{workspace}/test-reviewer" => |_| iam("configuration", "administer")
+            .query("size", |_, _| json_schema!({ "enum": ["small", "largest"], "default": "small" }), "`largest` is a plan of almost 128 KiB.")
             .answers(200, of::<reviewer_test::ReviewerTest>)
             .refuses(&[NotFound, NoSuchRoute]),
         /// Freezes the whole control plane.

@@ -8,7 +8,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
 use plangate_records::review::advice::next_step;
-use plangate_records::review::sample::sample;
+use plangate_records::review::sample::{largest_sample, sample};
 use plangate_reviewer::{Report, Submission};
 use plangate_wire::ReviewerTest;
 
@@ -24,7 +24,8 @@ const MODEL_SECONDS: u32 = 20;
 /// How long a test may take, with the start of the workspace's review function.
 const WITHIN: Duration = Duration::from_secs(25);
 
-/// Asks the reviewer of a workspace about a made-up plan. `run` is an id for the logs, which no run has.
+/// Asks the reviewer of a workspace about a made-up plan. `run` is an id for the logs, which no run has. With `largest`,
+/// the plan is as large as a policy allows by default.
 ///
 /// # Errors
 /// The caller does not administer the workspace, or it does not exist (refusals), or the table does not answer.
@@ -34,13 +35,15 @@ pub async fn test_reviewer(
     caller: &Caller,
     workspace: &WorkspaceId,
     run: &RunId,
+    largest: bool,
     now: Timestamp,
 ) -> Result<ReviewerTest, Error> {
     if !caller.may(Action::Administer, Some(workspace)) {
         return Err(not_permitted().into());
     }
     let spec = known_workspace(store, workspace).await?;
-    let Some((projection, eligible)) = sample() else {
+    let made_up = if largest { largest_sample() } else { sample() };
+    let Some((projection, eligible)) = made_up else {
         return Err(Error::RecordInvalid { what: "the made-up plan", error: "it is not eligible".to_owned() });
     };
     let binding = within_a_test(spec.reviewer.clone());
@@ -52,7 +55,7 @@ pub async fn test_reviewer(
     review.rules = binding.rules().map(|rules| rules.digest());
     let said = review.provider_message.as_deref().unwrap_or_default();
     let next_step = review.cause.and_then(|cause| next_step(&binding, cause, said));
-    Ok(ReviewerTest { works: review.cause.is_none_or(|cause| cause == Cause::Escalated), review, next_step })
+    Ok(ReviewerTest { works: review.cause.is_none_or(|cause| cause == Cause::Escalated), largest, review, next_step })
 }
 
 /// The same binding, with one request and less time.

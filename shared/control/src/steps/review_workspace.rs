@@ -5,7 +5,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
 use plangate_records::config::reviewer::{Budgets, ReviewerBinding};
 use plangate_records::review::Cause;
-use plangate_records::review::sample::sample;
+use plangate_records::review::sample::{largest_sample, sample};
 use plangate_reviewer::function::{ReviewAnswer, ReviewRequest};
 use plangate_reviewer::{Anthropic, Model, Network, OpenAi, Report, Submission, Surroundings, ask};
 
@@ -41,10 +41,14 @@ async fn report(
     Ok(ask(&*model, &submission, &budgets, surroundings).await)
 }
 
-/// The projection with the digest in the request: that of the run, or the made-up one, with which reviewers are tested.
+/// The projection with the digest in the request: that of the run, or a made-up one, with which reviewers are tested.
 async fn projection(objects: &dyn Objects, workspace: &WorkspaceId, request: &ReviewRequest) -> Result<Vec<u8>, Cause> {
-    if let Some((made_up, _)) = sample().filter(|(made_up, _)| made_up.digest() == request.projection) {
-        return Ok(made_up.bytes().to_vec());
+    for make in [sample, largest_sample] {
+        if let Some((made_up, _)) = make()
+            && made_up.digest() == request.projection
+        {
+            return Ok(made_up.into_bytes());
+        }
     }
     let key = projection_key(workspace, &request.run);
     let object = objects.get(&key, None, PROJECTION_LIMIT).await.map_err(|_| Cause::FunctionFailed)?;

@@ -5,6 +5,7 @@ use plangate_guardrails::policy::CustomRules;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
 use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
+use plangate_records::review::sample::largest_sample;
 use plangate_records::review::sets::ReviewRules;
 use plangate_records::review::verdict::Judgement;
 use plangate_reviewer::{AlwaysEscalate, Reviewer, Rules};
@@ -62,7 +63,7 @@ async fn rules_give_a_verdict_like_any_other_reviewer() {
 async fn tested(world: &World, role: &str) -> Result<ReviewerTest, Error> {
     let caller = world.caller(role).await;
     let (engine, id) = (Accepts(Some(&["aws_s3_bucket.example"])), RunId::new(at(1), [9; 10]));
-    test_reviewer(world, &engine, &caller, &world.workspace, &id, at(1)).await
+    test_reviewer(world, &engine, &caller, &world.workspace, &id, false, at(1)).await
 }
 
 #[tokio::test]
@@ -81,4 +82,13 @@ async fn an_administrator_learns_whether_a_reviewer_works() {
         });
         assert_eq!(refused.unwrap_err(), Reason::NotPermitted, "{role}: it costs money and uses a secret");
     }
+}
+
+#[tokio::test]
+async fn a_reviewer_can_be_tested_with_the_largest_plan() {
+    let world = World::with(|spec| spec["reviewer"] = serde_json::json!({ "binding": "rules" })).await;
+    let (caller, id) = (world.caller("administrator").await, RunId::new(at(1), [9; 10]));
+    let test = test_reviewer(&world, &Accepts(Some(&[])), &caller, &world.workspace, &id, true, at(1)).await.unwrap();
+    assert!(test.works && test.largest);
+    assert_eq!(test.review.projection, largest_sample().unwrap().0.digest());
 }
