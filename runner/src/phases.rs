@@ -9,6 +9,7 @@ mod ephemeral;
 mod hidden_places;
 mod inputs;
 pub mod local_exec;
+mod new_attributes;
 mod pinned_providers;
 pub(crate) mod plan;
 pub(crate) mod plan_document;

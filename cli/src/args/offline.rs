@@ -14,6 +14,9 @@ pub(crate) struct Project {
     /// A policy; its `withhold` attributes are hidden too
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: Option<PathBuf>,
+    /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) configuration: Option<PathBuf>,
     /// The format that `--json` prints. Format 2 contains everything that an apply does
     #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=2))]
     pub(crate) format: u32,
@@ -27,6 +30,9 @@ pub(crate) struct Guard {
     /// The file with the policy, or a `.rego` file with custom rules alone
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: PathBuf,
+    /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) configuration: Option<PathBuf>,
     /// The plan document, as the engine's `show -json` prints it; `-` is standard input
     pub(crate) file: PathBuf,
 }

@@ -30,6 +30,9 @@ pub(crate) struct Try {
     /// The workspace's `review_policy`, which rules can read as `input.policy`
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     pub(crate) review_policy: String,
+    /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
+    #[arg(long, value_name = "FOLDER")]
+    pub(crate) configuration: Option<PathBuf>,
     /// The plan document, as the engine's `show -json` prints it; `-` is standard input
     pub(crate) file: PathBuf,
 }

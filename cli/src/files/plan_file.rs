@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use plangate_bundle::encoding::GZIP;
+use plangate_bundle::sole_references_in;
 use plangate_plan::document::{DocumentError, PlanDocument};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -22,14 +23,20 @@ const MAX_QUOTED_CHARS: usize = 120;
 pub(crate) struct PlanFile<'p> {
     path: &'p Path,
     bytes: Vec<u8>,
+    /// The folder that may have the plan's configuration.
+    configuration: Option<&'p Path>,
 }
 
 impl<'p> PlanFile<'p> {
-    /// Reads a file. Text around the document, such as a warning of the shell, is skipped with a note.
+    /// Reads a file. Text around the document, such as a warning of the shell, is skipped with a note. `configuration` is
+    /// the folder with the plan's configuration, if the file lies elsewhere.
     ///
     /// # Errors
-    /// The file cannot be read or is too large.
-    pub(crate) fn read(console: &Console, path: &'p Path) -> Result<Self, CliError> {
+    /// The file cannot be read or is too large, or the folder does not exist.
+    pub(crate) fn read(console: &Console, path: &'p Path, configuration: Option<&'p Path>) -> Result<Self, CliError> {
+        if let Some(folder) = configuration.filter(|folder| !folder.is_dir()) {
+            return Err(invalid(folder, "`--configuration` needs a folder"));
+        }
         let mut bytes = read_text(path, PLAN_DOCUMENT_LIMIT)?;
         if let Some((start, end)) = surrounded_document(&bytes) {
             let skipped = String::from_utf8_lossy(
@@ -46,21 +53,36 @@ impl<'p> PlanFile<'p> {
             bytes.truncate(end);
             bytes.drain(..start);
         }
-        Ok(Self { path, bytes })
+        Ok(Self { path, bytes, configuration: configuration.or_else(|| folder_of(path)) })
     }
 
-    /// Reads the document.
+    /// Reads the document. Unless a runner made it, the files of the configuration prove its references.
     ///
     /// # Errors
     /// The file is not a plan document; see [`PlanFile::explain`].
     pub(crate) fn document(&self) -> Result<PlanDocument<'_>, DocumentError> {
-        PlanDocument::parse_untrusted(&self.bytes)
+        let mut document = PlanDocument::parse_untrusted(&self.bytes)?;
+        if document.is_bare()
+            && let Some(references) = self.configuration.and_then(|folder| sole_references_in(folder, &document))
+        {
+            document.set_sole_references(references);
+        }
+        Ok(document)
     }
 
     /// The error for a file that is not a plan document: what it is, and how to make the right one.
     pub(crate) fn explain(&self, error: &DocumentError) -> CliError {
         let detail = what_is(&self.bytes, &inert(&self.path.to_string_lossy())).unwrap_or_else(|| error.to_string());
         invalid(self.path, format!("{detail} ({})", error.reason()))
+    }
+}
+
+/// The folder in which a file lies. Standard input has none.
+fn folder_of(file: &Path) -> Option<&Path> {
+    match file.parent() {
+        _ if file == Path::new("-") => None,
+        Some(folder) if folder.as_os_str().is_empty() => Some(Path::new(".")),
+        folder => folder,
     }
 }
 

@@ -9,7 +9,7 @@ use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApprov
 use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
 use plangate_overview::Judged;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::Projection;
+use plangate_plan::projection::{Projection, ProjectionView, Proof};
 use plangate_plan::provider_target::Setting;
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_rules::{Explanation, Sandbox};
@@ -36,7 +36,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     if let Some(problem) = never_applies(&policy) {
         return Err(invalid(&args.policy, problem));
     }
-    let file = PlanFile::read(console, &args.file)?;
+    let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
     let document = file.document();
     if let Err(error) = &document {
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), file.explain(error)));
@@ -82,6 +82,9 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         let more = if more > 0 { format!("  and {}\n", count(more, "more finding")) } else { String::new() };
         console.out(&format!("{outcome}\n{findings}{more}{approvals}"))?;
     }
+    if view.as_ref().is_some_and(|view| lacks_proof(&record.findings, view)) {
+        console.note("some unknown values refer to resources of this plan; `--configuration FOLDER` may resolve them");
+    }
     targets.iter().for_each(|target| console.note(&provider(target)));
     if targets.iter().any(|target| matches!(target.role, Setting::Known(_))) {
         console.note("a run also needs a person if its last applied run did not have these roles");
@@ -89,6 +92,19 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     engine.messages().iter().for_each(|message| console.note(&inert(message)));
     console.note(&console.err_paint.tone(Tone::Dim, &format!("policy {}", record.policy)));
     Ok(if record.eligible { Exit::Success } else { Exit::Refused })
+}
+
+/// Whether a finding is about a reference for which no configuration was read.
+fn lacks_proof(findings: &[FindingRecord], view: &ProjectionView<'_>) -> bool {
+    view.resources.iter().any(|resource| {
+        let open = resource
+            .attributes
+            .iter()
+            .filter(|one| one.origin.as_ref().is_some_and(|one| one.proof == Proof::NotSought));
+        let paths: Vec<&str> = open.map(|attribute| attribute.path.as_str()).collect();
+        let mut own = findings.iter().filter(|finding| finding.address.as_deref() == Some(&resource.address));
+        own.any(|finding| paths.iter().any(|path| path.starts_with(finding.path.as_deref().unwrap_or_default())))
+    })
 }
 
 /// The output of `guard --json`.

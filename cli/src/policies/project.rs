@@ -22,7 +22,7 @@ use crate::runs::{change, projection};
 /// # Errors
 /// The file is not a plan document, or the policy is invalid.
 pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliError> {
-    let file = PlanFile::read(console, &args.file)?;
+    let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
     let document = file.document().map_err(|error| file.explain(&error))?;
     let redactions = match &args.policy {
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,

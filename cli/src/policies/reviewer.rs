@@ -71,7 +71,7 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         None => Redactions::nothing(),
     };
-    let file = PlanFile::read(console, &args.file)?;
+    let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
     let document = file.document().map_err(|error| file.explain(&error))?;
     let projected = Projection::of(&document, &redactions);
     let view = projection::view(projected.bytes())?;

@@ -25,7 +25,7 @@ use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::{Publisher, publish};
 use crate::phases::sensitive_state;
 use crate::phases::signed_variables::GivenValues;
-use crate::phases::{approvers, hidden_places, secrets, sections, sensitive, written_files};
+use crate::phases::{approvers, hidden_places, new_attributes, secrets, sections, sensitive, written_files};
 use crate::{order, state};
 
 /// How long the engine waits for the state's own lock, which nobody else of the gate holds.
@@ -84,7 +84,8 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     prepared.reads.learn(context.order, &document)?;
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
-    let document = sections::add(document, context.order, &prepared, &copies, &former, &context.config.region)?;
+    let new = new_attributes::of_plan_file(&artifact, context)?;
+    let document = sections::add(document, context.order, &prepared, &copies, &former, &new, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if let Some(given) = given {
         given.check(&prepared, &document)?;

@@ -6,6 +6,7 @@ use plangate_approval::Approvers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
+use plangate_plan::drift::StoredAttributes;
 use plangate_plan::projection::Redactions;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
@@ -24,7 +25,7 @@ use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
 use crate::phases::sensitive_state;
 use crate::phases::written_files::Snapshots;
-use crate::phases::{approvers, hidden_places, local_exec, secrets, sections, sensitive, tokens};
+use crate::phases::{approvers, hidden_places, local_exec, new_attributes, secrets, sections, sensitive, tokens};
 use crate::providers::new_packages::NewPackages;
 use crate::state;
 
@@ -61,6 +62,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let state = sensitive_state::in_plain_text(context, prepared, state)?;
     let former = hidden_places::of_state(context, &state)?;
     sensitive_state::learn(context.log, &state)?;
+    let stored = StoredAttributes::of_state(&state);
     drop(state);
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
@@ -88,11 +90,13 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let artifact = files.seal(context, prepared, artifact, &document)?;
     let artifact = prepared.pinned.added_to(artifact)?;
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
+    let new = new_attributes::of_plan(&stored, &document);
+    let artifact = new_attributes::added_to(artifact, &new)?;
     if artifact.len() as u64 > limits.artifact_bytes {
         let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
         return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     }
-    let document = sections::add(document, context.order, prepared, &copies, &former, &context.config.region)?;
+    let document = sections::add(document, context.order, prepared, &copies, &former, &new, &context.config.region)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);

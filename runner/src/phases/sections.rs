@@ -2,7 +2,8 @@
 
 use plangate_bundle::Dialect;
 use plangate_plan::document::{
-    FORMER_SECTION, FormerSecrets, ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION, PlanOrigin, is_aws_provider,
+    FORMER_SECTION, FormerSecrets, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PROGRAMS_SECTION,
+    PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::projection::Rules;
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
@@ -25,6 +26,7 @@ pub(crate) fn add(
     prepared: &Prepared,
     copies: &Copies,
     former: &FormerSecrets,
+    new_attributes: &NewAttributes,
     region: &str,
 ) -> Result<Vec<u8>> {
     let configuration = &prepared.configuration;
@@ -40,6 +42,10 @@ pub(crate) fn add(
     };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
     sections.extend(section(FORMER_SECTION, former)?);
+    sections.extend(section(NEW_ATTRIBUTES_SECTION, new_attributes)?);
+    // The control plane reports a document that cannot be read.
+    let references = PlanDocument::parse_untrusted(&document).map(|read| configuration.sole_references(&read));
+    sections.extend(section(REFERENCES_SECTION, &references.unwrap_or_default())?);
     let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
     let setup = configuration.setup();
     let providers = prepared.pinned.versions(&setup.providers);

@@ -39,6 +39,7 @@ pub use configuration::ephemeral_blocks::EphemeralBlock;
 pub use configuration::lock::{LOCK_FILE_NAME, LockFile, LockedProvider};
 pub use configuration::output_uses::OutputUses;
 pub use configuration::programs::{LocalExec, without_keys};
+pub use configuration::sole_references::sole_references_in;
 pub use configuration::values::{Value, typed};
 pub use configuration::versions::engine_fits;
 pub use content::archive::inspect;

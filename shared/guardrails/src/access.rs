@@ -10,6 +10,7 @@ mod evaluate;
 mod iam;
 mod name_heuristics;
 mod network;
+mod origins;
 mod plan_role;
 mod row_shape;
 mod step_budget;
@@ -31,8 +32,10 @@ use crate::access::unset::Unset;
 use crate::finding::{Finding, Reason};
 use crate::plangate_resources::GuardContext;
 use crate::policy::{AccessWidening, Policy};
+use crate::policy_documents::ResolvedPolicies;
 
 pub(super) use describe::describe;
+pub(super) use origins::Origins;
 pub(super) use step_budget::StepBudget;
 
 /// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.
@@ -59,7 +62,13 @@ pub(super) fn digest_lines() -> Vec<String> {
 }
 
 /// Adds a finding for each change that widens access or may widen it, and for each right of the plan role.
-pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &GuardContext, findings: &mut Vec<Finding>) {
+pub(super) fn check<'d>(
+    document: &PlanDocument<'d>,
+    policies: &ResolvedPolicies<'_, 'd>,
+    policy: &Policy,
+    context: &GuardContext,
+    findings: &mut Vec<Finding>,
+) {
     let is_denied = policy.access_widening == AccessWidening::Deny;
     let budget = StepBudget::new();
     let unset = Unset::of(document, context.format.is_some());
@@ -68,11 +77,11 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, context: &Guar
     // These actions grant nothing. Unknown actions are checked like changes.
     let rows = document.planned().rows.iter();
     for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Forget | Actions::Open)) {
-        let names_plan_role = plan_roles.may_be_in(row);
+        let names_plan_role = policies.fills(row) || plan_roles.may_be_in(row) && !policies.is_judged_elsewhere(row);
         if !is_denied && !names_plan_role {
             continue;
         }
-        let change = row.change();
+        let change = policies.applied(row, row.change());
         let unknown = unset.remaining(row, &change);
         let change = RowChange { after_unknown: unknown.as_ref().unwrap_or(change.after_unknown), ..change };
         let diff = ResourceDiff::of(&change);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_plan::projection::ProjectionView;
 
-use crate::access::{self, StepBudget};
+use crate::access::{self, Origins, StepBudget};
 use crate::description::{Description, Grade};
 use crate::finding::Reason;
 use crate::record::FindingRecord;
@@ -38,6 +38,7 @@ pub fn describe<'f>(
     }
     let has_cluster = resources.values().flatten().any(|one| one.kind.starts_with("aws_eks_"));
     let budget = StepBudget::new();
+    let origins = view.map(|view| Origins::of(view, account, &budget));
     let mut tables = harm::Tables::default();
     let mut last = None;
     let mut description = |finding: &'f FindingRecord| {
@@ -47,11 +48,17 @@ pub fn describe<'f>(
         }
         let (address, path) = (finding.address.as_deref()?, finding.path.as_deref());
         let resource = (*resources.get(address)?)?;
+        let origins = origins.as_ref()?;
         last.take_if(|(known, _)| *known != address);
-        let (_, [before, after]) = &*last.get_or_insert_with(|| (address, sides::of_projection(resource)));
+        let (_, [before, after]) = &*last.get_or_insert_with(|| (address, origins.sides(resource)));
         let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
         let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
-        if reason.is_harm() { of_harm } else { of_harm.or_else(|| access::describe(change, path, account, &budget)) }
+        if reason.is_harm() {
+            return of_harm;
+        }
+        of_harm
+            .or_else(|| origins.describe(resource, change, path))
+            .or_else(|| access::describe(change, path, account, &budget))
     };
     findings.iter().map(|finding| Described { finding, description: description(finding) }).collect()
 }

@@ -18,6 +18,7 @@ use crate::finding::{Finding, Reason};
 use crate::harm::direction::Direction;
 use crate::harm::table::{Entries, Entry};
 use crate::policy::{AccessWidening, Policy};
+use crate::policy_documents::ResolvedPolicies;
 use crate::sides::{Change, Masks, UNKNOWN, has_unseen, is_unseen};
 
 pub(super) use table::{TABLE, Tables};
@@ -27,7 +28,12 @@ const NAMES: [&str; 9] =
     ["name", "rule_name", "id", "device_name", "log_type", "path_pattern", "region_name", "origin_id", "rulePriority"];
 
 /// Adds a finding for each attribute with a harmful change.
-pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
+pub(super) fn check<'d>(
+    document: &PlanDocument<'d>,
+    policies: &ResolvedPolicies<'_, 'd>,
+    policy: &Policy,
+    findings: &mut Vec<Finding>,
+) {
     let is_denied = |reason: Reason| {
         if reason.is_harm() { policy.deny_harm } else { policy.access_widening == AccessWidening::Deny }
     };
@@ -38,7 +44,7 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
         if entries.all.is_empty() || row.actions == Actions::Create && owners(entries).next().is_none() {
             continue;
         }
-        let (change, withheld) = (row.difference(), redactions.paths_for(&row.kind));
+        let (change, withheld) = (policies.applied(row, row.difference()), redactions.paths_for(&row.kind));
         let [before, after] = [
             (&change.before, change.before_sensitive, &CLEAR),
             (&change.after, change.after_sensitive, change.after_unknown),

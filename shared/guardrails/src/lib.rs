@@ -18,6 +18,7 @@ mod harm;
 mod plan_rules;
 mod plangate_resources;
 pub mod policy;
+pub mod policy_documents;
 pub mod providers;
 pub mod reassembly;
 pub mod record;
@@ -36,6 +37,7 @@ use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_plan::projection::{Projection, ProjectionView, plain_credentials};
 
 use crate::policy::Policy;
+use crate::policy_documents::ResolvedPolicies;
 use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};
 
 pub use access::is_about_access;
@@ -170,8 +172,9 @@ impl Guardrails {
             Ok(document) => {
                 plan_rules::check(document, policy, &mut findings);
                 plangate_resources::check(document, policy, context, &mut findings);
-                access::check(document, policy, context, &mut findings);
-                harm::check(document, policy, &mut findings);
+                let policies = ResolvedPolicies::of(document, projection);
+                access::check(document, &policies, policy, context, &mut findings);
+                harm::check(document, &policies, policy, &mut findings);
                 let credentials = plain_credentials(document, &policy.withhold().unwrap_or_default()).into_iter();
                 findings.extend(
                     credentials.map(|one| Finding {

@@ -31,11 +31,19 @@ pub(super) fn has_unseen(value: &Value<'_>) -> bool {
 
 /// A resource before and after its change, as a projection shows it. A side that does not exist is empty.
 pub(super) fn of_projection<'a>(resource: &ResourceChange<'_, Value<'a>>) -> [Value<'a>; 2] {
+    of_projection_with(resource, |_| None)
+}
+
+/// The same, where `resolve` can give an unknown attribute a value.
+pub(super) fn of_projection_with<'a>(
+    resource: &ResourceChange<'_, Value<'a>>,
+    mut resolve: impl FnMut(&Attribute<Value<'a>>) -> Option<Value<'a>>,
+) -> [Value<'a>; 2] {
     [false, true].map(|is_after| {
-        let side = |one: &Attribute<Value<'a>>| {
+        let mut side = |one: &Attribute<Value<'a>>| {
             Some(match if is_after { one.after.as_ref()? } else { one.before.as_ref()? } {
                 Shown::Known(value) => value.clone(),
-                Shown::Unknown => UNKNOWN.clone(),
+                Shown::Unknown => resolve(one).unwrap_or_else(|| UNKNOWN.clone()),
                 Shown::Sensitive => hidden(if is_after && !one.stays() { "new" } else { "old" }),
             })
         };

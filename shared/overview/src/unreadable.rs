@@ -46,7 +46,13 @@ pub(super) fn of(view: &ProjectionView<'_>) -> Vec<Unreadable> {
             add(
                 &resource.address,
                 "",
-                &[Attribute { path: "id".to_owned(), before: None, after: Some(Shown::Sensitive), outline: None }],
+                &[Attribute {
+                    path: "id".to_owned(),
+                    before: None,
+                    after: Some(Shown::Sensitive),
+                    outline: None,
+                    origin: None,
+                }],
             );
         }
         add(&resource.address, &resource.kind, &resource.attributes);

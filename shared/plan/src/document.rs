@@ -9,8 +9,10 @@ mod configuration;
 mod details;
 mod facts;
 mod former_secrets;
+mod new_attributes;
 mod origin;
 mod providers;
+mod references;
 mod rows;
 mod sources;
 
@@ -29,9 +31,11 @@ pub(crate) use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
 pub use former_secrets::{FORMER_SECTION, FormerSecrets};
+pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub(crate) use origin::ReadOrigin;
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
+pub use references::{REFERENCES_SECTION, Reference, Referred, SoleReferences};
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
 use sources::{Sources, StoredObject};
 
@@ -114,6 +118,10 @@ pub struct PlanDocument<'a> {
     origin: Option<ReadOrigin<'a>>,
     /// Absent unless a runner of release 0.4 or later made the plan.
     former_secrets: Option<FormerSecrets>,
+    /// Absent unless the files of the configuration were read.
+    sole_references: Option<SoleReferences>,
+    /// Absent unless a runner of release 0.4 or later made the plan.
+    new_attributes: Option<NewAttributes>,
     facts: GuardFacts<'a>,
     sources: Sources<'a>,
     errored: bool,
@@ -138,6 +146,8 @@ impl<'a> PlanDocument<'a> {
         let mut additions = Additions::default();
         let mut origin = None;
         let mut former_secrets = None;
+        let mut sole_references = None;
+        let mut new_attributes = None;
         let mut sources = Sources::default();
         let mut facts = GuardFacts::default();
         reader.object(|r, key| {
@@ -172,6 +182,14 @@ impl<'a> PlanDocument<'a> {
                     former_secrets = Some(r.typed("former secrets in a form that is not known")?);
                     Ok(())
                 }
+                REFERENCES_SECTION => {
+                    sole_references = Some(r.typed("references in a form that is not known")?);
+                    Ok(())
+                }
+                NEW_ATTRIBUTES_SECTION => {
+                    new_attributes = Some(r.typed("new attributes in a form that is not known")?);
+                    Ok(())
+                }
                 other => match ADDITIONS.into_iter().find(|section| *section == other) {
                     Some(section) => {
                         if !additions.read_section(section, r)? {
@@ -195,7 +213,17 @@ impl<'a> PlanDocument<'a> {
         if !is_plan {
             return not_a_plan("a JSON document that is not a plan");
         }
-        Ok(Self { planned, additions, origin, former_secrets, facts, sources, errored })
+        Ok(Self {
+            planned,
+            additions,
+            origin,
+            former_secrets,
+            sole_references,
+            new_attributes,
+            facts,
+            sources,
+            errored,
+        })
     }
 
     /// The fields that a projection is made of.
@@ -216,6 +244,33 @@ impl<'a> PlanDocument<'a> {
     /// What was hidden at the last apply, if the runner recorded that.
     pub(crate) const fn former_secrets(&self) -> Option<&FormerSecrets> {
         self.former_secrets.as_ref()
+    }
+
+    /// Whether the document is as the engine has printed it, without the sections of a runner.
+    #[must_use]
+    pub const fn is_bare(&self) -> bool {
+        self.origin.is_none() && self.facts.setup.is_none()
+    }
+
+    /// Whether Terraform made the plan, as far as its providers show that.
+    #[must_use]
+    pub fn is_of_terraform(&self) -> bool {
+        self.facts.providers.iter().any(|address| address.starts_with("registry.terraform.io/"))
+    }
+
+    /// The unknown values that are one reference alone, if the files of the configuration were read.
+    pub(crate) const fn sole_references(&self) -> Option<&SoleReferences> {
+        self.sole_references.as_ref()
+    }
+
+    /// Adds what the files of the configuration prove.
+    pub fn set_sole_references(&mut self, references: SoleReferences) {
+        self.sole_references = Some(references);
+    }
+
+    /// The attributes that the stored state lacks, if the runner recorded them.
+    pub(crate) const fn new_attributes(&self) -> Option<&NewAttributes> {
+        self.new_attributes.as_ref()
     }
 
     /// Where secrets come from.

@@ -7,6 +7,7 @@
 
 mod notation;
 mod siblings;
+mod upgrades;
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -15,7 +16,10 @@ use crate::actions::Actions;
 use crate::document::{PlanDocument, Row};
 use crate::drift::notation::normalized;
 use crate::drift::siblings::Siblings;
+use crate::drift::upgrades::Upgrades;
 use crate::value::Value;
+
+pub use upgrades::StoredAttributes;
 
 /// Attributes that nobody can set: AWS measures them, or derives them from others that are compared.
 const READINGS: [(&str, &str); 8] = [
@@ -38,6 +42,22 @@ pub struct Drifted<'m, 'd> {
 
 /// The drift of a plan, in the order of its document.
 pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
+    find(document, Some(&Upgrades::of(document)))
+}
+
+/// The drift by rules 3, in which the new attributes of a provider count.
+pub(crate) fn with_new_attributes<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
+    find(document, None)
+}
+
+/// Whether two texts are the same IAM policy, in any of the notations that AWS and its provider use.
+#[must_use]
+pub fn is_same_policy(one: &str, other: &str) -> bool {
+    let [one, other] = [one, other].map(|text| normalized(&Value::String(text.into())));
+    one.starts_with("policy ") && one == other
+}
+
+fn find<'m, 'd>(document: &'m PlanDocument<'d>, upgrades: Option<&Upgrades<'_, '_>>) -> Vec<Drifted<'m, 'd>> {
     let siblings = LazyCell::new(|| Siblings::of(&document.planned().rows));
     let drifted = |row: &'m Row<'d>| {
         let change = row.change();
@@ -51,6 +71,7 @@ pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
                 || READINGS.contains(&(&*row.kind, *name))
                 || *name == "tags" && only_default_tags_differ(before, after)
                 || siblings.explain(&row.kind, name, before, after)
+                || upgrades.is_some_and(|upgrades| upgrades.explain(row, name, before, after))
         };
         let (explained, real): (Vec<&str>, Vec<&str>) = before.differing(after).into_iter().partition(is_explained);
         (!real.is_empty() || after.is_empty() || !change.after_unknown.is_clear())

@@ -4,6 +4,7 @@
 #![allow(clippy::disallowed_methods, reason = "this crate masks the values of a plan")]
 
 pub mod actions;
+pub mod address;
 pub mod canonical;
 pub mod display;
 pub mod document;
@@ -13,5 +14,6 @@ pub mod mask;
 pub mod path;
 pub mod projection;
 pub mod provider_target;
+pub mod references;
 pub mod setup;
 pub mod value;

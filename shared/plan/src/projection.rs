@@ -15,6 +15,7 @@ mod explanation;
 mod former;
 mod masking;
 mod objects;
+mod origins;
 mod outline;
 mod plain_credentials;
 mod publication;
@@ -38,12 +39,14 @@ use crate::document::PlanDocument;
 use crate::projection::assemble::{Assembler, ParsedAdditions};
 use crate::projection::echo::Echoes;
 use crate::projection::masking::project_output;
+use crate::projection::origins::Origins;
 
+pub use crate::address::{block_of_address, type_of_address};
 pub(crate) use addresses::DisplayedAddresses;
 pub use changes::count;
 pub use changes::{
-    ActionInvocation, Attribute, DeferredChange, Details, FORMAT, OutputChange, PlanWide, ResourceChange, Shown,
-    VariableValue,
+    ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, Proof,
+    ResourceChange, Shown, VariableValue,
 };
 pub use credentials::credentials_in;
 pub use difference::PlanDifference;
@@ -55,8 +58,7 @@ pub use plain_credentials::{PlainCredential, plain_credentials};
 pub use publication::published;
 pub use redactions::Redactions;
 pub use remembered::HiddenPlaces;
-pub use rule_input::{block_of_address, rule_input};
-pub use rule_input::{shape as rule_shape, type_of_address};
+pub use rule_input::{rule_input, shape as rule_shape};
 pub use rules::Rules;
 pub use sensitive_texts::{
     AfterApply, sensitive_texts_of_former, sensitive_texts_of_plan, sensitive_texts_of_state,
@@ -145,9 +147,13 @@ impl Projection {
         write::outputs(&mut bytes, outputs.map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }));
         let changed =
             planned.rows.iter().filter(|row| !if is_whole { row.is_unchanged() } else { row.actions.is_no_op() });
+        let origins = Origins::of(document, echoes, &addresses);
         write::resources(&mut bytes, changed, |out, row| {
             let change = row.change();
-            let resource = assembler.resource(row, &change);
+            let mut resource = assembler.resource(row, &change);
+            if is_whole && echoes.rules() >= Rules::V4 {
+                origins.add(row, &mut resource.attributes);
+            }
             write::resource(out, &if is_whole { resource } else { resource.into_format_1() });
         });
         write::close(&mut bytes, &plan);

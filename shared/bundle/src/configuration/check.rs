@@ -3,9 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
-use plangate_plan::document::{Program, is_aws_provider};
+use plangate_plan::document::{PlanDocument, Program, SoleReferences, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion};
 use plangate_records::config::aws_roles::AwsRole;
 use relative_path::RelativePath;
@@ -20,6 +21,7 @@ use crate::configuration::notes::{Notes, ResolvedCall};
 use crate::configuration::programs::LocalExec;
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::{References, variables_of_providers};
+use crate::configuration::sole_references::{self, Definitions, Modules};
 use crate::configuration::{dynamic_blocks, ephemeral_blocks, values};
 use crate::content::names::MODULES;
 use crate::content::tree::Tree;
@@ -37,6 +39,7 @@ pub struct CheckedConfiguration {
     notes: Notes,
     reads_own_path: bool,
     dynamic_blocks: BTreeSet<String>,
+    definitions: Modules,
     lock: Option<LockFile>,
     providers: BTreeSet<String>,
     aws_blocks: BTreeMap<String, ProviderBlocks>,
@@ -74,6 +77,12 @@ impl CheckedConfiguration {
             dynamic_blocks: Some(self.dynamic_blocks.clone()),
             ..PlanSetup::default()
         }
+    }
+
+    /// The unknown values of its plan that are one reference alone.
+    #[must_use]
+    pub fn sole_references(&self, document: &PlanDocument<'_>) -> SoleReferences {
+        sole_references::prove(&self.definitions, document)
     }
 
     /// Whether `init` can need variables to know the sources of modules.
@@ -241,6 +250,7 @@ impl CheckedConfiguration {
             notes: Notes::read(tree, limits)?,
             reads_own_path: walked.reads_own_path,
             dynamic_blocks: walked.dynamic_blocks,
+            definitions: walked.definitions,
             providers: providers.into_keys().collect(),
             aws_blocks,
             programs,
@@ -322,6 +332,7 @@ pub(crate) struct Configuration {
     pub(crate) providers: BTreeMap<String, BTreeSet<String>>,
     reads_own_path: bool,
     dynamic_blocks: BTreeSet<String>,
+    definitions: Modules,
     /// The blocks of AWS providers, by the address of their module.
     pub(crate) aws_blocks: BTreeMap<String, ProviderBlocks>,
     pub(crate) programs: BTreeSet<Program>,
@@ -403,12 +414,17 @@ pub(crate) fn walk(
     let references =
         modules.iter().filter_map(|(key, walked)| Some((key.as_str(), &cache.get(&walked.installed.dir)?.references)));
     let of_providers = variables_of_providers(&references.collect());
+    let definitions = modules
+        .iter()
+        .filter_map(|(key, walked)| Some((key.clone(), Arc::clone(&cache.get(&walked.installed.dir)?.definitions))))
+        .collect();
     let modules = modules.into_values().collect();
     let reads_own_path = cache.values().any(|module| module.reads_own_path);
     Ok(Configuration {
         modules,
         reads_own_path,
         dynamic_blocks: cache.values().flat_map(|module| module.dynamic_blocks.iter().cloned()).collect(),
+        definitions,
         providers,
         aws_blocks,
         programs,
@@ -556,6 +572,7 @@ pub(crate) struct Module {
     pub(crate) calls: BTreeMap<String, Call>,
     reads_own_path: bool,
     dynamic_blocks: BTreeSet<String>,
+    definitions: Arc<Definitions>,
     /// Addresses with version constraints.
     providers: Vec<(String, Vec<String>)>,
     aws_blocks: Option<ProviderBlocks>,
@@ -612,6 +629,7 @@ impl Module {
             blocks.merge(facts.provider_blocks);
             facts.body.visit(&mut |expression, _| module.reads_own_path |= reads_own_path(expression));
             module.dynamic_blocks.extend(dynamic_blocks::of(&facts.body));
+            Arc::make_mut(&mut module.definitions).add(name, &facts.body);
             versions.extend(constraints(&facts.body));
             module.references.merge(facts.references);
             module.programs.extend(facts.programs);

@@ -132,6 +132,11 @@ impl<'a> Row<'a> {
         }
     }
 
+    /// The parts that are unknown until the apply.
+    pub fn unknown(&self) -> &Mask<'a> {
+        &self.masks().after_unknown
+    }
+
     fn masks(&self) -> &Masks<'a> {
         self.masks.as_deref().unwrap_or(&NO_MASKS)
     }

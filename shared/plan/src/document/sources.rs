@@ -1,5 +1,5 @@
-//! The sections from which secrets come into a plan. They are read to hide copies and for proofs of the guardrails, and
-//! nothing of them is shown.
+//! The sections from which secrets come into a plan. They are read to hide copies and for proofs of the guardrails.
+//! Nothing of them is shown, except references to resources of the plan.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -60,6 +60,11 @@ impl<'a> Sources<'a> {
     /// Reads `prior_state`.
     pub(super) fn read_state(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
         reader.skip_with(|r| read_objects(r, &mut self.stored))
+    }
+
+    /// The JSON of `configuration`.
+    pub(crate) const fn configuration(&self) -> &'a str {
+        self.configuration
     }
 
     /// The objects with a sensitive value in the state before the plan.

@@ -44,8 +44,10 @@ impl<'m, 'd> ParsedAdditions<'m, 'd> {
         let mut answered: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
         answered.sort_unstable();
         let is_shown = |row: &&Row<'_>| all || answered.binary_search(&row.address.as_ref()).is_ok();
-        let shown = if rules >= Rules::V3 && !all {
+        let shown = if rules >= Rules::V4 && !all {
             drift::of(document)
+        } else if rules == Rules::V3 && !all {
+            drift::with_new_attributes(document)
         } else {
             drift.iter().filter(is_shown).map(|row| Drifted { row, explained: BTreeSet::new() }).collect()
         };

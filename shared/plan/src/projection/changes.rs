@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use plangate_base::types::{Counts, PlanOptions, VariableSource};
 
 use crate::actions::{Actions, Counted};
+use crate::document::Referred;
 use crate::projection::outline::Outline;
 
 /// The newest format of projections.
@@ -32,6 +33,28 @@ pub struct Attribute<V> {
     pub after: Option<Shown<V>>,
     /// What can be said of a hidden value. Always `None` in format 1.
     pub outline: Option<Box<Outline>>,
+    /// Where an unknown value comes from. Always `None` in format 1.
+    pub origin: Option<Box<Origin>>,
+}
+
+/// The resources of the same plan from which an unknown value comes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Origin {
+    /// Their attributes, with displayed addresses.
+    pub referred: Referred,
+    /// Whether the value is exactly that.
+    pub proof: Proof,
+}
+
+/// Whether the configuration shows that a value is a reference alone.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Proof {
+    /// It does.
+    Alone,
+    /// It does not, so a function can make anything of the reference.
+    Missing,
+    /// The plan is of no run, and its configuration was not read.
+    NotSought,
 }
 
 impl<V: PartialEq> Attribute<V> {
@@ -62,7 +85,10 @@ pub struct ResourceChange<'a, V> {
 impl<V> ResourceChange<'_, V> {
     /// The change without what format 1 lacks.
     pub(super) fn into_format_1(mut self) -> Self {
-        self.attributes.iter_mut().for_each(|attribute| attribute.outline = None);
+        for attribute in &mut self.attributes {
+            attribute.outline = None;
+            attribute.origin = None;
+        }
         Self { details: Details::default(), ..self }
     }
 }

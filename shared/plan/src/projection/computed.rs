@@ -3,12 +3,12 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
+use crate::address::block_of_address;
 use crate::document::PlanDocument;
 use crate::json::Reader;
 use crate::projection::echo::v4::MaskedStrings;
 use crate::projection::echo::{Cause, Echoes, is_arn, layers};
 use crate::projection::objects::Object;
-use crate::projection::rule_input::block_of_address;
 use crate::value::Value;
 
 /// The digests of code, which no secret of a function's settings enters. `tags_all` has only what people have set.

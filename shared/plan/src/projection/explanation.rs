@@ -1,5 +1,6 @@
 //! Tells why an attribute is hidden, by places and rules and never by values.
 
+use crate::address::block_of_address;
 use crate::document::{PlanDocument, RowChange};
 use crate::mask::Mask;
 use crate::path::{self, OwnedPathStep};
@@ -9,7 +10,6 @@ use crate::projection::echo::v4::Origin;
 use crate::projection::echo::{Cause, Echoes, Secrets};
 use crate::projection::masking::is_redacted;
 use crate::projection::redactions::Redactions;
-use crate::projection::rule_input::block_of_address;
 use crate::projection::unmarked::Extent;
 use crate::value::Value;
 

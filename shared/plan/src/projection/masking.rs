@@ -381,7 +381,7 @@ fn push<'m, 'd>(
 ) {
     // Both are `None` if both values are null and a mask marks them.
     if before.is_some() || after.is_some() {
-        out.push(Attribute { path: path.to_owned(), before, after, outline: None });
+        out.push(Attribute { path: path.to_owned(), before, after, outline: None, origin: None });
     }
 }
 

@@ -6,11 +6,11 @@ use std::ops::Range;
 use aho_corasick::{AhoCorasick, MatchKind};
 use serde::{Deserialize, Serialize};
 
+use crate::address::{block_of_address, is_data_source};
 use crate::document::FormerSecrets;
 use crate::projection::addresses::DisplayedAddresses;
 use crate::projection::echo::{Echoes, Secrets, SensitiveText, layers};
 use crate::projection::objects::Object;
-use crate::projection::rule_input::{block_of_address, is_data_source};
 use crate::projection::state::State;
 use crate::value::Value;
 

@@ -1,13 +1,11 @@
 //! The input of custom Rego rules: a projection in the shape of a plan document, because such rules are written for plan
 //! documents.
 
-mod address;
 pub mod shape;
 
 use std::collections::BTreeMap;
 
-use address::AddressParts;
-
+use crate::address::AddressParts;
 use crate::canonical::{write_list, write_string, write_value};
 use crate::document::PlanDocument;
 use crate::path::{self, OwnedPathStep};
@@ -16,9 +14,6 @@ use crate::projection::changes::{ResourceChange, Shown};
 use crate::projection::view::ProjectionView;
 use crate::projection::write;
 use crate::value::Value;
-pub use address::block_of_address;
-pub(super) use address::is_data_source;
-pub use address::type_of_address;
 
 /// Replaces a sensitive value.
 const SENSITIVE: &str = "(sensitive)";

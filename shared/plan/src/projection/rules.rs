@@ -11,7 +11,7 @@ pub enum Rules {
     /// Release 0.3: copies of all marked values, with listed exceptions. Hidden values have outlines.
     V3 = 3,
     /// Release 0.4: encodings are decoded, and credentials and former secrets need no mark. A marked container does not make
-    /// its ordinary words secret.
+    /// its ordinary words secret. Unknown values have origins, and a new attribute of a provider is no drift.
     V4 = 4,
 }
 

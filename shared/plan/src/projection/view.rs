@@ -7,11 +7,11 @@ use plangate_base::types::Counts;
 use crate::actions::Actions;
 use crate::json::{ReadError, ReadResult, Reader};
 use crate::projection::changes::{
-    ActionInvocation, Attribute, DeferredChange, Details, FORMAT, OutputChange, PlanWide, ResourceChange, Shown,
-    VariableValue, count,
+    ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, ResourceChange,
+    Shown, VariableValue, count,
 };
 use crate::projection::outline::{self, Outline, SUFFIX};
-use crate::projection::write;
+use crate::projection::{origins, write};
 use crate::value::Value;
 
 /// The bytes are not a projection.
@@ -79,7 +79,7 @@ impl<'a> ProjectionView<'a> {
         if view.counts != count(view.resources.iter().map(|resource| &resource.actions)) {
             return Err(ViewError { problem: "counts that do not add up", offset: 0 });
         }
-        let written = view.to_bytes();
+        let written = view.to_bytes(write::resource);
         if written == bytes {
             return Ok(view);
         }
@@ -87,24 +87,24 @@ impl<'a> ProjectionView<'a> {
         Err(ViewError { problem: "bytes that are not canonical", offset })
     }
 
-    fn to_bytes(&self) -> Vec<u8> {
+    fn to_bytes(&self, resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>)) -> Vec<u8> {
         if self.format == 1 {
             return self.to_format_1();
         }
         let mut out = Vec::new();
         write::open(&mut out, self.format, self.counts, &self.plan);
         write::outputs(&mut out, self.outputs.iter().cloned());
-        write::resources(&mut out, self.resources.iter(), write::resource);
+        write::resources(&mut out, self.resources.iter(), resource);
         write::close(&mut out, &self.plan);
         out
     }
 
-    /// The bytes of the same projection for rules, which must not take an outline for a known value.
+    /// The bytes of the same projection for rules, which must not take an outline or an origin for a known value.
     pub fn without_outlines(mut self) -> Vec<u8> {
         let resources = self.resources.iter_mut().chain(&mut self.plan.drift).flat_map(|one| &mut one.attributes);
         let invocations = self.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
         resources.chain(invocations).for_each(|attribute| attribute.outline = None);
-        self.to_bytes()
+        self.to_bytes(write::resource_for_rules)
     }
 
     /// The bytes of the same projection in format 1, for programs that know only that format.
@@ -272,6 +272,17 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
     let mut attributes: Vec<Attribute<Value<'a>>> = Vec::new();
     reader.object(|r, path| {
         let entry = read_attribute(r, path)?;
+        if let Some(proof) = origins::proof_of_key(&entry.path) {
+            let referred = match &entry.after {
+                Some(Shown::Known(value)) => origins::referred_of(value),
+                _ => None,
+            };
+            let referred = referred.ok_or_else(|| r.error("an origin without a reference"))?;
+            let unknown = attributes.last_mut().filter(|last| last.after == Some(Shown::Unknown));
+            unknown.ok_or_else(|| r.error("an origin of no unknown value"))?.origin =
+                Some(Box::new(Origin { referred, proof }));
+            return Ok(());
+        }
         if !entry.path.ends_with(SUFFIX) {
             attributes.push(entry);
             return Ok(());
@@ -305,7 +316,7 @@ fn read_attribute<'a>(reader: &mut Reader<'a>, path: Cow<'a, str>) -> ReadResult
     if before.is_none() && after.is_none() {
         return Err(reader.error("a field is missing"));
     }
-    Ok(Attribute { path: path.into_owned(), before, after, outline: None })
+    Ok(Attribute { path: path.into_owned(), before, after, outline: None, origin: None })
 }
 
 fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value<'a>>> {

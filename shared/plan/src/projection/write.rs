@@ -7,9 +7,12 @@ use plangate_base::types::Counts;
 
 use crate::actions::Actions;
 use crate::canonical::{self, write_list, write_string, write_value};
+use crate::document::Reference;
 use crate::projection::changes::{
-    ActionInvocation, Attribute, DeferredChange, OutputChange, PlanWide, ResourceChange, Shown, VariableValue,
+    ActionInvocation, Attribute, DeferredChange, Origin, OutputChange, PlanWide, Proof, ResourceChange, Shown,
+    VariableValue,
 };
+use crate::projection::origins;
 use crate::projection::outline::SUFFIX;
 use crate::value::Value;
 
@@ -89,6 +92,19 @@ pub(super) fn close<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, plan: &PlanWide
 
 /// Writes one resource.
 pub(super) fn resource<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, resource: &ResourceChange<'_, V>) {
+    resource_with(out, resource, attributes);
+}
+
+/// Writes one resource for the rules of a reviewer. An origin is a field of its attribute there.
+pub(super) fn resource_for_rules<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, resource: &ResourceChange<'_, V>) {
+    resource_with(out, resource, attributes_for_rules);
+}
+
+fn resource_with<'v, V: Borrow<Value<'v>>>(
+    out: &mut Vec<u8>,
+    resource: &ResourceChange<'_, V>,
+    attributes: fn(&mut Vec<u8>, &[Attribute<V>]),
+) {
     out.extend_from_slice(br#"{"actions":"#);
     actions(out, &resource.actions);
     out.extend_from_slice(br#","address":"#);
@@ -132,13 +148,60 @@ fn attributes<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribu
             out.push(b',');
             entry(out, &[&attribute.path, SUFFIX].concat(), before.as_ref(), after.as_ref());
         }
+        // So has an origin. No attribute has both.
+        if let Some(origin) = &attribute.origin {
+            let (key, value) = origins::to_entry(&attribute.path, origin);
+            out.push(b',');
+            entry(out, &key, None, Some(&Shown::Known(value)));
+        }
     });
     out.push(b'}');
+}
+
+fn attributes_for_rules<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribute<V>]) {
+    out.push(b'{');
+    write_list(out, attributes, |out, attribute| {
+        write_string(out, &attribute.path);
+        out.extend_from_slice(b":{");
+        sides(out, attribute.before.as_ref(), attribute.after.as_ref());
+        if let Some(origin) = &attribute.origin {
+            origin_for_rules(out, origin);
+        }
+        out.push(b'}');
+    });
+    out.push(b'}');
+}
+
+fn origin_for_rules(out: &mut Vec<u8>, origin: &Origin) {
+    let reference = |out: &mut Vec<u8>, reference: &Reference| {
+        out.extend_from_slice(br#"{"address":"#);
+        write_string(out, &reference.address);
+        match origin.proof {
+            Proof::Alone => out.extend_from_slice(br#","alone":true"#),
+            Proof::Missing => out.extend_from_slice(br#","alone":false"#),
+            Proof::NotSought => {}
+        }
+        text(out, "attribute", Some(&reference.attribute));
+        out.push(b'}');
+    };
+    if let [only] = origin.referred.all() {
+        out.extend_from_slice(br#","reference":"#);
+        reference(out, only);
+    } else {
+        out.extend_from_slice(br#","references":["#);
+        write_list(out, origin.referred.all(), reference);
+        out.push(b']');
+    }
 }
 
 fn entry<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, key: &str, before: Option<&Shown<V>>, after: Option<&Shown<V>>) {
     write_string(out, key);
     out.extend_from_slice(b":{");
+    sides(out, before, after);
+    out.push(b'}');
+}
+
+fn sides<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, before: Option<&Shown<V>>, after: Option<&Shown<V>>) {
     if let Some(after) = after {
         out.extend_from_slice(br#""after":"#);
         shown(out, after);
@@ -148,7 +211,6 @@ fn entry<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, key: &str, before: Option<
         out.extend_from_slice(br#""before":"#);
         shown(out, before);
     }
-    out.push(b'}');
 }
 
 fn deferred(out: &mut Vec<u8>, change: &DeferredChange<'_>) {

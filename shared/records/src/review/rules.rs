@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_guardrails::policy::CustomRules;
+use plangate_guardrails::policy_documents::PolicyDocuments;
 use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
 use plangate_plan::projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
@@ -109,8 +110,9 @@ pub fn verdict(view: &ProjectionView<'_>, accepted: &[Acceptance]) -> String {
         tally.object(None, "Resources were changed outside the configuration.".to_owned());
     }
     let accepted = Accepted::of(accepted);
+    let documents = PolicyDocuments::of(view);
     for resource in &view.resources {
-        tally.resource(resource, &accepted);
+        tally.resource(resource, &accepted, &documents);
     }
     for output in view.outputs.iter().filter(|output| !output.actions.is_no_op()) {
         match accepted.outputs.get(&*output.name) {
@@ -202,7 +204,12 @@ impl<'a> Tally<'a> {
         }
     }
 
-    fn resource(&mut self, resource: &ResourceChange<'_, Value<'_>>, accepted: &Accepted<'a>) {
+    fn resource(
+        &mut self,
+        resource: &ResourceChange<'_, Value<'_>>,
+        accepted: &Accepted<'a>,
+        documents: &PolicyDocuments<'_, '_>,
+    ) {
         let address = &*resource.address;
         if resource.details.deposed.is_some() {
             // It has the address of the object in use, so a rule cannot tell them apart.
@@ -211,6 +218,9 @@ impl<'a> Tally<'a> {
         }
         if let Some(rule) = accepted.resources.get(address) {
             return self.accept(rule);
+        }
+        if documents.is_known_read(resource) {
+            return;
         }
         let details = &resource.details;
         let relocated = details.import.is_some() || details.previous_address.is_some();
@@ -222,6 +232,7 @@ impl<'a> Tally<'a> {
             match accepted.attributes.get(&(address, attribute.path.as_str())) {
                 Some(rule) => self.accept(rule),
                 None if resource.kind.starts_with("aws_") && only_blanks_differ(attribute) => {}
+                None if documents.keeps_policy(resource, attribute) => {}
                 None => {
                     left.insert(attribute.path.as_str());
                 }

@@ -44,10 +44,19 @@ const RESOURCE: Shape = Shape::Object(&[
 /// A shown value: one of these fields.
 const SHOWN: Shape = Shape::Object(&[("known", Shape::Any), ("sensitive", Shape::Any), ("unknown", Shape::Any)]);
 
+const REFERENCE: Shape = Shape::Object(&[("address", Shape::Any), ("alone", Shape::Any), ("attribute", Shape::Any)]);
+
+const ATTRIBUTE: Shape = Shape::Object(&[
+    ("after", SHOWN),
+    ("before", SHOWN),
+    ("reference", REFERENCE),
+    ("references", Shape::List(&REFERENCE)),
+]);
+
 const PROJECTED_RESOURCE: Shape = Shape::Object(&[
     ("actions", Shape::Any),
     ("address", Shape::Any),
-    ("attributes", Shape::Map(&Shape::Object(&[("after", SHOWN), ("before", SHOWN)]))),
+    ("attributes", Shape::Map(&ATTRIBUTE)),
     ("deposed", Shape::Any),
     ("import", SHOWN),
     ("previous_address", Shape::Any),

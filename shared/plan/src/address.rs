@@ -11,6 +11,12 @@ pub fn type_of_address(address: &str) -> Option<&str> {
     Some(kind).filter(|kind| !kind.is_empty())
 }
 
+/// Whether an address is that of a managed resource.
+#[must_use]
+pub fn is_managed(address: &str) -> bool {
+    AddressParts::of(address).is_some_and(|parts| parts.mode == "managed")
+}
+
 /// Whether an address is that of a data source.
 pub(crate) fn is_data_source(address: &str) -> bool {
     AddressParts::of(address).is_some_and(|parts| parts.mode == "data")
@@ -18,32 +24,38 @@ pub(crate) fn is_data_source(address: &str) -> bool {
 
 /// The address of the block that declares a resource: its own without instance keys.
 pub fn block_of_address(address: &str) -> String {
+    Vec::from_iter(steps_of_address(address).into_iter().map(|(name, _)| name)).join(".")
+}
+
+/// The names in an address, each with its instance key in brackets or an empty text.
+#[must_use]
+pub fn steps_of_address(address: &str) -> Vec<(&str, &str)> {
     let steps = std::iter::successors(Some(split_step(address)), |(_, rest)| rest.strip_prefix('.').map(split_step));
-    Vec::from_iter(steps.filter_map(|(step, _)| step.split('[').next())).join(".")
+    steps.map(|(step, _)| step.split_at(step.find('[').unwrap_or(step.len()))).collect()
 }
 
 /// The parts of `module.m["a"].data.aws_ami.web[0]`.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct AddressParts<'a> {
+pub(crate) struct AddressParts<'a> {
     /// The address of the module, with its instance keys. `None` in the root module.
-    pub(super) module: Option<&'a str>,
+    pub(crate) module: Option<&'a str>,
     /// `managed`, `data` or `ephemeral`.
-    pub(super) mode: &'static str,
+    pub(crate) mode: &'static str,
     /// The type.
-    pub(super) kind: &'a str,
+    pub(crate) kind: &'a str,
     /// The name, without the type and the instance key.
-    pub(super) name: &'a str,
+    pub(crate) name: &'a str,
     /// The instance key.
-    pub(super) index: Option<InstanceKey<'a>>,
+    pub(crate) index: Option<InstanceKey<'a>>,
 }
 
 /// An instance key, as it is written between brackets.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct InstanceKey<'a>(&'a str);
+pub(crate) struct InstanceKey<'a>(&'a str);
 
 impl InstanceKey<'_> {
     /// Writes the key as JSON. A key without a closing quote is written as it is.
-    pub(super) fn write(&self, out: &mut Vec<u8>) {
+    pub(crate) fn write(&self, out: &mut Vec<u8>) {
         if !self.0.is_empty() && self.0.len() < 10 && self.0.bytes().all(|byte| byte.is_ascii_digit()) {
             return out.extend_from_slice(self.0.as_bytes());
         }
@@ -57,7 +69,7 @@ impl InstanceKey<'_> {
 
 impl<'a> AddressParts<'a> {
     /// `None` if the text has no type and name.
-    pub(super) fn of(address: &'a str) -> Option<Self> {
+    pub(crate) fn of(address: &'a str) -> Option<Self> {
         let mut module = None;
         let mut rest = address;
         while let Some(path) = rest.strip_prefix("module.") {

@@ -1,0 +1,132 @@
+//! The named things of each module, with all blocks that define them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::hcl::syntax::{Attribute, Body, Expression};
+
+/// The modules by their keys: the names of the calls that lead to them, joined by points.
+pub(crate) type Modules = BTreeMap<String, Arc<Definitions>>;
+
+/// The things of one module by their names: `aws_vpc.main`, `data.aws_ami.web`, `local.a`, `var.a`, `module.a`, `output.a`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Definitions {
+    by_name: BTreeMap<String, Definition>,
+    /// Whether a file of the module is in JSON.
+    pub(super) has_json: bool,
+}
+
+/// The block of a thing, and those that override it. A local is a block with the argument `value`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(super) struct Definition(pub(super) Vec<Body>);
+
+impl Definitions {
+    /// Adds those of the file `name`.
+    pub(crate) fn add(&mut self, name: &str, file: &Body) {
+        self.has_json |= name.ends_with(".json");
+        let mut define = |name: String, body: Body| self.by_name.entry(name).or_default().0.push(body);
+        for block in &file.blocks {
+            let labels = block.labels.join(".");
+            match block.kind.as_str() {
+                "resource" => define(labels, block.body.clone()),
+                "variable" => define(format!("var.{labels}"), block.body.clone()),
+                kind @ ("data" | "module" | "output") => define(format!("{kind}.{labels}"), block.body.clone()),
+                "locals" => {
+                    for local in &block.body.attributes {
+                        let attributes = vec![Attribute { key: "value".to_owned(), ..local.clone() }];
+                        define(format!("local.{}", local.key), Body { attributes, blocks: Vec::new() });
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub(super) fn get(&self, name: &str) -> Option<&Definition> {
+        self.by_name.get(name)
+    }
+
+    /// The things of one kind, such as `output`, with their own names.
+    pub(super) fn of_kind<'d>(&'d self, kind: &'d str) -> impl Iterator<Item = (&'d str, &'d Definition)> {
+        self.by_name.iter().filter_map(move |(name, one)| Some((name.strip_prefix(kind)?.strip_prefix('.')?, one)))
+    }
+}
+
+impl Definition {
+    /// The only block that sets the argument `name` or has blocks of this type. Overrides are not merged, so what they change has no
+    /// proof.
+    pub(super) fn body_with(&self, name: &str) -> Option<&Body> {
+        // The block `_` has further arguments. In JSON, `dynamic` is an attribute.
+        let is_opaque = |body: &Body| {
+            body.blocks_of("_").next().is_some() || body.value("_").is_some() || body.value("dynamic").is_some()
+        };
+        if self.0.iter().any(is_opaque) {
+            return None;
+        }
+        let mut found = Vec::new();
+        for body in &self.0 {
+            let mut blocks = body.blocks.iter();
+            if blocks.any(|block| block.kind == name || block.kind == "dynamic" && block.label() == Some(name)) {
+                found.push(body);
+            }
+            found.extend(body.attributes.iter().filter(|attribute| attribute.key == name).map(|_| body));
+        }
+        if let [only] = found.as_slice() { Some(only) } else { None }
+    }
+
+    /// The values of the argument `name` in all blocks.
+    pub(super) fn values<'d>(&'d self, name: &'d str) -> impl Iterator<Item = &'d Expression> {
+        let attributes = self.0.iter().flat_map(|body| &body.attributes);
+        attributes.filter(move |attribute| attribute.key == name).map(|attribute| &attribute.value)
+    }
+
+    /// Whether its instances have keys.
+    pub(super) fn is_repeated(&self) -> bool {
+        self.values("count").chain(self.values("for_each")).next().is_some()
+    }
+
+    /// Whether a variable can take a default in place of null, as a whole or in a part.
+    pub(super) fn can_replace_null(&self) -> bool {
+        let mut has_optional_default = false;
+        for constraint in self.values("type") {
+            constraint.visit(&mut |part| {
+                has_optional_default |=
+                    matches!(part, Expression::Call(call) if call.name == "optional" && call.arguments.len() > 1);
+            });
+        }
+        let refuses_null = self.values("nullable").any(|flag| *flag != Expression::Bool(true));
+        has_optional_default || refuses_null && self.values("default").next().is_some()
+    }
+
+    /// Whether `ignore_changes` of a resource may cover the argument `name`.
+    pub(super) fn ignores_changes_of(&self, name: &str) -> bool {
+        let blocks = self.0.iter().flat_map(|body| body.blocks_of("lifecycle"));
+        let mut lists: Vec<&Expression> = blocks.filter_map(|block| block.body.value("ignore_changes")).collect();
+        // In JSON, `lifecycle` is an object or a list of objects.
+        for lifecycle in self.values("lifecycle") {
+            lifecycle.visit(&mut |part| lists.extend(part.field("ignore_changes")));
+        }
+        let may_cover = |entry: &Expression| {
+            let address = entry.address();
+            matches!(address.split(['.', '[']).next().map(str::trim), Some(first) if ["", "*", name].contains(&first))
+        };
+        lists.iter().any(|list| list.as_array().is_none_or(|entries| entries.iter().any(may_cover)))
+    }
+}
+
+/// The names and literal keys with which a reference begins: `a`, `b` and `0` of `a.b[0][var.c]`.
+pub(super) fn names_of(expression: &Expression) -> Option<Vec<&str>> {
+    let (root, keys) = match expression {
+        Expression::Variable(root) => (root, &[][..]),
+        Expression::Traversal(start, keys, _) => match &**start {
+            Expression::Variable(root) => (root, keys.as_slice()),
+            _ => return None,
+        },
+        _ => return None,
+    };
+    let literals = keys.iter().map_while(|key| match key {
+        Some(Expression::String(text) | Expression::Number(text)) => Some(text.as_str()),
+        _ => None,
+    });
+    Some([root.as_str()].into_iter().chain(literals).collect())
+}

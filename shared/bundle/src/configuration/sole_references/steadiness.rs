@@ -1,0 +1,150 @@
+//! Whether the arguments of a data source are the same in the apply as in the plan.
+//!
+//! The engine evaluates them again for a read at the apply. It compares the result with the plan only for managed resources. So
+//! `actions = fileexists("/a") ? ["*"] : ["s3:GetObject"]` can show one policy and apply another.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::configuration::sole_references::modules::{Definition, Modules, names_of};
+use crate::hcl::syntax::Expression;
+
+/// The functions whose results depend on their arguments only.
+const PURE_FUNCTIONS: &str = "abs alltrue anytrue base64decode base64encode base64sha256 basename can ceil chomp chunklist \
+    cidrhost cidrnetmask cidrsubnet cidrsubnets coalesce coalescelist compact concat contains csvdecode dirname distinct element \
+    endswith flatten floor format formatlist indent index join jsondecode jsonencode keys length lookup lower matchkeys max md5 \
+    merge min nonsensitive one parseint range regex regexall replace reverse sensitive setintersection setproduct setsubtract \
+    setunion sha1 sha256 slice sort split startswith strcontains strrev substr sum title tobool tolist tomap tonumber toset \
+    tostring transpose trim trimprefix trimspace trimsuffix try upper urlencode values yamldecode yamlencode zipmap";
+
+/// With this prefix, a thing is only which instances a resource or a module call has. The apply evaluates that again too.
+const INSTANCES: &str = "instances of ";
+
+/// A thing: the key of its module, and its name there.
+type Thing = (String, String);
+
+/// The search, with the results so far.
+pub(super) struct Steadiness<'m> {
+    modules: &'m Modules,
+    known: BTreeMap<Thing, bool>,
+}
+
+impl<'m> Steadiness<'m> {
+    pub(super) const fn of(modules: &'m Modules) -> Self {
+        Self { modules, known: BTreeMap::new() }
+    }
+
+    /// Whether nothing that can reach the thing `name` of a module reads a file or the environment.
+    pub(super) fn is_steady(&mut self, module: &str, name: &str) -> bool {
+        let start = (module.to_owned(), name.to_owned());
+        let mut open = vec![start.clone()];
+        let mut seen = BTreeSet::new();
+        while let Some(thing) = open.pop() {
+            let known = self.known.get(&thing).copied();
+            if known == Some(true) || !seen.insert(thing.clone()) {
+                continue;
+            }
+            if known == Some(false) || self.add_sources(&thing, &mut open).is_none() {
+                self.known.insert(start, false);
+                return false;
+            }
+        }
+        self.known.extend(seen.into_iter().map(|thing| (thing, true)));
+        true
+    }
+
+    fn definition(&self, module: &str, name: &str) -> Option<&'m Definition> {
+        self.modules.get(module)?.get(name)
+    }
+
+    /// Adds the things of which `thing` is made. `None` if it is not steady itself.
+    fn add_sources(&self, (module, name): &Thing, open: &mut Vec<Thing>) -> Option<()> {
+        let mut parts = Vec::new();
+        if let Some(block) = name.strip_prefix(INSTANCES) {
+            let block = self.definition(module, block)?;
+            let nested = block.0.iter().flat_map(|body| body.blocks_of("lifecycle"));
+            let enabled = nested.filter_map(|lifecycle| lifecycle.body.value("enabled"));
+            for argument in ["count", "for_each", "lifecycle"].iter().flat_map(|name| block.values(name)).chain(enabled)
+            {
+                argument.visit(&mut |part| parts.push(part));
+            }
+            return self.add_references(module, &parts, open);
+        }
+        let Some(variable) = name.strip_prefix("var.") else {
+            for body in &self.definition(module, name)?.0 {
+                body.visit(&mut |part, _| parts.push(part));
+            }
+            return self.add_references(module, &parts, open);
+        };
+        // The plan file has the variables of the top. Ephemeral ones cannot reach a data source.
+        if module.is_empty() {
+            return Some(());
+        }
+        let (caller, call) = module.rsplit_once('.').unwrap_or(("", module));
+        let call = self.definition(caller, &format!("module.{call}"))?;
+        for body in call.0.iter().flat_map(|body| body.blocks_of("_")) {
+            body.body.visit(&mut |part, _| parts.push(part));
+        }
+        for argument in call.values(variable).chain(call.values("for_each")).chain(call.values("_")) {
+            argument.visit(&mut |part| parts.push(part));
+        }
+        self.add_references(caller, &parts, open)
+    }
+
+    /// `parts` are expressions, each followed by those in it.
+    fn add_references(&self, module: &str, parts: &[&Expression], open: &mut Vec<Thing>) -> Option<()> {
+        let mut is_root_of_traversal = false;
+        let has_json = self.modules.get(module)?.has_json;
+        for part in parts {
+            if has_json && is_unread(part) {
+                return None;
+            }
+            if matches!(part, Expression::Call(call) if !PURE_FUNCTIONS.split(' ').any(|name| name == call.name)) {
+                return None;
+            }
+            let is_repeated = std::mem::replace(&mut is_root_of_traversal, matches!(part, Expression::Traversal(..)));
+            if is_repeated && matches!(part, Expression::Variable(_)) {
+                continue;
+            }
+            match names_of(part).as_deref() {
+                Some([kind @ ("local" | "var"), name, ..]) => open.push((module.to_owned(), format!("{kind}.{name}"))),
+                Some(["data", kind, name, ..]) => open.push((module.to_owned(), format!("data.{kind}.{name}"))),
+                Some(["module", call, rest @ ..]) => self.add_outputs(module, call, rest, open)?,
+                Some(["terraform" | "tofu", "workspace", ..] | ["path", "module" | "root", ..]) => {}
+                Some(["data" | "ephemeral" | "local" | "module" | "path" | "terraform" | "tofu" | "var", ..]) => {
+                    return None;
+                }
+                Some(["resource", kind, name, ..] | [kind, name, ..])
+                    if self.definition(module, &format!("{kind}.{name}")).is_some() =>
+                {
+                    open.push((module.to_owned(), format!("{INSTANCES}{kind}.{name}")));
+                }
+                // A name of a loop. The collection of the loop is among the parts.
+                _ => {}
+            }
+        }
+        Some(())
+    }
+
+    /// Adds the outputs of the module `call` that a reference with these further names can read.
+    fn add_outputs(&self, module: &str, call: &str, names: &[&str], open: &mut Vec<Thing>) -> Option<()> {
+        let is_repeated = self.definition(module, &format!("module.{call}"))?.is_repeated();
+        open.push((module.to_owned(), format!("{INSTANCES}module.{call}")));
+        let inner = if module.is_empty() { call.to_owned() } else { format!("{module}.{call}") };
+        let wanted = names.get(usize::from(is_repeated));
+        for (name, _) in self.modules.get(&inner)?.of_kind("output") {
+            if wanted.is_none_or(|wanted| *wanted == name) {
+                open.push((inner.clone(), format!("output.{name}")));
+            }
+        }
+        Some(())
+    }
+}
+
+/// Whether a part of a file in JSON may hide an expression: a template that could not be parsed, or a value that the tree leaves out.
+fn is_unread(part: &Expression) -> bool {
+    match part {
+        Expression::String(text) => text.contains("${") || text.contains("%{"),
+        Expression::Operation(_, operands) => operands.is_empty(),
+        _ => false,
+    }
+}

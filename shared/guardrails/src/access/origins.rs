@@ -1,0 +1,255 @@
+//! Says how a change widens access by unknown values, from the resources of the same plan to which they refer.
+//!
+//! With a proof, the sentence and the grade are those of the resource. Without one, a sentence only names what the value is made from, and
+//! keeps every grade that the attribute allows.
+
+mod open_policy;
+mod stand_ins;
+
+use std::collections::BTreeMap;
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::Reference;
+use plangate_plan::projection::{Attribute, ProjectionView, Shown};
+use plangate_plan::value::Value;
+
+use crate::access::describe::describe;
+use crate::access::origins::stand_ins::{StandIns, is_group, made_from, name_of};
+use crate::access::step_budget::StepBudget;
+use crate::access::table::{self, AttributeRule, RowShape};
+use crate::description::{Description, Grade, code, codes};
+use crate::policy_documents::{PolicyDocuments, Resource, by_address, proven};
+use crate::sides::{self, Change};
+
+/// Blocks that connect a workload to a network. Their flags open access only while they are true.
+const NETWORK_BLOCKS: [&str; 4] = ["network_configuration", "network_interfaces", "vpc_config", "vpc_options"];
+/// Where a workload is. Its security groups and its public address decide who reaches it.
+const PLACEMENT: [&str; 4] = ["subnet_id", "subnet_ids", "subnets", "vpc_id"];
+
+type Unknown<'r, 'a> = &'r Attribute<Value<'a>>;
+
+/// The resources of a projection, as the targets of references.
+pub(crate) struct Origins<'v, 'a> {
+    resources: BTreeMap<&'v str, &'v Resource<'a>>,
+    documents: PolicyDocuments<'v, 'a>,
+    account: Option<&'v str>,
+    budget: &'v StepBudget,
+}
+
+impl<'v, 'a> Origins<'v, 'a> {
+    pub(crate) fn of(view: &'v ProjectionView<'a>, account: Option<&'v str>, budget: &'v StepBudget) -> Self {
+        Self { resources: by_address(view), documents: PolicyDocuments::of(view), account, budget }
+    }
+
+    /// Both sides of a resource, with the policies that documents give.
+    pub(crate) fn sides(&self, resource: &Resource<'a>) -> [Value<'a>; 2] {
+        sides::of_projection_with(resource, |attribute| {
+            self.documents.policy_of(resource, attribute).map(|text| Value::String(text.into()))
+        })
+    }
+
+    /// Describes the finding about the attribute `name`, or about the whole resource. `None` if no unknown value matters for it, or if
+    /// nothing is known about that value.
+    pub(crate) fn describe(
+        &self,
+        resource: &Resource<'a>,
+        change: Change<'_>,
+        name: Option<&str>,
+    ) -> Option<Description> {
+        let entry = table::find(change.kind);
+        let shape = entry.map_or(RowShape::Attributes, |entry| entry.shape);
+        let matters = |attribute: &Unknown<'_, 'a>| match name {
+            _ if shape != RowShape::Attributes => shape.attributes().contains(&first_name(&attribute.path)),
+            Some(name) => first_name(&attribute.path) == name,
+            None => attribute.origin.is_some(),
+        };
+        let all = resource.attributes.iter().filter(|attribute| attribute.after == Some(Shown::Unknown));
+        let unknown: Vec<Unknown<'_, 'a>> =
+            all.filter(matters).filter(|one| self.documents.policy_of(resource, one).is_none()).collect();
+        let first = *unknown.first()?;
+        let is_group_rule = name.and_then(|name| entry?.rule(name)) == Some(AttributeRule::GroupRules);
+        let specific = match name {
+            _ if shape != RowShape::Attributes || is_group_rule => {
+                self.with_stand_ins(resource, change, name, &unknown)
+            }
+            None => self.attachment(change, &unknown),
+            Some(name) => match self.documents.read_for(resource, first) {
+                Some(read) => open_policy::describe(self, read, change, name),
+                None => self.memberships(resource, change, name, &unknown),
+            },
+        };
+        specific.or_else(|| {
+            let ordinary = describe(change, name, self.account, self.budget);
+            if ordinary.is_some_and(|one| one.is_certain) { None } else { only_names(&unknown) }
+        })
+    }
+
+    /// The ordinary description of a rule in which names stand in for the unknown values.
+    fn with_stand_ins(
+        &self,
+        resource: &Resource<'a>,
+        change: Change<'_>,
+        name: Option<&str>,
+        unknown: &[Unknown<'_, 'a>],
+    ) -> Option<Description> {
+        let mut stand_ins = StandIns::new(self.account, [change.before, change.after])?;
+        // The provider computes the group of a rule that names another peer.
+        let has_other_peer = change.kind == "aws_security_group_rule"
+            && ["cidr_blocks", "ipv6_cidr_blocks", "self"].iter().any(|peer| !change.after.get(peer).is_zero());
+        let mut values = BTreeMap::new();
+        for attribute in unknown {
+            let value = match name_of(&attribute.path) {
+                "source_security_group_id" if has_other_peer && attribute.origin.is_none() => continue,
+                "source_arn" | "principal" => stand_ins.arns(attribute),
+                name if is_group(name) => Some(stand_ins.groups(attribute)),
+                _ => None,
+            };
+            values.extend(value.map(|value| (attribute.path.as_str(), value)));
+        }
+        if values.is_empty() {
+            return None;
+        }
+        let [_, after] = sides::of_projection_with(resource, |attribute| values.remove(attribute.path.as_str()));
+        let described = describe(Change { after: &after, ..change }, name, self.account, self.budget)?;
+        if described.is_certain { Some(stand_ins.restored(described)) } else { None }
+    }
+
+    /// A new attachment of a policy.
+    fn attachment(&self, change: Change<'_>, unknown: &[Unknown<'_, 'a>]) -> Option<Description> {
+        let policy = unknown.iter().find(|attribute| attribute.path == "policy_arn")?;
+        let is_attachment = change.kind.starts_with("aws_iam_") && change.kind.ends_with("_policy_attachment");
+        let [only] = self.referred(policy, "aws_iam_policy", &["arn", "id"])? else { return None };
+        if !is_attachment || *change.actions != Actions::Create {
+            return None;
+        }
+        // A new policy has a finding of its own, with the grades of what it permits.
+        let possible: &[Grade] = if self.is_new(only) { &[] } else { &[Grade::Administrative] };
+        Some(Description { possible, ..further(format!("Attaches {}", code(&only.address))) })
+    }
+
+    /// An attribute or a block that names the roles or the security groups of a resource.
+    fn memberships(
+        &self,
+        resource: &Resource<'a>,
+        change: Change<'_>,
+        name: &str,
+        unknown: &[Unknown<'_, 'a>],
+    ) -> Option<Description> {
+        let is_network_block = NETWORK_BLOCKS.contains(&name);
+        let mut all = Vec::new();
+        for attribute in unknown {
+            match name_of(&attribute.path) {
+                _ if !change.kind.starts_with("aws_") => return None,
+                part if is_network_block && PLACEMENT.contains(&part) => {}
+                part if is_group(part) && (is_network_block || part == name) => all.push(self.joins(attribute)),
+                part if part == name && is_role(change.kind, name) => all.push(self.runs_as(change.kind, attribute)),
+                _ => return None,
+            }
+        }
+        if all.is_empty() {
+            return None;
+        }
+        let others = other_changes(resource, name);
+        if !others.is_empty() {
+            all.push(if others == ["assign_public_ip"] || others == ["associate_public_ip_address"] {
+                Description { possible: Grade::ALL, ..further("Changes whether it has a public address".to_owned()) }
+            } else {
+                Description::ungraded(format!("Sets {}", codes(others)))
+            });
+        }
+        Description::joined(all)
+    }
+
+    fn joins(&self, attribute: Unknown<'_, 'a>) -> Description {
+        match self.referred(attribute, "aws_security_group", &["id", "name"]) {
+            // The rules of a new group have findings of their own.
+            Some(groups) => Description {
+                possible: if groups.iter().all(|group| self.is_new(group)) { &[] } else { &[Grade::OtherAccount] },
+                ..further(format!("Joins {}", codes(groups.iter().map(|group| &group.address))))
+            },
+            None => Description {
+                possible: &[Grade::OtherAccount],
+                ..further(format!("Joins a security group {}", made_from(attribute)))
+            },
+        }
+    }
+
+    fn runs_as(&self, kind: &str, attribute: Unknown<'_, 'a>) -> Description {
+        let verb = match (kind, attribute.path.as_str()) {
+            ("aws_iam_instance_profile", _) => "Lets instances run as",
+            (_, "iam_instance_profile" | "role" | "task_role_arn") => "Runs as",
+            _ => "Acts as",
+        };
+        let possible: &[Grade] = &[Grade::Administrative, Grade::OtherAccount];
+        let role = self.referred(attribute, "aws_iam_role", &["arn", "id", "name"]);
+        match (role, self.referred(attribute, "aws_iam_instance_profile", &["arn", "id", "name"])) {
+            // The rights of a new role have findings of their own, and so has the role of a new profile.
+            (Some([only]), _) | (_, Some([only])) => Description {
+                possible: if self.is_new(only) { &[] } else { &[Grade::Administrative] },
+                ..further(format!("{verb} {}", code(&only.address)))
+            },
+            _ => Description { possible, ..further(format!("{verb} a role {}", made_from(attribute))) },
+        }
+    }
+
+    /// The references of an attribute, if each is proven to be one of these `attributes` of a resource of this type.
+    fn referred<'r>(&self, attribute: Unknown<'r, 'a>, kind: &str, attributes: &[&str]) -> Option<&'r [Reference]> {
+        let all = proven(attribute)?.referred.all();
+        if all.iter().all(|one| stand_ins::is_attribute_of(one, kind, attributes)) { Some(all) } else { None }
+    }
+
+    fn is_new(&self, reference: &Reference) -> bool {
+        self.resources.get(reference.address.as_str()).is_some_and(|resource| resource.actions == Actions::Create)
+    }
+}
+
+fn further(text: String) -> Description {
+    Description::graded(text, [Grade::FurtherActions])
+}
+
+/// Whether an attribute names the role with which a resource acts. In the types of IAM, `role` receives a right instead.
+fn is_role(kind: &str, name: &str) -> bool {
+    let names_role = matches!(name, "role" | "role_arn" | "iam_instance_profile") || name.ends_with("_role_arn");
+    names_role && (!kind.starts_with("aws_iam_") || kind == "aws_iam_instance_profile")
+}
+
+/// The attribute of a resource in which `path` lies.
+fn first_name(path: &str) -> &str {
+    path.split(['.', '[']).next().unwrap_or_default()
+}
+
+/// The names of the other parts of the attribute `name` that get a new value.
+fn other_changes<'r>(resource: &'r Resource<'_>, name: &str) -> Vec<&'r str> {
+    let mut names = Vec::new();
+    for attribute in resource.attributes.iter().filter(|attribute| first_name(&attribute.path) == name) {
+        let is_unset = |side: &Option<Shown<Value<'_>>>| match side {
+            Some(Shown::Known(value)) => value.is_zero(),
+            other => other.is_none(),
+        };
+        let part = name_of(&attribute.path);
+        let is_covered = attribute.after == Some(Shown::Unknown) || PLACEMENT.contains(&part);
+        if !is_covered && !attribute.stays() && !(is_unset(&attribute.before) && is_unset(&attribute.after)) {
+            names.push(part);
+        }
+    }
+    names.dedup();
+    names
+}
+
+/// A sentence that only names the resources from which the values come.
+fn only_names(unknown: &[Unknown<'_, '_>]) -> Option<Description> {
+    let origins = unknown.iter().filter_map(|attribute| attribute.origin.as_deref());
+    let mut addresses: Vec<&str> =
+        origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.as_str()).collect();
+    addresses.sort_unstable();
+    addresses.dedup();
+    if addresses.is_empty() {
+        return None;
+    }
+    let is_proven = unknown.iter().all(|attribute| attribute.origin.is_none() || proven(attribute).is_some());
+    let how = if is_proven { "through" } else { "by a value that is made from" };
+    Some(Description {
+        is_certain: false,
+        ..Description::ungraded(format!("May widen access {how} {}", codes(addresses)))
+    })
+}

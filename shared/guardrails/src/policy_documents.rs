@@ -1,0 +1,157 @@
+//! Policies that are unknown only because their `aws_iam_policy_document` is read at the apply.
+//!
+//! Such a policy is made from the arguments of the read, if they are all known and visible, and if the attribute is that reference alone.
+//! Everything here comes from the projection, so a hidden argument cannot show.
+
+mod render;
+mod resolved;
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::Referred;
+use plangate_plan::drift::is_same_policy;
+use plangate_plan::path;
+use plangate_plan::projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
+use plangate_plan::value::Value;
+
+pub use render::render;
+pub(crate) use resolved::ResolvedPolicies;
+
+/// The type of the data source.
+pub(crate) const KIND: &str = "aws_iam_policy_document";
+/// Its attributes with the policy.
+const RESULTS: [&str; 2] = ["json", "minified_json"];
+/// The longest chain of documents in which each is a source of the next.
+const MAX_DEPTH: usize = 8;
+
+pub(crate) type Resource<'a> = ResourceChange<'a, Value<'a>>;
+
+/// The resources of a projection by their addresses. A leftover object has the address of the one in use, and then neither is listed.
+pub(crate) fn by_address<'v, 'a>(view: &'v ProjectionView<'a>) -> BTreeMap<&'v str, &'v Resource<'a>> {
+    let mut resources = BTreeMap::new();
+    for resource in &view.resources {
+        resources.entry(resource.address.as_ref()).and_modify(|one| *one = None).or_insert(Some(resource));
+    }
+    resources.into_iter().filter_map(|(address, resource)| Some((address, resource?))).collect()
+}
+
+/// The documents of a projection.
+#[derive(Debug)]
+pub struct PolicyDocuments<'v, 'a> {
+    reads: BTreeMap<&'v str, &'v Resource<'a>>,
+    /// The addresses to which a value refers with a proof.
+    referred: BTreeSet<&'v str>,
+    rendered: RefCell<BTreeMap<&'v str, Option<String>>>,
+}
+
+impl<'v, 'a> PolicyDocuments<'v, 'a> {
+    /// Finds the documents that are read at the apply.
+    #[must_use]
+    pub fn of(view: &'v ProjectionView<'a>) -> Self {
+        let mut reads = by_address(view);
+        reads.retain(|_, resource| resource.kind == KIND && resource.actions == Actions::Read);
+        let origins = view.resources.iter().flat_map(|resource| &resource.attributes).filter_map(proven);
+        let referred = origins.flat_map(|origin| origin.referred.all()).map(|one| one.address.as_str()).collect();
+        Self { reads, referred, rendered: RefCell::default() }
+    }
+
+    /// Whether `resource` is such a read with a known result. It changes nothing by itself.
+    #[must_use]
+    pub fn is_known_read(&self, resource: &ResourceChange<'_, Value<'_>>) -> bool {
+        self.referred.contains(resource.address.as_ref()) && self.text_of(&resource.address, 0).is_some()
+    }
+
+    /// Whether an attribute of `resource` gets the policy that it has.
+    #[must_use]
+    pub fn keeps_policy(&self, resource: &ResourceChange<'_, Value<'_>>, attribute: &Attribute<Value<'_>>) -> bool {
+        self.policy_of(resource, attribute).is_some_and(|policy| former_text(attribute) == Some(&policy))
+    }
+
+    /// The policy that an attribute of `resource` gets. One that stays the same keeps its former text.
+    pub(crate) fn policy_of(
+        &self,
+        resource: &ResourceChange<'_, Value<'_>>,
+        attribute: &Attribute<Value<'_>>,
+    ) -> Option<String> {
+        let policy = self.text_of(&self.read_for(resource, attribute)?.address, 0)?;
+        let former = former_text(attribute).filter(|former| is_same_policy(former, &policy));
+        Some(former.map_or(policy, str::to_owned))
+    }
+
+    /// The read from which an attribute of `resource` gets its policy. In other attributes, such as the content of a file, the
+    /// notation of the text matters too.
+    pub(crate) fn read_for(
+        &self,
+        resource: &ResourceChange<'_, Value<'_>>,
+        attribute: &Attribute<Value<'_>>,
+    ) -> Option<&'v Resource<'a>> {
+        let is_policy = attribute.path.contains("polic") && !attribute.path.contains(['.', '[']);
+        if !is_policy || !resource.kind.starts_with("aws_") || resource.actions == Actions::Read {
+            return None;
+        }
+        match &proven(attribute)?.referred {
+            Referred::One(one) if RESULTS.contains(&one.attribute.as_str()) => {
+                self.reads.get(one.address.as_str()).copied()
+            }
+            _ => None,
+        }
+    }
+
+    /// The arguments of a read. `unknown` gives a value for each one that is unknown and no other document.
+    pub(crate) fn arguments(
+        &self,
+        read: &Resource<'a>,
+        depth: usize,
+        mut unknown: impl FnMut(&Attribute<Value<'a>>) -> Option<Value<'a>>,
+    ) -> Option<Value<'a>> {
+        let mut parts = Vec::new();
+        for attribute in &read.attributes {
+            let is_result = attribute.path == "id" || RESULTS.contains(&attribute.path.as_str());
+            let value = match attribute.after.as_ref()? {
+                Shown::Sensitive => return None,
+                _ if is_result => continue,
+                Shown::Known(value) => value.clone(),
+                Shown::Unknown if attribute.path.contains("_policy_documents") => self.sources(attribute, depth)?,
+                Shown::Unknown => unknown(attribute)?,
+            };
+            parts.push((attribute.path.as_str(), value));
+        }
+        path::join(parts.into_iter())
+    }
+
+    /// Source or override documents that are other reads. Their order matters, and an origin with several does not keep it.
+    fn sources(&self, attribute: &Attribute<Value<'_>>, depth: usize) -> Option<Value<'a>> {
+        let referred = &proven(attribute)?.referred;
+        let [only] = referred.all() else { return None };
+        if !RESULTS.contains(&only.attribute.as_str()) {
+            return None;
+        }
+        let text = Value::String(self.text_of(&only.address, depth + 1)?.into());
+        Some(if matches!(referred, Referred::List(_)) { Value::Array([text].into()) } else { text })
+    }
+
+    fn text_of(&self, address: &str, depth: usize) -> Option<String> {
+        let (address, read) = self.reads.get_key_value(address)?;
+        if let Some(known) = self.rendered.borrow().get(address) {
+            return known.clone();
+        }
+        let text = if depth < MAX_DEPTH { self.arguments(read, depth, |_| None) } else { None };
+        let text = text.as_ref().and_then(render);
+        self.rendered.borrow_mut().insert(address, text.clone());
+        text
+    }
+}
+
+/// The origin of an attribute that is a reference alone.
+pub(crate) fn proven<'o>(attribute: &'o Attribute<Value<'_>>) -> Option<&'o Origin> {
+    attribute.origin.as_deref().filter(|origin| origin.proof == Proof::Alone)
+}
+
+fn former_text<'t>(attribute: &'t Attribute<Value<'_>>) -> Option<&'t str> {
+    match &attribute.before {
+        Some(Shown::Known(value)) => value.text(),
+        _ => None,
+    }
+}

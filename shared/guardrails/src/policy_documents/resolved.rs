@@ -1,0 +1,92 @@
+//! Puts the policies of documents into the changes of a plan, so that the rules judge them like known ones.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::{PlanDocument, Row, RowChange};
+use plangate_plan::mask::Mask;
+use plangate_plan::projection::{Projection, ProjectionView};
+use plangate_plan::value::Value;
+
+use crate::policy_documents::{KIND, PolicyDocuments, by_address};
+
+/// The policies of a plan that its documents give.
+#[derive(Default)]
+pub(crate) struct ResolvedPolicies<'m, 'd> {
+    rows: BTreeMap<&'m str, ResolvedRow<'d>>,
+    /// The documents that are judged in the attributes which they fill.
+    judged_reads: BTreeSet<&'m str>,
+}
+
+struct ResolvedRow<'d> {
+    /// By the names of their attributes.
+    policies: BTreeMap<String, String>,
+    /// What is still unknown.
+    unknown: Mask<'d>,
+}
+
+impl<'m, 'd> ResolvedPolicies<'m, 'd> {
+    pub(crate) fn of(document: &'m PlanDocument<'d>, projection: Option<&Projection>) -> Self {
+        let mut resolved = Self::default();
+        let rows = &document.planned().rows;
+        let is_read = |row: &&Row<'_>| row.kind == KIND && row.actions == Actions::Read;
+        let Some(projection) = projection else { return resolved };
+        if !rows.iter().any(|row| is_read(&row)) {
+            return resolved;
+        }
+        let Ok(view) = ProjectionView::parse(projection.bytes()) else { return resolved };
+        let (resources, documents) = (by_address(&view), PolicyDocuments::of(&view));
+        let shown = |row: &Row<'_>| resources.get(projection.addresses().displayed(&row.address)).copied();
+        let mut has_unknown_policy = false;
+        for row in rows.iter().filter(|row| !row.is_unchanged() && !is_read(row)) {
+            let mut policies = BTreeMap::new();
+            if let Some(resource) = shown(row) {
+                for attribute in &resource.attributes {
+                    policies
+                        .extend(documents.policy_of(resource, attribute).map(|text| (attribute.path.clone(), text)));
+                }
+            }
+            let rest = row.unknown().keys().iter().filter(|(name, _)| !policies.contains_key(name.as_ref()));
+            let rest: Vec<_> = rest.cloned().collect();
+            has_unknown_policy |= rest.iter().any(|(name, _)| name.contains("polic"));
+            if !policies.is_empty() {
+                let unknown = if rest.is_empty() { Mask::Clear } else { Mask::Keys(rest.into()) };
+                resolved.rows.insert(&row.address, ResolvedRow { policies, unknown });
+            }
+        }
+        // Otherwise a function can make another policy of the same document.
+        if !has_unknown_policy {
+            let known =
+                rows.iter().filter(is_read).filter(|row| shown(row).is_some_and(|one| documents.is_known_read(one)));
+            resolved.judged_reads.extend(known.map(|row| row.address.as_ref()));
+        }
+        resolved
+    }
+
+    /// Whether `row` gets a policy from a document.
+    pub(crate) fn fills(&self, row: &Row<'_>) -> bool {
+        self.rows.contains_key(row.address.as_ref())
+    }
+
+    /// Whether `row` is a document that is judged where it is used.
+    pub(crate) fn is_judged_elsewhere(&self, row: &Row<'_>) -> bool {
+        self.judged_reads.contains(row.address.as_ref())
+    }
+
+    /// The change of `row` with its policies.
+    pub(crate) fn applied<'r>(&'r self, row: &Row<'_>, change: RowChange<'r, 'd>) -> RowChange<'r, 'd> {
+        let (Some(resolved), Some(Value::Object(fields))) = (self.rows.get(row.address.as_ref()), &change.after) else {
+            return change;
+        };
+        let mut fields: BTreeMap<Cow<'d, str>, Value<'d>> = fields.iter().cloned().collect();
+        fields.extend(
+            resolved.policies.iter().map(|(name, text)| (name.clone().into(), Value::String(text.clone().into()))),
+        );
+        RowChange {
+            after: Some(Value::Object(fields.into_iter().collect())),
+            after_unknown: &resolved.unknown,
+            ..change
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! The section in which the runner lists the unknown values that are one reference alone.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+/// The section with the [`SoleReferences`].
+pub const REFERENCES_SECTION: &str = "plangate_references";
+
+/// An attribute of a resource of the same plan.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Reference {
+    /// The address of an instance.
+    pub address: String,
+    /// The name of one of its attributes.
+    pub attribute: String,
+}
+
+/// What an unknown value will be.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum Referred {
+    /// The value of this attribute.
+    One(Reference),
+    /// A list or set with the values of these attributes, in any order, and with nothing else.
+    List(Vec<Reference>),
+}
+
+impl Referred {
+    /// All its references.
+    #[must_use]
+    pub fn all(&self) -> &[Reference] {
+        match self {
+            Self::One(reference) => std::slice::from_ref(reference),
+            Self::List(references) => references,
+        }
+    }
+}
+
+/// The content of the section: by the address of an instance, and by the path of an unknown value in it.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SoleReferences(pub BTreeMap<String, BTreeMap<String, Referred>>);
