@@ -104,6 +104,12 @@ impl Actions {
         *self == Self::NoOp
     }
 
+    /// Whether the apply creates an object, alone or in a replacement.
+    #[must_use]
+    pub fn creates(&self) -> bool {
+        *self == Self::Create || self.replaces()
+    }
+
     /// Whether the apply only reads: a data source, as that of a `check` block in each plan, or an ephemeral object.
     #[must_use]
     pub fn only_reads(&self) -> bool {

@@ -235,6 +235,7 @@ fn a_new_queue_or_bucket_has_nothing_that_the_rules_cannot_read() {
     imported.change["importing"] = json!({ "id": "mail" });
     for other in [
         queue.clone().referring("policy", &["local.policy"]),
+        queue.clone().referring("policy", &[]),
         queue.clone().with("kms_master_key_id", key("444455556666")),
         queue.clone().referring("kms_master_key_id", &["local.key"]),
         queue.clone().referring("tags", &["local.tags"]),
@@ -247,6 +248,19 @@ fn a_new_queue_or_bucket_has_nothing_that_the_rules_cannot_read() {
         Change::created("aws_cloudwatch_dashboard", json!({ "dashboard_body": r#"{"widgets":[{"type":"custom"}]}"# })),
     ] {
         assert!(!passes(ALL, std::slice::from_ref(&other)), "{}", other.change);
+    }
+}
+
+#[test]
+fn in_a_run_a_dynamic_block_is_not_unset() {
+    let mut of_run = plan(&[Change::created("aws_s3_bucket", json!({ "bucket": "reports" })).computed("logging")]);
+    for (setup, expected) in [
+        (json!({ "dynamic_blocks": ["aws_s3_bucket.other.logging"] }), true),
+        (json!({ "dynamic_blocks": ["aws_s3_bucket.x.logging"] }), false),
+        (json!({}), false),
+    ] {
+        of_run["plangate_setup"] = setup;
+        assert_eq!(approves(&ReviewRules::new(ALL, &BTreeMap::new()), &of_run, ""), expected, "{of_run}");
     }
 }
 

@@ -9,10 +9,20 @@ pub(super) fn of(file: &Body) -> Vec<String> {
         // The block `_` has arguments of the resource itself.
         let escaped =
             resource.body.blocks.iter().filter(|block| block.kind == "_").flat_map(|block| &block.body.blocks);
-        let dynamic = resource.body.blocks.iter().chain(escaped).filter(|block| block.kind == "dynamic");
+        let dynamic = resource.body.blocks.iter().chain(escaped.clone()).filter(|block| block.kind == "dynamic");
         let mut names: Vec<&str> = dynamic.filter_map(|block| block.label()).collect();
+        // A block with a dynamic one inside counts too.
+        let outer = resource.body.blocks.iter().chain(escaped).filter(|block| !["_", "dynamic"].contains(&block.kind.as_str()) && has_dynamic(&block.body));
+        names.extend(outer.map(|block| block.kind.as_str()));
         // In JSON, blocks are objects.
-        if resource.body.value("dynamic").or(resource.body.value("_")).is_some() {
+        let mut is_dynamic = resource.body.value("dynamic").or(resource.body.value("_")).is_some();
+        resource.body.visit(&mut |expression, _| {
+            if let Expression::Object(fields) = expression {
+                is_dynamic |= fields.iter().any(|(key, _)| key.as_str() == Some("dynamic"));
+            }
+        });
+        if is_dynamic {
+            names.extend(resource.body.attributes.iter().map(|attribute| attribute.key.as_str()).filter(|name| *name != "dynamic"));
             resource.body.visit(&mut |expression, _| {
                 if let Expression::Object(fields) = expression {
                     names.extend(fields.iter().filter_map(|(key, _)| key.as_str()));
@@ -22,4 +32,8 @@ pub(super) fn of(file: &Body) -> Vec<String> {
         found.extend(names.iter().map(|name| format!("{}.{name}", resource.labels.join("."))));
     }
     found
+}
+
+fn has_dynamic(body: &Body) -> bool {
+    body.blocks.iter().any(|block| block.kind == "dynamic" || has_dynamic(&block.body))
 }

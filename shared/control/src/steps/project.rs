@@ -11,6 +11,8 @@ use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::projection::{FORMAT, PlanDifference, Projection, ProjectionView, Redactions, Rules};
 use plangate_plan::setup::EngineWarnings;
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::audit::EventKind;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
@@ -31,7 +33,7 @@ use crate::workspaces::outputs;
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 
-const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking of release 0.4; \
+const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking and the rule sets of release 0.4; \
     propose again, and if this recurs, ask an administrator to deploy the image of 0.4 (parameter RunnerImage)";
 
 /// The result of this step.
@@ -200,6 +202,9 @@ async fn render(
         }
         // No runner confirms the digest of a run that is never applied.
         Ok((_, document)) if run.kind == Kind::PlanOnly => Projection::by(Rules::NEWEST, format, &document, &withhold),
+        Ok((_, document)) if needs_newer_runner(&pinned.spec, Projection::rules_of_runner(format, &document)) => {
+            return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None));
+        }
         Ok((_, document)) => match Projection::for_runner(format, &document, &withhold) {
             Some(projection) => projection,
             None => return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None)),
@@ -304,4 +309,10 @@ const fn reason_of(error: &DocumentError) -> FailureReason {
         DocumentError::Errored => FailureReason::PlanErrored,
         DocumentError::Inconsistent => FailureReason::PlanInconsistent,
     }
+}
+
+/// Before rules 4, a projection does not show which unknown values the configuration sets. `everyday` would take them all for unset.
+fn needs_newer_runner(spec: &WorkspaceSpec, rules: Rules) -> bool {
+    let has_sets = matches!(&spec.reviewer, ReviewerBinding::Rules { sets, .. } if !sets.is_empty());
+    has_sets && rules < Rules::V4
 }

@@ -1,6 +1,7 @@
 //! The reviewer without a model, and tests of a reviewer.
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::{Kind, PlanExit};
 use plangate_guardrails::policy::CustomRules;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
@@ -16,7 +17,7 @@ use crate::background::reviewer_test::test_reviewer;
 use crate::error::Error;
 use crate::ports::reviewers::Reviewers;
 use crate::steps::guard::Route;
-use crate::tests::world::{World, at};
+use crate::tests::world::{CREATES, World, at};
 
 /// An engine whose rules accept these resources, or have no result.
 #[derive(Debug)]
@@ -91,4 +92,17 @@ async fn a_reviewer_can_be_tested_with_the_largest_plan() {
     let test = test_reviewer(&world, &Accepts(Some(&[])), &caller, &world.workspace, &id, true, at(1)).await.unwrap();
     assert!(test.works && test.largest);
     assert_eq!(test.review.projection, largest_sample().unwrap().0.digest());
+}
+
+#[tokio::test]
+async fn a_workspace_with_rule_sets_needs_a_runner_that_marks_unset_values() {
+    for (runner, continues) in [(":3}", false), (":4}", true)] {
+        let world = World::with(|spec| spec["reviewer"] = serde_json::json!({ "binding": "rules", "sets": ["everyday"] })).await;
+        let run = world.propose(Kind::Applicable, 1).await;
+        world.admit(&run).await.unwrap();
+        world.prepare(&run).await.unwrap();
+        world.runner_plans(&run, &CREATES.replace(r#""projection":2}"#, &format!(r#""projection"{runner}"#)), PlanExit::Changes);
+        world.intake(&run).await.unwrap();
+        assert_eq!(world.project(&run).await.is_ok(), continues);
+    }
 }
