@@ -125,12 +125,15 @@ test-access-analyzer: prerequisites ## compare the access rules with AWS's sampl
 	@POLICY_SAMPLES="$(abspath $(POLICY_SAMPLES))" cargo test --locked --workspace --test overview -- --ignored access_analyzer_finds_new_access
 
 .PHONY: corpus
-corpus: setup command-line ## judge labelled plans of the real AWS provider with the default policy and rules, and fail below the goals
+corpus: setup command-line ## judge labelled plans of real providers with the example policy and the rule sets, and fail below the goals
 	@$(PYTHON) -m tests.corpus.table
 
 .PHONY: corpus-record
 corpus-record: real-tools ## record these plans again, on the emulator
 	@$(REAL) $(PYTHON) -m tests.corpus.record
+	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_aws
+	@$(PYTHON) -m tests.corpus.everyday.other_providers
+	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_others
 
 .PHONY: test-upgrade
 test-upgrade: setup build provider ## build releases 0.1, 0.2 and 0.3 from the history, update them to this one, and use their programs

@@ -3,11 +3,12 @@
 import dataclasses
 import hashlib
 import pathlib
-import re
 from collections.abc import Iterator
 from typing import Any
 
 import yaml
+
+from tests.corpus.edits import edited
 
 FOLDER = pathlib.Path(__file__).resolve().parent
 PLANS = FOLDER / "plans.json.xz"
@@ -37,6 +38,11 @@ class Case:
         return text
 
     @property
+    def files(self) -> dict[str, str]:
+        """The configuration, by paths from the workspace's folder."""
+        return {"main.tf": self.text} | {f"../{file.relative_to(FOLDER)}": file.read_text() for file in FOLDER.glob("modules/*/*.tf")}
+
+    @property
     def source(self) -> str:
         """A digest of what is planned, which shows that a recording is outdated."""
         modules = [file.read_text() for file in sorted(FOLDER.glob("modules/*/*.tf"))]
@@ -58,17 +64,12 @@ def cases() -> Iterator[Case]:
             yield Case(workspace, "reverse", what, tuple(edit for other, edit in harmful.items() if other != what))
 
 
-def edited(text: str, edit: str) -> str:
-    """Applies an edit of labels.yaml to a formatted configuration."""
-    address, _, changes = edit.partition(" ")
-    if "." not in address:
-        return text + edit.replace("; ", "\n") + "\n"
-    kind, name = address.split(".")
-    block, = re.findall(rf'^(?:\w+ "{kind}"|{kind}) "{name}" {{\n.*?^(?=}})', text, re.M | re.S)
-    new = block
-    for change in changes.split("; "):
-        key = change.split()[0].removeprefix("-")
-        line = "" if change.startswith("-") else f"  {change}\n"
-        old = re.search(rf"^( +){key} +(=.*|{{\n(.*\n)*?\1}})\n", new, re.M)
-        new = new[:old.start()] + line + new[old.end():] if old else new + line
-    return text.replace(block, new)
+def write_files(folder: pathlib.Path, files: dict[str, str]) -> None:
+    for path, text in files.items():
+        file = (folder / path).resolve()
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.write_text(text)
+
+
+def changes(plan: Plan) -> list[dict[str, Any]]:
+    return [each for each in plan["resource_changes"] if each["change"]["actions"] != ["no-op"]]

@@ -3,7 +3,7 @@
 import pathlib
 import tempfile
 
-from tests.corpus import table
+from tests.corpus import rows
 
 from . import chromium, pages, plans
 
@@ -21,7 +21,7 @@ PLAIN: dict[str, list[object]] = {"agreements": [], "required_approvals": [], "p
 
 def main() -> None:
     FOLDER.mkdir(exist_ok=True)
-    recorded = {case.name: plan for case, plan in table.recorded().items()}
+    recorded = {case.name: plan for case, plan in rows.recorded().items()}
     with tempfile.TemporaryDirectory() as folder, chromium.Chromium() as browser:
         for name, source, reason, (width, height), dark in PICTURES:
             plan = recorded[source] if isinstance(source, str) else plans.SIZES[source]()

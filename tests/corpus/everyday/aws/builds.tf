@@ -85,6 +85,10 @@ resource "aws_codebuild_project" "preview" {
     compute_type = "BUILD_GENERAL1_SMALL"
     image        = "aws/codebuild/standard:6.0"
   }
+  lifecycle {
+    # The emulator does not store it.
+    ignore_changes = [queued_timeout]
+  }
 }
 
 resource "aws_ssm_parameter" "importer_version" {

@@ -1,7 +1,7 @@
 routine:
   pipeline:
     preview of the release branch: aws_codebuild_project.preview source_version = "release/5.x"
-    shorter wait in the queue: aws_codebuild_project.preview queued_timeout = 240
+    sources cached: "  artifacts { -> cache {; type = \"LOCAL\"; modes = [\"LOCAL_SOURCE_CACHE\"]; }; artifacts {"
     two builds at a time: aws_codebuild_project.preview concurrent_build_limit = 2
     preview of a feature branch: aws_codebuild_project.preview source_version = "new-search"
     preview of a tag: aws_codebuild_project.preview source_version = "v5.1.0"

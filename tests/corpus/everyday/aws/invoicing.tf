@@ -37,6 +37,7 @@ resource "aws_ecs_cluster" "main" {
 
 resource "aws_ecs_task_definition" "worker" {
   family             = "invoicing-worker"
+  network_mode       = "awsvpc"
   task_role_arn      = module.role.arn
   execution_role_arn = module.role.arn
   container_definitions = jsonencode([
@@ -74,6 +75,9 @@ resource "aws_ecs_service" "worker" {
   cluster         = aws_ecs_cluster.main.id
   task_definition = aws_ecs_task_definition.worker.arn
   desired_count   = 2
+  network_configuration {
+    subnets = ["subnet-12345678"]
+  }
 }
 
 output "queue_url" {

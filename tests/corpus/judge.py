@@ -1,0 +1,63 @@
+"""Asks the command line about recorded plans."""
+
+import concurrent.futures
+import dataclasses
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+from typing import Any
+
+from local.deploy import binary
+from tests.corpus.cases import FOLDER, Case, Plan, write_files
+
+POLICY = FOLDER.parents[1] / "examples/policy.json"
+DEFAULT_RULES: tuple[str, ...] = ()
+ALL_SETS = ("--set", "basic", "--set", "everyday", "--set", "releases")
+ACCESS = {"access-widened", "access-not-understood"}
+DRIFT = {"drift-present"}
+HARM = {"safeguard-removed", "service-stopped", "monitoring-reduced"}
+
+
+@dataclasses.dataclass
+class Judgement:
+    plan: Plan
+    # Each has `text` if `guard` has a sentence for it.
+    findings: list[dict[str, Any]]
+    # The choices of rules with which the plan is eligible and approved.
+    passes_with: set[tuple[str, ...]]
+
+
+def write_case(folder: pathlib.Path, case: Case, plan: Plan) -> pathlib.Path:
+    """Writes the plan into its configuration, as `tofu show -json > plan.json` does. The commands read both."""
+    workspace = folder / case.workspace
+    write_files(workspace, case.files | {"plan.json": json.dumps(plan)})
+    return workspace / "plan.json"
+
+
+def plangate(*arguments: str) -> dict[str, Any]:
+    done = subprocess.run([binary("plangate", "dev"), *arguments, "--policy", POLICY, "--json"], capture_output=True, text=True)
+    if done.returncode not in (0, 3):
+        sys.exit(done.stderr)
+    return json.loads(done.stdout)
+
+
+def place(finding: dict[str, Any]) -> tuple[str | None, ...]:
+    return tuple(finding.get(field) for field in ("reason", "address", "path"))
+
+
+def judge(case: Case, plan: Plan, choices: list[tuple[str, ...]]) -> Judgement:
+    with tempfile.TemporaryDirectory() as work:
+        file = str(write_case(pathlib.Path(work), case, plan))
+        guarded = plangate("guard", file)
+        passes_with = {rules for rules in choices if guarded["eligible"] and plangate("reviewer", "try", file, *rules)["decision"] == "approve"}
+    described = {place(finding): finding for finding in guarded.get("described", [])}
+    return Judgement(plan, [described.get(place(finding), finding) for finding in guarded["findings"]], passes_with)
+
+
+def judge_all(plans: dict[Case, Plan], *choices: tuple[str, ...]) -> dict[Case, Judgement]:
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        started = {case: pool.submit(judge, case, plan, list(choices)) for case, plan in plans.items()}
+        return {case: judgement.result() for case, judgement in started.items()}
