@@ -8,14 +8,17 @@ import pathlib
 import subprocess
 import sys
 import tempfile
+from collections.abc import Callable
 from typing import Any
 
 from local.deploy import binary
 from tests.corpus.cases import FOLDER, Case, Plan, write_files
 
 POLICY = FOLDER.parents[1] / "examples/policy.json"
-DEFAULT_RULES: tuple[str, ...] = ()
-ALL_SETS = ("--set", "basic", "--set", "everyday", "--set", "releases")
+# Arguments of `reviewer try`.
+Rules = tuple[str, ...]
+DEFAULT_RULES: Rules = ()
+ALL_SETS: Rules = ("--set", "basic", "--set", "everyday", "--set", "releases")
 ACCESS = {"access-widened", "access-not-understood"}
 DRIFT = {"drift-present"}
 HARM = {"safeguard-removed", "service-stopped", "monitoring-reduced"}
@@ -27,7 +30,7 @@ class Judgement:
     # Each has `text` if `guard` has a sentence for it.
     findings: list[dict[str, Any]]
     # The choices of rules with which the plan is eligible and approved.
-    passes_with: set[tuple[str, ...]]
+    passes_with: set[Rules]
 
 
 def write_case(folder: pathlib.Path, case: Case, plan: Plan) -> pathlib.Path:
@@ -48,7 +51,7 @@ def place(finding: dict[str, Any]) -> tuple[str | None, ...]:
     return tuple(finding.get(field) for field in ("reason", "address", "path"))
 
 
-def judge(case: Case, plan: Plan, choices: list[tuple[str, ...]]) -> Judgement:
+def judge(case: Case, plan: Plan, choices: list[Rules]) -> Judgement:
     with tempfile.TemporaryDirectory() as work:
         file = str(write_case(pathlib.Path(work), case, plan))
         guarded = plangate("guard", file)
@@ -57,7 +60,7 @@ def judge(case: Case, plan: Plan, choices: list[tuple[str, ...]]) -> Judgement:
     return Judgement(plan, [described.get(place(finding), finding) for finding in guarded["findings"]], passes_with)
 
 
-def judge_all(plans: dict[Case, Plan], *choices: tuple[str, ...]) -> dict[Case, Judgement]:
+def judge_all(plans: dict[Case, Plan], choices: Callable[[Case], list[Rules]]) -> dict[Case, Judgement]:
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        started = {case: pool.submit(judge, case, plan, list(choices)) for case, plan in plans.items()}
+        started = {case: pool.submit(judge, case, plan, choices(case)) for case, plan in plans.items()}
         return {case: judgement.result() for case, judgement in started.items()}

@@ -6,11 +6,17 @@ import re
 from tests.corpus import recording
 from tests.corpus.cases import FOLDER, PLANS, WORKSPACES, Case, Plan, cases, changes
 from tests.corpus.goals import Row
-from tests.corpus.judge import ACCESS, ALL_SETS, DEFAULT_RULES, DRIFT, HARM, Judgement, place
+from tests.corpus.judge import ACCESS, ALL_SETS, DEFAULT_RULES, DRIFT, HARM, Judgement, Rules, place
+
+NEVER_PASSING = ("harmful", "widens", "drifted")
 
 
 def recorded() -> dict[Case, Plan]:
     return recording.read(PLANS, list(cases()))
+
+
+def rules_to_try(case: Case) -> list[Rules]:
+    return [DEFAULT_RULES, ALL_SETS] if case.label in NEVER_PASSING else [DEFAULT_RULES]
 
 
 def is_known(plan: Plan) -> bool:
@@ -35,7 +41,7 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
     def labelled(*labels: str) -> list[Case]:
         return [case for case in judged if case.label in labels]
 
-    def passing(chosen: list[Case], rules: tuple[str, ...] = DEFAULT_RULES) -> dict[str, bool]:
+    def passing(chosen: list[Case], rules: Rules = DEFAULT_RULES) -> dict[str, bool]:
         return {case.name: rules in judged[case].passes_with for case in chosen}
 
     def having(reasons: set[str], *labels: str) -> dict[str, bool]:
@@ -47,7 +53,7 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
     return [
         Row("routine plans with known values that pass", "all", passing([case for case in labelled("routine") if is_known(judged[case].plan)])),
         Row("other plans that pass", "0", passing([case for case in judged if case.label not in ("routine", "untouched")])),
-        Row("harmful, widening or drifted plans that pass with all three sets", "0", passing(labelled("harmful", "widens", "drifted"), ALL_SETS)),
+        Row("harmful, widening or drifted plans that pass with all three sets", "0", passing(labelled(*NEVER_PASSING), ALL_SETS)),
         Row("workspaces with drift right after their creation", "0", having(DRIFT, "untouched")),
         Row("access findings about attributes that nobody set", "under 5 %", unset),
         Row("harmful updates with a finding of harm", "at least 90 %", having(HARM, "harmful")),

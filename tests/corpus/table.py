@@ -6,13 +6,13 @@ import sys
 from tests.corpus import rows
 from tests.corpus.everyday import rows as everyday_rows
 from tests.corpus.goals import print_misses, print_table
-from tests.corpus.judge import ALL_SETS, DEFAULT_RULES, judge_all, write_case
+from tests.corpus.judge import ALL_SETS, judge_all, write_case
 
 
 def main() -> int:
     plans = rows.recorded()
-    basic = rows.rows(judge_all(plans, DEFAULT_RULES, ALL_SETS))
-    judged = judge_all(everyday_rows.recorded(), ALL_SETS)
+    basic = rows.rows(judge_all(plans, rows.rules_to_try))
+    judged = judge_all(everyday_rows.recorded(), lambda case: [ALL_SETS])
     everyday = everyday_rows.rows(judged)
     print_misses(basic + everyday)
     print("Routine plans with unknown values:", *(case.name for case in plans if case.label == "routine" and not rows.is_known(plans[case])), sep="\n  ")

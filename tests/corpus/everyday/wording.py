@@ -7,7 +7,7 @@ from tests.corpus.everyday.cases import Danger
 from tests.corpus.judge import ACCESS, HARM, Judgement
 
 # The sentences that fit any resource, such as "May widen access by an unknown or hidden value".
-GENERIC = re.compile(r"unknown or hidden|cannot (determine|tell|be compared)|^(The change|May|Widens access$|and \d+ more$)", re.I)
+GENERIC = re.compile(r"unknown or hidden|cannot determine|^The change|^((May widen|Widens) access|and \d+ more)$", re.I)
 DESTROYED = {"protected-resource-deleted", "protected-resource-replaced"}
 
 
