@@ -1,0 +1,66 @@
+"""Asks the command line about recorded plans."""
+
+import concurrent.futures
+import dataclasses
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+from collections.abc import Callable
+from typing import Any
+
+from local.deploy import binary
+from tests.corpus.cases import FOLDER, Case, Plan, write_files
+
+POLICY = FOLDER.parents[1] / "examples/policy.json"
+# Arguments of `reviewer try`.
+Rules = tuple[str, ...]
+DEFAULT_RULES: Rules = ()
+ALL_SETS: Rules = ("--set", "basic", "--set", "everyday", "--set", "releases")
+ACCESS = {"access-widened", "access-not-understood"}
+DRIFT = {"drift-present"}
+HARM = {"safeguard-removed", "service-stopped", "monitoring-reduced"}
+
+
+@dataclasses.dataclass
+class Judgement:
+    plan: Plan
+    # Each has `text` if `guard` has a sentence for it.
+    findings: list[dict[str, Any]]
+    # The choices of rules with which the plan is eligible and approved.
+    passes_with: set[Rules]
+
+
+def write_case(folder: pathlib.Path, case: Case, plan: Plan) -> pathlib.Path:
+    """Writes the plan into its configuration, as `tofu show -json > plan.json` does. The commands read both."""
+    workspace = folder / case.workspace
+    write_files(workspace, case.files | {"plan.json": json.dumps(plan)})
+    return workspace / "plan.json"
+
+
+def plangate(*arguments: str) -> dict[str, Any]:
+    done = subprocess.run([binary("plangate", "dev"), *arguments, "--policy", POLICY, "--json"], capture_output=True, text=True)
+    if done.returncode not in (0, 3):
+        sys.exit(done.stderr)
+    return json.loads(done.stdout)
+
+
+def place(finding: dict[str, Any]) -> tuple[str | None, ...]:
+    return tuple(finding.get(field) for field in ("reason", "address", "path"))
+
+
+def judge(case: Case, plan: Plan, choices: list[Rules]) -> Judgement:
+    with tempfile.TemporaryDirectory() as work:
+        file = str(write_case(pathlib.Path(work), case, plan))
+        guarded = plangate("guard", file)
+        passes_with = {rules for rules in choices if guarded["eligible"] and plangate("reviewer", "try", file, *rules)["decision"] == "approve"}
+    described = {place(finding): finding for finding in guarded.get("described", [])}
+    return Judgement(plan, [described.get(place(finding), finding) for finding in guarded["findings"]], passes_with)
+
+
+def judge_all(plans: dict[Case, Plan], choices: Callable[[Case], list[Rules]]) -> dict[Case, Judgement]:
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        started = {case: pool.submit(judge, case, plan, choices(case)) for case, plan in plans.items()}
+        return {case: judgement.result() for case, judgement in started.items()}
