@@ -60,7 +60,8 @@ impl<'m, 'd> Unproven<'m, 'd> {
     /// The block of `row`. `None` if the document of a run lacks it, or lacks the list of `dynamic` blocks.
     pub(crate) fn block_of(&self, row: &Row<'_>) -> Option<Block<'m, 'd>> {
         static NONE: BTreeSet<String> = BTreeSet::new();
-        let dynamic_blocks = if self.document.is_bare() { &NONE } else { self.document.setup()?.dynamic_blocks.as_ref()? };
+        let dynamic_blocks =
+            if self.document.is_bare() { &NONE } else { self.document.setup()?.dynamic_blocks.as_ref()? };
         let arguments = self.arguments.get_or_init(|| self.document.sources().arguments());
         let expressions = match arguments.get(&block_of_address(&row.address)) {
             Some(source) => Value::of_document(source)?,

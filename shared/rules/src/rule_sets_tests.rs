@@ -115,7 +115,7 @@ fn each_set_names_only_fields_that_exist_and_works_as_a_module_of_a_workspace() 
 fn sets_add_up_and_own_modules_cannot_change_them() {
     let tag = Change::updated("aws_sns_topic", "tags", json!({ "Version": "1" }), json!({ "Version": "2" }));
     let memory = Change::updated("aws_lambda_function", "memory_size", json!(256), json!(512));
-    let delay = Change::updated("aws_sqs_queue", "delay_seconds", json!(0), json!(5));
+    let delay = Change::updated("aws_sqs_queue", "delay_seconds", json!(0), json!(600));
     let module = r#"package main
         accept contains {"address": "aws_sqs_queue.x", "path": "delay_seconds"}
         replaces_instances(_, _) := true
@@ -135,7 +135,18 @@ fn sets_add_up_and_own_modules_cannot_change_them() {
 fn everyday_accepts_bounded_increases_and_tuning() {
     let check = |interval: u32, path: &str| json!([{ "interval": interval, "path": path }]);
     let on = |enabled: bool| json!([{ "enabled": enabled }]);
+    let redrive = |queue: &str, attempts: u32| json!(json!({ "deadLetterTargetArn": queue, "maxReceiveCount": attempts }).to_string());
+    let expiry = |days: u32, prefix: &str| json!([{ "expiration": [{ "days": days }], "prefix": prefix }]);
     for (kind, name, before, routine, others) in [
+        ("aws_sqs_queue", "redrive_policy", redrive("a", 3), redrive("a", 5), json!([redrive("b", 5), redrive("a", 1), "", "[]"])),
+        (
+            "aws_s3_bucket_lifecycle_configuration",
+            "rule",
+            expiry(90, "a/"),
+            expiry(180, "a/"),
+            json!([expiry(30, "a/"), expiry(180, ""), [], [{ "expiration": [], "prefix": "a/" }]]),
+        ),
+        ("aws_lambda_function", "timeout", json!(300), json!(600), json!([900])),
         ("aws_lambda_function", "memory_size", json!(256), json!(512), json!([513, 128, null])),
         ("aws_lambda_function", "memory_size", json!(4000), json!(4096), json!([4097])),
         ("aws_lambda_function", "timeout", json!(3), json!(60), json!([900, 2])),

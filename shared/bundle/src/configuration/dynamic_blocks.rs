@@ -12,7 +12,12 @@ pub(super) fn of(file: &Body) -> Vec<String> {
         let dynamic = resource.body.blocks.iter().chain(escaped.clone()).filter(|block| block.kind == "dynamic");
         let mut names: Vec<&str> = dynamic.filter_map(|block| block.label()).collect();
         // A block with a dynamic one inside counts too.
-        let outer = resource.body.blocks.iter().chain(escaped).filter(|block| !["_", "dynamic"].contains(&block.kind.as_str()) && has_dynamic(&block.body));
+        let outer = resource
+            .body
+            .blocks
+            .iter()
+            .chain(escaped)
+            .filter(|block| !["_", "dynamic"].contains(&block.kind.as_str()) && has_dynamic(&block.body));
         names.extend(outer.map(|block| block.kind.as_str()));
         // In JSON, blocks are objects.
         let mut is_dynamic = resource.body.value("dynamic").or(resource.body.value("_")).is_some();
@@ -22,7 +27,14 @@ pub(super) fn of(file: &Body) -> Vec<String> {
             }
         });
         if is_dynamic {
-            names.extend(resource.body.attributes.iter().map(|attribute| attribute.key.as_str()).filter(|name| *name != "dynamic"));
+            names.extend(
+                resource
+                    .body
+                    .attributes
+                    .iter()
+                    .map(|attribute| attribute.key.as_str())
+                    .filter(|name| *name != "dynamic"),
+            );
             resource.body.visit(&mut |expression, _| {
                 if let Expression::Object(fields) = expression {
                     names.extend(fields.iter().filter_map(|(key, _)| key.as_str()));

@@ -8,7 +8,10 @@ use super::{folder, unpack};
 #[test]
 fn dynamic_blocks_are_reported_from_modules_overrides_and_json() {
     let files = folder(&[
-        ("main.tf", "module \"m\" { source = \"./m\" }\nresource \"terraform_data\" \"a\" {\n fixed {}\n outer {\n inner {\n dynamic \"x\" {}\n}\n}\n}"),
+        (
+            "main.tf",
+            "module \"m\" { source = \"./m\" }\nresource \"terraform_data\" \"a\" {\n fixed {}\n outer {\n inner {\n dynamic \"x\" {}\n}\n}\n}",
+        ),
         ("override.tf", "resource \"terraform_data\" \"a\" {\n dynamic \"one\" {}\n _ {\n dynamic \"two\" {}\n}\n}"),
         ("m/main.tf.json", r#"{"resource":{"terraform_data":{"b":{"dynamic":[{"three":{}}]}}}}"#),
     ]);

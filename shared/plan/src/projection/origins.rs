@@ -45,8 +45,12 @@ impl<'m, 'd> Origins<'m, 'd> {
                 None => unproven.get(&attribute.path).and_then(|referred| self.displayed(referred, without_proof)),
             };
             // In a new object, only a value that the provider computes has no origin.
-            if attribute.origin.is_none() && is_new && !block.as_ref().is_some_and(|block| block.leaves_unset(&attribute.path)) {
-                attribute.origin = Some(Box::new(Origin { referred: Referred::List(Vec::new()), proof: Proof::Missing }));
+            if attribute.origin.is_none()
+                && is_new
+                && !block.as_ref().is_some_and(|block| block.leaves_unset(&attribute.path))
+            {
+                attribute.origin =
+                    Some(Box::new(Origin { referred: Referred::List(Vec::new()), proof: Proof::Missing }));
             }
         }
     }

@@ -167,7 +167,9 @@ fn attributes_for_rules<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes:
         sides(out, attribute.before.as_ref(), attribute.after.as_ref());
         match &attribute.origin {
             Some(origin) if !origin.referred.all().is_empty() => origin_for_rules(out, origin),
-            None if is_new && matches!(attribute.after, Some(Shown::Unknown)) => out.extend_from_slice(br#","unset":true"#),
+            None if is_new && matches!(attribute.after, Some(Shown::Unknown)) => {
+                out.extend_from_slice(br#","unset":true"#)
+            }
             _ => {}
         }
         out.push(b'}');

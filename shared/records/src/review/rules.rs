@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_guardrails::policy::CustomRules;
-use plangate_guardrails::revisions::is_revision;
 use plangate_guardrails::policy_documents::PolicyDocuments;
+use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
 use plangate_plan::projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};

@@ -97,11 +97,17 @@ async fn a_reviewer_can_be_tested_with_the_largest_plan() {
 #[tokio::test]
 async fn a_workspace_with_rule_sets_needs_a_runner_that_marks_unset_values() {
     for (runner, continues) in [(":3}", false), (":4}", true)] {
-        let world = World::with(|spec| spec["reviewer"] = serde_json::json!({ "binding": "rules", "sets": ["everyday"] })).await;
+        let world =
+            World::with(|spec| spec["reviewer"] = serde_json::json!({ "binding": "rules", "sets": ["everyday"] }))
+                .await;
         let run = world.propose(Kind::Applicable, 1).await;
         world.admit(&run).await.unwrap();
         world.prepare(&run).await.unwrap();
-        world.runner_plans(&run, &CREATES.replace(r#""projection":2}"#, &format!(r#""projection"{runner}"#)), PlanExit::Changes);
+        world.runner_plans(
+            &run,
+            &CREATES.replace(r#""projection":2}"#, &format!(r#""projection"{runner}"#)),
+            PlanExit::Changes,
+        );
         world.intake(&run).await.unwrap();
         assert_eq!(world.project(&run).await.is_ok(), continues);
     }

@@ -108,7 +108,9 @@ pub(super) fn is_list(path: &str) -> bool {
 /// The end of a sentence about a value without a proof.
 pub(super) fn made_from(attribute: &Attribute<Value<'_>>) -> String {
     match &attribute.origin {
-        Some(origin) if !origin.referred.all().is_empty() => format!("that depends on {}", codes(origin.referred.all().iter().map(|one| &one.address))),
+        Some(origin) if !origin.referred.all().is_empty() => {
+            format!("that depends on {}", codes(origin.referred.all().iter().map(|one| &one.address)))
+        }
         _ => "that is known only at the apply".to_owned(),
     }
 }

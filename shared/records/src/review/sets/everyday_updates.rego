@@ -19,6 +19,7 @@ accept contains {"rule": rule, "address": resource.address, "path": path} if {
 # `health_check.interval` is a field of a block.
 settings := {
 	"aws_api_gateway_method_settings": {"settings.throttling_burst_limit": {"size": 5000}, "settings.throttling_rate_limit": {"size": 5000}},
+	"aws_apigatewayv2_integration": {"timeout_milliseconds": {"limit": 30000}},
 	"aws_apigatewayv2_stage": {
 		"default_route_settings.throttling_burst_limit": {"size": 5000},
 		"default_route_settings.throttling_rate_limit": {"size": 5000},
@@ -37,6 +38,7 @@ settings := {
 		"min_size": {"size": 10},
 	},
 	"aws_cloudwatch_log_group": {"deletion_protection_enabled": safeguard, "retention_in_days": {"retention": 400}},
+	"aws_codebuild_project": {"build_timeout": {"limit": 120}},
 	"aws_db_instance": object.union(database, {
 		"allocated_storage": {"size": 1000},
 		"backup_window": free,
@@ -66,7 +68,7 @@ settings := {
 		"ephemeral_storage.size": {"size": 4096},
 		"memory_size": {"size": 4096},
 		"reserved_concurrent_executions": {"size": 100},
-		"timeout": {"limit": 300},
+		"timeout": {"limit": 300, "size": 900},
 	},
 	"aws_lb": {"enable_deletion_protection": safeguard, "idle_timeout": {"limit": 600}},
 	"aws_lb_target_group": {
@@ -83,6 +85,7 @@ settings := {
 	}),
 	"aws_route53_record": {"ttl": {"range": [30, 3600]}},
 	"aws_sqs_queue": {
+		"delay_seconds": {"range": [0, 60]},
 		"max_message_size": {"limit": 1048576},
 		"message_retention_seconds": {"retention": 1209600},
 		"receive_wait_time_seconds": {"range": [0, 20]},
@@ -126,25 +129,25 @@ is_one_block(value) if {
 rule_for(type, edit) := "sizes" if {
 	is_increase(edit, settings[type][edit.name].size)
 	number_in(edit.after) <= 2 * number_in(edit.before)
-}
-
-rule_for(type, edit) := "retentions" if is_increase(edit, settings[type][edit.name].retention)
-
-rule_for(type, edit) := "tuning" if is_increase(edit, settings[type][edit.name].limit)
-
-rule_for(type, edit) := "tuning" if is_between(edit.after, settings[type][edit.name].range)
-
-rule_for(type, edit) := "tuning" if {
-	is_between(edit.after, settings[type][edit.name].tuning)
-	is_near(number_in(edit.before), number_in(edit.after), 2)
-}
-
-rule_for(type, edit) := "tuning" if settings[type][edit.name].free
-
-rule_for(type, edit) := "safeguards" if {
+} else := "retentions" if {
+	is_increase(edit, settings[type][edit.name].retention)
+} else := "tuning" if {
+	is_tuning(edit, settings[type][edit.name])
+} else := "safeguards" if {
 	settings[type][edit.name].safeguard
 	edit.after == true
 }
+
+is_tuning(edit, setting) if is_increase(edit, setting.limit)
+
+is_tuning(edit, setting) if is_between(edit.after, setting.range)
+
+is_tuning(edit, setting) if {
+	is_between(edit.after, setting.tuning)
+	is_near(number_in(edit.before), number_in(edit.after), 2)
+}
+
+is_tuning(_, setting) if setting.free
 
 is_increase(edit, most) if {
 	number_in(edit.before) >= 1
@@ -175,8 +178,8 @@ number_in(value) := to_number(value) if {
 accept contains {"rule": "sizes", "address": resource.address, "path": "container_definitions"} if {
 	some resource in input.projection.resources
 	resource.type == "aws_ecs_task_definition"
-	before := containers(resource.attributes.container_definitions.before)
-	after := containers(resource.attributes.container_definitions.after)
+	before := documents_in(resource.attributes.container_definitions.before)
+	after := documents_in(resource.attributes.container_definitions.after)
 	count(before) == count(after)
 	every at, container in after {
 		edits := edits_of("container", [before[at]], [container])
@@ -188,6 +191,46 @@ accept contains {"rule": "sizes", "address": resource.address, "path": "containe
 }
 
 container_sizes := {"container.cpu": 2048, "container.memory": 8192, "container.memoryReservation": 8192}
+
+# A message gets more attempts before it goes to the same dead-letter queue.
+accept contains {"rule": "tuning", "address": resource.address, "path": "redrive_policy"} if {
+	some resource in input.projection.resources
+	resource.type in {"aws_sqs_queue", "aws_sqs_queue_redrive_policy"}
+	change := resource.attributes.redrive_policy
+	before := documents_in(change.before)
+	after := documents_in(change.after)
+	every edit in edits_of("redrive", before, after) {
+		edit.name == "redrive.maxReceiveCount"
+		is_increase(edit, 20)
+	}
+}
+
+# The same rules of a bucket keep objects longer, or remove the parts of uploads that were never finished.
+accept contains {"rule": "retentions", "address": resource.address, "path": "rule"} if {
+	some resource in input.projection.resources
+	resource.type == "aws_s3_bucket_lifecycle_configuration"
+	before := resource.attributes.rule.before.known
+	after := resource.attributes.rule.after.known
+	count(before) == count(after)
+	every at, rule in after {
+		every edit in edits_of("rule", [before[at]], [rule]) {
+			keeps_objects(edit)
+		}
+	}
+}
+
+keeps_objects(edit) if {
+	edit.name in {"rule.expiration", "rule.noncurrent_version_expiration"}
+	every field in edits_of("expiry", edit.before, edit.after) {
+		field.name in {"expiry.days", "expiry.noncurrent_days"}
+		is_increase(field, 400)
+	}
+}
+
+keeps_objects(edit) if {
+	edit.name == "rule.abort_incomplete_multipart_upload"
+	edit.after[0].days_after_initiation >= 3
+}
 
 # An alarm that only notifies becomes a little more or less sensitive. One that scales or stops something is not tuned here.
 accept contains {"rule": "alarms", "address": resource.address, "path": path} if {

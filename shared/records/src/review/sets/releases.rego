@@ -6,8 +6,8 @@ accept contains {"rule": "image", "address": resource.address, "path": path} if 
 	some resource in input.projection.resources
 	path := containers_as_text[resource.type]
 	change := resource.attributes[path]
-	before := containers(change.before)
-	after := containers(change.after)
+	before := documents_in(change.before)
+	after := documents_in(change.after)
 	count(before) == count(after)
 	every at, container in after {
 		object.remove(container, ["image"]) == object.remove(before[at], ["image"])

@@ -27,7 +27,7 @@ accept contains {"rule": "revisions", "address": resource.address, "path": path}
 accept contains {"rule": "revisions", "address": resource.address, "path": path} if {
 	some resource in input.projection.resources
 	resource.type == "aws_ecs_task_definition"
-	some path, default_value in {"enable_fault_injection": false, "tags_all": {}}
+	some path, default_value in {"enable_fault_injection": false, "network_mode": "bridge", "tags_all": {}}
 	resource.attributes[path].before.known == default_value
 	resource.attributes[path].unset
 }
@@ -78,8 +78,8 @@ replaced_names contains resource.attributes[path].before.known if {
 	resource.attributes[path].after.unknown
 }
 
-# The containers of a task definition, or the one of a job.
-containers(side) := as_list(json.unmarshal(side.known)) if {
+# The objects in a JSON text: the containers of a task definition, or the one of a job.
+documents_in(side) := as_list(json.unmarshal(side.known)) if {
 	is_string(side.known)
 	json.is_valid(side.known)
 }
