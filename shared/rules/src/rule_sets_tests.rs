@@ -135,10 +135,18 @@ fn sets_add_up_and_own_modules_cannot_change_them() {
 fn everyday_accepts_bounded_increases_and_tuning() {
     let check = |interval: u32, path: &str| json!([{ "interval": interval, "path": path }]);
     let on = |enabled: bool| json!([{ "enabled": enabled }]);
-    let redrive = |queue: &str, attempts: u32| json!(json!({ "deadLetterTargetArn": queue, "maxReceiveCount": attempts }).to_string());
+    let redrive = |queue: &str, attempts: u32| {
+        json!(json!({ "deadLetterTargetArn": queue, "maxReceiveCount": attempts }).to_string())
+    };
     let expiry = |days: u32, prefix: &str| json!([{ "expiration": [{ "days": days }], "prefix": prefix }]);
     for (kind, name, before, routine, others) in [
-        ("aws_sqs_queue", "redrive_policy", redrive("a", 3), redrive("a", 5), json!([redrive("b", 5), redrive("a", 1), "", "[]"])),
+        (
+            "aws_sqs_queue",
+            "redrive_policy",
+            redrive("a", 3),
+            redrive("a", 5),
+            json!([redrive("b", 5), redrive("a", 1), "", "[]"]),
+        ),
         (
             "aws_s3_bucket_lifecycle_configuration",
             "rule",
@@ -282,16 +290,13 @@ fn settings_are_accepted_only_for_a_bucket_of_the_same_plan() {
         "aws_s3_bucket_public_access_block",
         json!({ "block_public_acls": true, "block_public_policy": true, "ignore_public_acls": true, "restrict_public_buckets": true }),
     );
-    let by_name = block.clone().with("bucket", json!("reports"));
-    let by_reference = block.clone().referring("bucket", &["aws_s3_bucket.x.id", "aws_s3_bucket.x"]);
-    for setting in [by_name.clone(), by_reference] {
-        assert!(passes(&[Everyday], &[bucket.clone(), setting.clone()]));
-        assert!(!passes(ALL, &[setting]));
-    }
+    let setting = block.clone().referring("bucket", &["aws_s3_bucket.x.id", "aws_s3_bucket.x"]);
+    assert!(passes(&[Everyday], &[bucket.clone(), setting.clone()]));
+    assert!(!passes(ALL, std::slice::from_ref(&setting)));
     for other in [
-        block.clone().with("bucket", json!("ledger")),
+        block.clone().with("bucket", json!("reports")),
         block.referring("bucket", &["var.bucket"]),
-        by_name.with("block_public_policy", json!(false)),
+        setting.with("block_public_policy", json!(false)),
     ] {
         assert!(!passes(ALL, &[bucket.clone(), other.clone()]), "{}", other.change);
     }

@@ -52,7 +52,6 @@ new_types := {
 		"unset": {"global_secondary_index", "global_table_witness", "read_capacity", "server_side_encryption", "warm_throughput", "write_capacity"},
 		"exactly": {"billing_mode": "PAY_PER_REQUEST"},
 	},
-	"aws_ecr_lifecycle_policy": {"any": {"policy", "registry_id"}, "new": {"repository": "aws_ecr_repository"}},
 	"aws_ecr_repository": {
 		"any": {"force_delete", "image_scanning_configuration", "image_tag_mutability", "name", "registry_id", "repository_url"},
 		"keys": {"encryption_configuration"},
@@ -191,23 +190,16 @@ is_harmless_in(type, path, change) if {
 	change.unset
 }
 
-# `new`: a setting belongs to an object of this plan. On an existing bucket, it would replace the bucket's own.
+# `new`: a setting belongs to an object of this plan. On an existing bucket, it would replace the bucket's own. An equal
+# name is not enough: if that bucket exists already, its creation fails, and a setting without a reference is still applied.
 is_harmless_in(type, path, change) if {
 	change.after.unknown
 	is_new(change.reference, new_types[type].new[path])
 }
 
-is_harmless_in(type, path, change) if {
-	some owner in created
-	owner.type == new_types[type].new[path]
-	some name in {"bucket", "name"}
-	is_string(change.after.known)
-	owner.attributes[name].after.known == change.after.known
-}
-
 is_new(reference, type) if {
 	object.get(reference, "alone", true)
-	reference.attribute in {"arn", "bucket", "id", "name"}
+	reference.attribute in {"arn", "bucket", "id"}
 	source := by_address[reference.address]
 	source.type == type
 	source.actions == ["create"]
