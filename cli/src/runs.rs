@@ -7,6 +7,7 @@ pub(crate) mod engine_error;
 pub(crate) mod facts;
 pub(crate) mod find_run;
 pub(crate) mod follow;
+pub(crate) mod gravest;
 pub(crate) mod log_tail;
 pub(crate) mod old_masking;
 pub(crate) mod projection;

@@ -1,4 +1,5 @@
-//! `plangate status`: all workspaces at a glance. It reads lists, so the number of requests does not grow with each workspace.
+//! `plangate status`: all workspaces at a glance. It reads lists and a limited number of projections, so the number of requests does not grow
+//! with each workspace.
 
 mod entries;
 mod order;
@@ -22,6 +23,7 @@ use crate::output::console::Console;
 use crate::output::sheet::Sheet;
 use crate::output::style::Tone;
 use crate::runs::change::write_html;
+use crate::runs::gravest::{self, GravestFindings};
 use crate::runs::run_list::{self, RunFilter};
 
 /// How many runs in progress are listed, besides all that wait for approval. A queue alone can have a thousand.
@@ -53,9 +55,12 @@ struct Overview {
 pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> Result<Exit, CliError> {
     let me: WhoamiAnswer = api.get(&["v1", "whoami"], &[])?;
     let workspaces = workspaces_with_status(api)?;
-    let undecided = runs(api, |status| status == Status::AwaitingApproval, usize::MAX)?.runs;
+    let mut undecided = runs(api, |status| status == Status::AwaitingApproval, usize::MAX)?.runs;
     let moving = runs(api, |status| status != Status::AwaitingApproval && !status.is_terminal(), IN_PROGRESS)?;
-    let reader = Reader::new(&me, &workspaces, clock::now()?);
+    let ended = if html.is_some() { runs(api, Status::is_terminal, RECENT)?.runs } else { Vec::new() };
+    let findings = GravestFindings::read(api, &[undecided.as_slice(), &moving.runs, &ended].concat());
+    findings.sort(&mut undecided);
+    let reader = Reader::new(&me, &workspaces, &findings, clock::now()?);
 
     let (mine, others): (Vec<_>, Vec<_>) = undecided.iter().partition(|view| reader.can_approve(&view.run));
     let mut waiting: Vec<Entry> =
@@ -86,18 +91,15 @@ pub(crate) fn status(api: &Api<'_>, console: &Console, html: Option<&Path>) -> R
     };
     match html {
         Some(file) => {
-            let recent: Vec<Entry> = runs(api, Status::is_terminal, RECENT)?
-                .runs
-                .iter()
-                .map(|view| reader.run(view, |adviser, run| adviser.show(run)))
-                .collect();
+            let recent: Vec<Entry> =
+                ended.iter().map(|view| reader.run(view, |adviser, run| adviser.show(run))).collect();
             let order = order::entries(&workspaces, reader.now);
             let sections = vec![
                 section("waiting", WAITING, &overview.waiting),
                 section("problems", PROBLEMS, &overview.problems),
                 section("open", OPEN, &overview.open),
                 section("recent", "Recent runs", &recent),
-                section("order", "Workspaces in order", &order),
+                section("order", "All workspaces", &order),
             ];
             let (summary, name) =
                 (overview.summary(), me.person.as_ref().map_or(me.identity.as_str(), |person| person.as_str()));
@@ -116,7 +118,12 @@ fn runs(api: &Api<'_>, is_wanted: impl Fn(Status) -> bool, most: usize) -> Resul
 }
 
 fn section<'a>(id: &'static str, heading: &'static str, entries: &'a [Entry]) -> StatusSection<'a> {
-    let entries = entries.iter().map(|one| StatusEntry { name: &one.name, text: &one.text, next: &one.next });
+    let entries = entries.iter().map(|one| StatusEntry {
+        name: &one.name,
+        text: &one.text,
+        finding: one.finding.as_ref(),
+        next: &one.next,
+    });
     StatusSection { id, heading, entries: entries.collect() }
 }
 
@@ -139,13 +146,16 @@ impl Overview {
             (OPEN, &self.open, Tone::Strong),
         ];
         let names = sections.iter().flat_map(|(_, entries, _)| *entries).map(|one| one.name.chars().count());
-        let mut sheet = Sheet::new(console.paint, names.max().unwrap_or(0).min(NAME_WIDTH) + 1);
+        let mut sheet = Sheet::new(console.paint, names.max().unwrap_or(0).min(NAME_WIDTH) + 1).within(console.width());
         for (heading, entries, tone) in sections.into_iter().filter(|(_, entries, _)| !entries.is_empty()) {
             let heading = sheet.tone(tone, heading);
             sheet.heading(&heading);
             for entry in entries {
                 sheet.row(&inert(&entry.name), &inert(&entry.text));
-                entry.next.iter().for_each(|next| sheet.row("", &format!("  {}", inert(next))));
+                if let Some(finding) = &entry.finding {
+                    sheet.row("", &gravest::line(finding, console.paint));
+                }
+                entry.next.iter().for_each(|next| sheet.unbroken_row("", &format!("  {}", inert(next))));
             }
         }
         sheet.heading(&self.summary());

@@ -7,7 +7,7 @@ import re
 OUTPUTS = "outputs"
 VALUE = re.compile(r'"(?:[^"\\]|\\.)*"|\((?:known after apply|sensitive value)|(?<![\w.])(?:-?\d+(?:\.\d+)?|true|false)\b')
 ACTION = re.compile(r" (?:will|must) be (\w+)")
-OUR_WORDS = {"replaced": "destroyed and created again"}
+OUR_WORDS = {"replaced": "destroyed and created again|replaced by a new revision"}
 
 
 def engine_changes(text):
@@ -65,6 +65,11 @@ def _shows(block, sign, name, value):
     """Whether the value is on the right side of a change, with its name in the same line or at the head of its list."""
     named = False
     for line in map(str.strip, block):
+        if line.startswith("# "):
+            unknown = line.partition("known after apply: ")[2]
+            if sign == "+" and value == "(known after apply" and re.search(rf"(?<!\w){re.escape(name)}(?!\w)", unknown):
+                return True
+            continue
         has_name = re.search(rf"(?<!\w){re.escape(name)}(?!\w)", line) is not None
         named = has_name or (named and not re.search("[=:]", VALUE.sub("", line)))
         before, arrow, after = re.sub(r"(?<=\w)\[\d+\]", "", line).partition(" -> ")
@@ -81,7 +86,8 @@ def missing(theirs, ours):
     assert sum(weights.get(action, 1) for action, _ in changes.values()) == sum(map(int, counted.groups())), f"not understood:\n{theirs}"
     for address, (action, values) in changes.items():
         words = OUR_WORDS.get(action, action)
-        block = next((block for block in blocks if words in block[0].lower() and (address == OUTPUTS or any(_names(line, address) for line in block))), None)
+        alike = [block for block in blocks if re.search(words, block[0].lower())]
+        block = next((block for block in alike if address == OUTPUTS or any(_names(line, address) for line in block)), None)
         if block is None:
             lacking.append(f"{address}: {action}")
         else:

@@ -6,7 +6,7 @@ use std::path::Path;
 use plangate_approval::SignedApproval;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_overview::Overview;
+use plangate_overview::{Explained, Overview, Tense, gravest_first};
 use plangate_records::run::Choice;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver, Obstacle};
 use plangate_records::run::lifecycle::Status;
@@ -27,7 +27,7 @@ use crate::output::style::Tone;
 use crate::runs::find_run::{Candidates, find_to_decide};
 use crate::runs::follow::{Until, follow, print_outcome};
 use crate::runs::run_list::{self, RunFilter};
-use crate::runs::{change, facts, projection, run_view, state_lock};
+use crate::runs::{change, facts, gravest, projection, run_view, state_lock};
 
 /// Approves a run, after its projection was shown and confirmed unless the arguments name a digest (`R46`). If the policy asks for
 /// further people, the approval is recorded and the run waits.
@@ -137,7 +137,7 @@ fn confirm_projection(
             None => Err(CliError::refused(Reason::RunEnded, format!("the run has ended as `{}`", view.run.status))),
         };
     }
-    let (digest, tally) = show(api, console, &view, args)?;
+    let Shown { digest, tally, .. } = show(api, console, &view, args)?;
     let workspace = view.run.workspace_name();
     let question = match view.run.missing_approvals() {
         None => format!("Apply this to `{}` now?", inert(workspace)),
@@ -147,8 +147,17 @@ fn confirm_projection(
     Ok(approved.then_some((digest, view)))
 }
 
-/// Shows the whole change and the facts of a run. Returns the digest of what was shown, and the numbers of changes.
-fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Result<(Digest, String), CliError> {
+/// What was shown of a run.
+struct Shown {
+    /// The digest of the projection.
+    digest: Digest,
+    /// The numbers of changes.
+    tally: String,
+    gravest: Option<Explained>,
+}
+
+/// Shows the whole change and the facts of a run.
+fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Result<Shown, CliError> {
     if !args.yes && view.run.status == Status::AwaitingApproval {
         refuse_proposer(api, view)?;
     }
@@ -162,9 +171,14 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
     };
     api.require_whole_change()?;
     let change = projection.view()?;
-    let overview = Overview::of(&change);
+    let overview = Overview::with_findings(&change, view.run.findings());
     // On standard error, because standard output is for the result.
-    let text = change::text(&overview, &ChangeArguments::everything(), console.err_paint, console.can_ask());
+    let text = change::text(
+        &overview,
+        &ChangeArguments::everything(),
+        (console.err_paint, console.width()),
+        console.can_ask(),
+    );
     if !pager::show(&text, std::io::stderr()) {
         console.note(&text);
     }
@@ -175,7 +189,11 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
     if let Some(warning) = state_lock::warning(&view.run, now) {
         console.note(warning.trim_end());
     }
-    Ok((projection.digest(), overview.tally()))
+    Ok(Shown {
+        digest: projection.digest(),
+        tally: overview.tally(Tense::of(&view.run)),
+        gravest: findings.into_iter().next(),
+    })
 }
 
 /// Shows several runs, asks once, and approves each by its own digest. A refusal of one does not stop the others.
@@ -193,11 +211,18 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
         }
         let name = inert(view.run.workspace_name());
         console.note(&console.err_paint.tone(Tone::Strong, &format!("{name} ({run})")));
-        let (digest, tally) = show(api, console, &view, args)?;
-        lines.push(format!("  {name}: {tally}; {}", count(view.run.findings().len() as u64, "finding")));
+        let Shown { digest, tally, gravest } = show(api, console, &view, args)?;
+        let mut line = format!("  {name}: {tally}; {}", count(view.run.findings().len() as u64, "finding"));
+        if let Some(finding) = &gravest {
+            line += &format!("\n    {}", gravest::line(finding, console.err_paint));
+        }
+        lines.push((gravest_first(gravest.as_ref()), line));
         shown.push((run, digest, view));
     }
-    console.note(&lines.join("\n"));
+    lines.sort_by_key(|(rank, _)| *rank);
+    for (_, line) in &lines {
+        console.note(line);
+    }
     if !args.yes && !console.ask(&format!("Approve {}?", count(shown.len() as u64, "run")))? {
         console.note("not approved");
         return Ok(Exit::Waiting);

@@ -60,8 +60,8 @@ impl ChangeArguments {
     /// The effects to show. Empty: all.
     pub(crate) fn effects(&self) -> Vec<Effect> {
         let effects = self.only.iter().flat_map(|name| match name {
-            EffectName::Destroy => vec![Effect::Destroy, Effect::Replace],
-            EffectName::Replace => vec![Effect::Replace],
+            EffectName::Destroy => vec![Effect::Destroy, Effect::Replace, Effect::Revise],
+            EffectName::Replace => vec![Effect::Replace, Effect::Revise],
             EffectName::Forget => vec![Effect::Forget],
             EffectName::Update => vec![Effect::Update],
             EffectName::Create => vec![Effect::Create],

@@ -87,7 +87,11 @@ impl RunEvidence<'_> {
     /// The bytes are not a projection.
     pub(super) fn page(&self, projection: Option<&[u8]>) -> Result<String, String> {
         let view = projection.map(ProjectionView::parse).transpose().map_err(|error| error.to_string())?;
-        let overview = view.as_ref().map(Overview::of);
+        let findings = self.events.iter().find_map(|event| match &event.what {
+            EventKind::GuardrailsEvaluated { outcome, .. } => Some(outcome.findings.as_slice()),
+            _ => None,
+        });
+        let overview = view.as_ref().map(|view| Overview::with_findings(view, findings.unwrap_or_default()));
         let run = RunFacts::of(&self.events);
         let mut facts = known([
             ("result", Some(result(&run))),

@@ -155,10 +155,16 @@ impl Console {
     }
 
     /// Shows lines, of which the first is a heading, and lets a person choose one by its number. Any other answer gives 0.
+    /// An indented line continues the one above, and has no number.
     pub(crate) fn choose(&self, question: &str, lines: &str) -> Result<usize, CliError> {
-        for (number, line) in lines.lines().enumerate() {
-            let number = if number == 0 { String::new() } else { number.to_string() };
-            self.note(&format!("{number:>2}  {line}"));
+        let mut number = 0;
+        for (position, line) in lines.lines().enumerate() {
+            if position == 0 || line.starts_with(' ') {
+                self.note(&format!("    {line}"));
+            } else {
+                number += 1;
+                self.note(&format!("{number:>2}  {line}"));
+            }
         }
         let answer = self.answer(&format!("{question} [number] "))?;
         Ok(answer.trim().parse().unwrap_or(0))

@@ -1,6 +1,7 @@
 //! Labelled values in two columns, grouped under headings.
 
 use plangate_base::types::StoredObject;
+use plangate_overview::Weight;
 use plangate_records::state::StateIdentity;
 
 use crate::format::{bytes, inert};
@@ -9,10 +10,19 @@ use crate::output::style::{Paint, Tone};
 /// The fewest columns for values, however narrow the terminal is.
 const MIN_ROOM: usize = 30;
 
+/// Whether a terminal has no room for a column of values, as on a phone.
+pub(crate) fn is_narrow(width: Option<usize>) -> bool {
+    width.is_some_and(|columns| columns < 60)
+}
+
 /// The text in lines that have at most `room` columns, where its words allow that.
-fn wrapped(text: &str, room: usize) -> Vec<String> {
+pub(crate) fn wrapped(text: &str, room: usize) -> Vec<String> {
+    wrapped_after(0, text, room)
+}
+
+/// The same if `used` columns of the first line are taken.
+fn wrapped_after(mut used: usize, text: &str, room: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
-    let mut used = 0;
     for word in text.split(' ') {
         let columns = columns(word);
         if used > 0 && used + 1 + columns > room {
@@ -20,7 +30,7 @@ fn wrapped(text: &str, room: usize) -> Vec<String> {
             used = 0;
         }
         if let Some(line) = lines.last_mut() {
-            if used > 0 {
+            if !line.is_empty() {
                 line.push(' ');
                 used += 1;
             }
@@ -53,12 +63,18 @@ impl Sheet {
 
     /// The same sheet, with values that continue on the next line instead of exceeding the width of the terminal.
     pub(crate) fn within(self, width: Option<usize>) -> Self {
-        Self { width, ..self }
+        let label_width = if is_narrow(width) { 0 } else { self.label_width };
+        Self { label_width, width, ..self }
     }
 
     /// A text in the colour of its tone.
     pub(crate) fn tone(&self, tone: Tone, text: &str) -> String {
         self.paint.tone(tone, text)
+    }
+
+    /// A text in the colour of its weight.
+    pub(crate) fn weighted(&self, weight: Weight, text: &str) -> String {
+        self.paint.weighted(weight, text)
     }
 
     /// A heading, after an empty line unless it is the first.
@@ -72,12 +88,19 @@ impl Sheet {
 
     /// A label and its value. An empty label continues the row above.
     pub(crate) fn row(&mut self, label: &str, value: &str) {
-        let label = self.paint.tone(Tone::Dim, &format!("{label:<width$}", width = self.label_width));
         let indent = self.label_width + 3;
+        // A label that is wider than its column takes room from the first line.
+        let excess = label.chars().count().saturating_sub(self.label_width);
         let value = match self.width.map(|width| width.saturating_sub(indent).max(MIN_ROOM)) {
-            Some(room) => wrapped(value, room).join(&format!("\n{:indent$}", "")),
+            Some(room) => wrapped_after(excess, value, room).join(&format!("\n{:indent$}", "")),
             None => value.to_owned(),
         };
+        self.unbroken_row(label, &value);
+    }
+
+    /// The same for a value that stays on one line, such as a command to copy.
+    pub(crate) fn unbroken_row(&mut self, label: &str, value: &str) {
+        let label = self.paint.tone(Tone::Dim, &format!("{label:<width$}", width = self.label_width));
         self.text += &format!("  {label} {value}\n");
     }
 
@@ -113,11 +136,18 @@ mod tests {
 
     #[test]
     fn a_long_value_continues_below_its_beginning() {
-        let mut sheet = Sheet::new(Paint(false), 5).within(Some(40));
-        sheet.row("why", "one two three four five six seven eight nine");
-        sheet.row("where", &"x".repeat(40));
-        let expected = "  why   one two three four five six\n        seven eight nine\n  where ";
-        assert_eq!(sheet.into_text(), format!("{expected}{}\n", "x".repeat(40)));
+        let mut sheet = Sheet::new(Paint(false), 5).within(Some(60));
+        sheet.row("why", "one two three four five six seven eight nine ten eleven twelve");
+        sheet.row("where", &"x".repeat(60));
+        let expected = "  why   one two three four five six seven eight nine ten\n        eleven twelve\n  where ";
+        assert_eq!(sheet.into_text(), format!("{expected}{}\n", "x".repeat(60)));
         assert_eq!(columns(&Paint(true).tone(Tone::Bad, "four")), 4);
+    }
+
+    #[test]
+    fn a_narrow_terminal_has_no_column_of_labels() {
+        let mut sheet = Sheet::new(Paint(false), 14).within(Some(40));
+        sheet.row("why", "one two three four five six seven eight nine");
+        assert_eq!(sheet.into_text(), "  why one two three four five six seven\n   eight nine\n");
     }
 }

@@ -1,5 +1,6 @@
 //! Colours of the output: other modules name what a text means, and this one decides how that looks.
 
+use plangate_overview::Weight;
 use plangate_records::run::lifecycle::Status;
 
 /// What a piece of text means.
@@ -51,5 +52,14 @@ impl Paint {
     /// The text in the colour of its tone, or unchanged if the stream shows no colours.
     pub(crate) fn tone(self, tone: Tone, text: &str) -> String {
         if self.0 { format!("{}{text}\x1b[0m", tone.code()) } else { text.to_owned() }
+    }
+
+    /// The text of a fact in the colour of its weight.
+    pub(crate) fn weighted(self, weight: Weight, text: &str) -> String {
+        match weight {
+            Weight::Plain => text.to_owned(),
+            Weight::Notice => self.tone(Tone::Wait, text),
+            Weight::Danger => self.tone(Tone::Bad, text),
+        }
     }
 }

@@ -24,7 +24,7 @@ use crate::output::console::Console;
 use crate::output::style::Tone;
 use crate::runs::follow::Until;
 use crate::runs::projection::VerifiedProjection;
-use crate::runs::{engine_error, projection, waiting};
+use crate::runs::{engine_error, gravest, projection, waiting};
 
 /// A workspace that the change touches, with its run.
 #[derive(Debug)]
@@ -275,6 +275,16 @@ impl Results<'_> {
         if !rows.is_empty() {
             let cell = |_: usize, _: usize, cell: &str| cell.to_owned();
             text += &table(&["WORKSPACE", "FOLDER", "RUN", "RESULT"], &rows, cell, |name| paint.tone(Tone::Dim, name));
+        }
+        // The table keeps the order of applies.
+        let gravest_of = |(planned, change): (&PlannedWorkspace<'_>, &Option<ProjectionView<'_>>)| {
+            let finding = gravest::of(planned.run.as_ref().ok()?, change.as_ref())?;
+            Some((inert(planned.workspace.name()), finding))
+        };
+        let mut findings: Vec<_> = self.planned.iter().zip(changes).filter_map(gravest_of).collect();
+        findings.sort_by_key(|(_, finding)| finding.rank);
+        for (name, finding) in &findings {
+            text += &format!("{name}: {}\n", gravest::line(finding, paint));
         }
         let untouched = count(self.unaffected.len() as u64, "workspace");
         text + &format!("{untouched} without a change\n")

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
-use plangate_overview::{Content, Mark, Marks, Overview, TextStyle};
+use plangate_overview::{Content, Mark, Marks, Overview, Tense, TextStyle};
 use plangate_page::Page;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -17,6 +17,7 @@ use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
 use crate::output::pager;
+use crate::output::sheet::is_narrow;
 use crate::output::style::Paint;
 use crate::runs::projection::VerifiedProjection;
 use crate::runs::{facts, projection, state_lock};
@@ -26,7 +27,7 @@ use crate::runs::{facts, projection, state_lock};
 /// # Errors
 /// The output cannot be written.
 pub(crate) fn print(console: &Console, overview: &Overview, how: &ChangeArguments, head: &str) -> Result<(), CliError> {
-    let text = format!("{head}{}", text(overview, how, console.paint, console.is_terminal()));
+    let text = format!("{head}{}", text(overview, how, (console.paint, console.width()), console.is_terminal()));
     if pager::show(&text, std::io::stdout()) { Ok(()) } else { console.out(&text) }
 }
 
@@ -41,7 +42,7 @@ pub(crate) fn print_planned(
 ) -> Result<(), CliError> {
     let (run, now) = (&view.run, clock::now()?);
     let change = projection.view()?;
-    let overview = Overview::of(&change);
+    let overview = Overview::with_findings(&change, run.findings());
     print(console, &overview, &ChangeArguments::everything(), "\n")?;
     let findings = facts::findings(view, Some(&change));
     let question = facts::question(view, &overview, &findings, now, (console.paint, console.width()));
@@ -72,13 +73,18 @@ pub(crate) fn applied(api: &Api<'_>, view: &RunView) -> Option<String> {
     });
     let outputs: String = outputs.collect();
     let heading = if outputs.is_empty() { "" } else { "outputs:\n" };
-    Some(format!("{}\n{heading}{outputs}", overview.tally()))
+    Some(format!("{}\n{heading}{outputs}", overview.tally(Tense::Done)))
 }
 
 /// The change as text. Only a terminal gets long values shortened.
-pub(crate) fn text(overview: &Overview, how: &ChangeArguments, paint: Paint, terminal: bool) -> String {
+pub(crate) fn text(
+    overview: &Overview,
+    how: &ChangeArguments,
+    (paint, width): (Paint, Option<usize>),
+    terminal: bool,
+) -> String {
     let marks = if paint.0 { Marks::Colour } else { Marks::Plain };
-    overview.text(&TextStyle { marks, brief: terminal && !how.full, only: &how.effects() })
+    overview.text(&TextStyle { marks, brief: terminal && !how.full, narrow: is_narrow(width), only: &how.effects() })
 }
 
 /// Writes a page to the file that `--html` names; `-` is standard output.

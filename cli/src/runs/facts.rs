@@ -9,7 +9,7 @@ use plangate_wire::RunView;
 
 use crate::format::{distance, inert, moment};
 use crate::output::sheet::Sheet;
-use crate::output::style::{Paint, Tone};
+use crate::output::style::Paint;
 
 /// The width of the labels.
 pub(crate) const LABELS: usize = 14;
@@ -47,7 +47,7 @@ pub(crate) fn add_facts(
     sheet.row("workspace", &inert(view.workspace_name.as_deref().unwrap_or(view.run.workspace_name())));
     let mut last = "";
     let mut facts = plangate_overview::facts(&view.run, overview, findings, view.waiting());
-    let behind_findings = facts.iter().rposition(|fact| fact.label == "finding").map_or(0, |at| at + 1);
+    let behind_findings = facts.iter().rposition(Fact::is_finding).map_or(0, |at| at + 1);
     facts.splice(behind_findings..behind_findings, view.run.review.iter().flat_map(objections));
     for Fact { label, text, weight, at, .. } in facts {
         let text = match at {
@@ -55,11 +55,7 @@ pub(crate) fn add_facts(
             Some(at) => format!("{text} {}", moment(at)),
             None => text,
         };
-        let text = match weight {
-            Weight::Plain => text,
-            Weight::Notice => sheet.tone(Tone::Wait, &text),
-            Weight::Danger => sheet.tone(Tone::Bad, &text),
-        };
+        let text = sheet.weighted(weight, &text);
         sheet.row(if label == last { "" } else { label }, &text);
         last = label;
     }

@@ -13,6 +13,7 @@ use crate::error::CliError;
 use crate::format::distance;
 use crate::output::console::Console;
 use crate::output::style::Tone;
+use crate::runs::gravest::GravestFindings;
 use crate::runs::run_list::{self, RunFilter};
 use crate::runs::run_table::RunTable;
 
@@ -133,9 +134,14 @@ fn choose(api: &Api<'_>, console: &Console, offer: Candidates) -> Result<RunView
         }));
     }
     let names = run_list::workspace_names(api, &runs);
+    let findings = GravestFindings::read(api, &runs);
+    if matches!(offer, Candidates::Waiting) {
+        findings.sort(&mut runs);
+    }
     // Each line begins with a number.
     let width = Some(console.err_width().saturating_sub(4));
-    let text = RunTable { names: &names, now: clock::now()?, width, paint: console.err_paint }.text(&runs);
+    let text = RunTable { names: &names, findings: &findings, now: clock::now()?, width, paint: console.err_paint }
+        .text(&runs);
     let number = console.choose("Which run?", &text)?;
     if number == 0 || number > runs.len() {
         return Err(CliError::Usage(format!("no run was chosen: enter a number from 1 to {}", runs.len())));

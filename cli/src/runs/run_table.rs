@@ -8,8 +8,10 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use crate::format::{age, inert, short_moment, table};
+use crate::output::sheet::wrapped;
 use crate::output::style::{Paint, Tone};
 use crate::runs::confirmation;
+use crate::runs::gravest::{self, GravestFindings};
 use crate::runs::run_list::workspace_name;
 
 const HEADINGS: [&str; 7] = ["RUN", "STATUS", "WORKSPACE", "CHANGE", "AGE", "BY", "DECIDED"];
@@ -25,6 +27,8 @@ const SHORT_ID: usize = 12;
 pub(crate) struct RunTable<'a> {
     /// The names of workspaces by their ids, if records do not have them.
     pub(crate) names: &'a BTreeMap<String, String>,
+    /// The gravest finding of each run.
+    pub(crate) findings: &'a GravestFindings,
     /// The current time.
     pub(crate) now: Timestamp,
     /// The columns of a line. Without a limit, ids and names are complete.
@@ -34,7 +38,7 @@ pub(crate) struct RunTable<'a> {
 }
 
 impl RunTable<'_> {
-    /// The headings and one line for each run.
+    /// The headings and one line for each run. Its gravest finding is the last column, or on a terminal indented below it.
     pub(crate) fn text(&self, runs: &[RunView]) -> String {
         let mut rows: Vec<Vec<String>> = runs.iter().map(|view| self.cells(view)).collect();
         let mut headings = HEADINGS.to_vec();
@@ -46,6 +50,11 @@ impl RunTable<'_> {
         }
         if let Some(width) = self.width {
             fit(&headings, &mut rows, width);
+        } else if runs.iter().any(|view| self.findings.get(view).is_some()) {
+            headings.push("FINDING");
+            for (row, view) in rows.iter_mut().zip(runs) {
+                row.push(self.findings.get(view).map_or("-".to_owned(), |finding| gravest::line(finding, self.paint)));
+            }
         }
         let painted = |row: usize, column: usize, cell: &str| match runs.get(row) {
             Some(view) if column == 1 => {
@@ -54,7 +63,24 @@ impl RunTable<'_> {
             }
             _ => cell.to_owned(),
         };
-        table(&headings, &rows, painted, |name| self.paint.tone(Tone::Dim, name))
+        let text = table(&headings, &rows, painted, |name| self.paint.tone(Tone::Dim, name));
+        match self.width {
+            Some(width) => self.with_findings_below(&text, runs, width),
+            None => text,
+        }
+    }
+
+    fn with_findings_below(&self, table: &str, runs: &[RunView], width: usize) -> String {
+        let mut lines = table.lines();
+        let mut text = format!("{}\n", lines.next().unwrap_or_default());
+        for (line, view) in lines.zip(runs) {
+            text += &format!("{line}\n");
+            let Some(finding) = self.findings.get(view) else { continue };
+            for part in wrapped(&gravest::line(finding, self.paint), width.saturating_sub(2)) {
+                text += &format!("  {part}\n");
+            }
+        }
+        text
     }
 
     /// The status, with the time until which a queued run waits for the hours of applies, or whether an apply was confirmed.

@@ -2,7 +2,7 @@
 
 use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
-use plangate_overview::{Explained, Overview, finding};
+use plangate_overview::{Explained, Judged, Overview, explain, finding, settings};
 use plangate_records::advice::either;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::review::ReviewRecord;
@@ -334,6 +334,7 @@ fn add_guardrails(sheet: &mut Sheet, run: &Run) {
     sheet.row("", &outcome.rule_set.digest.to_string());
     sheet.row("policy", &outcome.policy.to_string());
     add_list(sheet, "findings", outcome.findings.iter().map(finding));
+    add_list(sheet, "settings", settings(&explain(&outcome.findings, &Judged::default())).into_iter());
     let more = outcome.findings_total.saturating_sub(outcome.findings.len() as u64);
     if more > 0 {
         sheet.row("", &format!("and {}", count(more, "more finding")));

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
+use plangate_overview::Explained;
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -14,9 +15,11 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::{
     AdvisedWorkspace, ChangeStatus, ChangeView, Document, FROZEN, FreezeScope, Problem, RunView, WhoamiAnswer,
 };
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use serde_json::json;
 
 use crate::format::{age, count, short_moment};
+use crate::runs::gravest::GravestFindings;
 use crate::runs::run_table::size;
 
 /// How many documents of a change are named.
@@ -32,6 +35,9 @@ pub(super) struct Entry {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) run: Option<RunId>,
     pub(super) text: String,
+    /// The gravest finding of a run.
+    #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finding_as_json")]
+    pub(super) finding: Option<Explained>,
     /// The commands for the next step.
     pub(super) next: Vec<String>,
     /// The same as data, if they are about a workspace.
@@ -39,9 +45,22 @@ pub(super) struct Entry {
     pub(super) steps: Vec<NextStep>,
 }
 
+fn finding_as_json<S: Serializer>(finding: &Option<Explained>, serializer: S) -> Result<S::Ok, S::Error> {
+    let as_json = |one: &Explained| json!({ "gravity": one.fact().label, "reason": one.reason, "text": one.brief });
+    finding.as_ref().map(as_json).serialize(serializer)
+}
+
 impl Entry {
     fn of(name: &str, Problem { state, run, text, steps }: Problem) -> Self {
-        Self { name: name.to_owned(), state, run, text, next: steps.iter().map(NextStep::line).collect(), steps }
+        Self {
+            name: name.to_owned(),
+            state,
+            run,
+            text,
+            finding: None,
+            next: steps.iter().map(NextStep::line).collect(),
+            steps,
+        }
     }
 }
 
@@ -54,12 +73,18 @@ pub(super) fn name_of(workspace: &Document) -> &str {
 pub(super) struct Reader<'a> {
     me: &'a WhoamiAnswer,
     workspaces: BTreeMap<&'a str, &'a Document>,
+    findings: &'a GravestFindings,
     pub(super) now: Timestamp,
 }
 
 impl<'a> Reader<'a> {
-    pub(super) fn new(me: &'a WhoamiAnswer, workspaces: &'a [Document], now: Timestamp) -> Self {
-        Self { me, workspaces: workspaces.iter().map(|one| (one.id.as_str(), one)).collect(), now }
+    pub(super) fn new(
+        me: &'a WhoamiAnswer,
+        workspaces: &'a [Document],
+        findings: &'a GravestFindings,
+        now: Timestamp,
+    ) -> Self {
+        Self { me, workspaces: workspaces.iter().map(|one| (one.id.as_str(), one)).collect(), findings, now }
     }
 
     /// Whether the caller may do `action` in a workspace, or in all of them.
@@ -134,7 +159,8 @@ impl<'a> Reader<'a> {
         let name = self.workspaces.get(run.workspace.as_str()).map_or(run.workspace_name(), |one| name_of(one));
         let text = format!("{}{}{why}", if run.urgent().is_some() { "URGENT, " } else { "" }, parts.join(", "));
         let steps = vec![choose(&Adviser::new(&run.workspace, name, None), &run.id)];
-        Entry::of(name, Problem { state: run.status.as_str(), run: Some(run.id.clone()), text, steps })
+        let entry = Entry::of(name, Problem { state: run.status.as_str(), run: Some(run.id.clone()), text, steps });
+        Entry { finding: self.findings.get(view).cloned(), ..entry }
     }
 
     /// A change of the configuration, if it waits for a second person and is not the caller's.
@@ -150,6 +176,7 @@ impl<'a> Reader<'a> {
             state: "change-waiting",
             run: None,
             text: format!("{documents} by {}{effect}", change.by.name()),
+            finding: None,
             next: vec![format!("plangate config accept {}", change.id)],
             steps: Vec::new(),
         })
@@ -167,6 +194,7 @@ impl<'a> Reader<'a> {
             state: "frozen",
             run: None,
             text: FROZEN.to_owned(),
+            finding: None,
             next: steps.map(|(_, command)| command.to_owned()).collect(),
             steps: Vec::new(),
         });

@@ -62,6 +62,7 @@ pub(super) fn entries(workspaces: &[Document], now: Timestamp) -> Vec<Entry> {
             state: "workspace",
             run: None,
             text,
+            finding: None,
             next: Vec::new(),
             steps: Vec::new(),
         }

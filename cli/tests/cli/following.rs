@@ -73,14 +73,14 @@ fn a_run_that_waits_for_approval_ends_the_watch_with_what_is_to_be_decided() {
             "
   + terraform_data.greeting will be created
       + input = (sensitive value)
-      + id    = (known after apply)
+        # known after apply: id
 
 Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.
 
 Decision
   workspace      {workspace}
   destroys       nothing
-  finding        May widen access by an unknown or hidden value, in terraform_data.greeting (input) (policy: access_widening)
+  finding        May widen access by an unknown or hidden value, in terraform_data.greeting (input)
   creates        terraform_data.greeting
   account        123456789012, unless a provider assumes a role
   proposed by    ana

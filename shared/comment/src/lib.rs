@@ -5,7 +5,7 @@ mod pull_request;
 mod run;
 mod variant;
 
-use plangate_overview::{Explained, Judged, explain};
+use plangate_overview::{Explained, explain_run};
 use plangate_plan::projection::ProjectionView;
 use plangate_wire::RunView;
 
@@ -20,7 +20,5 @@ pub const LIMIT: usize = 65_536;
 /// The findings of the guardrails in words.
 #[must_use]
 pub fn findings(view: &RunView, change: Option<&ProjectionView<'_>>) -> Vec<Explained> {
-    let judged =
-        Judged { limits: view.limits, change, bytes: view.projection_bytes(), account: Some(view.run.own_account()) };
-    explain(view.run.findings(), &judged)
+    explain_run(&view.run, change, view.limits, view.projection_bytes())
 }

@@ -29,7 +29,7 @@ const TEXT: usize = 1_000;
 pub struct PullRequestComment<'a> {
     /// The commit that the comment is about.
     pub commit: &'a CommitId,
-    /// The workspaces that the commit affects, in the order of their names.
+    /// The workspaces that the commit affects, in the order of their names. The comment moves those with findings up.
     pub workspaces: &'a [Section<'a>],
     /// The number of workspaces that it does not affect.
     pub unaffected: usize,
@@ -42,7 +42,7 @@ pub struct PullRequestComment<'a> {
 }
 
 /// A workspace in the comment.
-#[derive(Debug)]
+#[derive(Debug, Clone, Copy)]
 pub struct Section<'a> {
     /// The name of the workspace.
     pub name: &'a str,
@@ -59,7 +59,7 @@ pub struct Section<'a> {
 }
 
 /// The result for a workspace.
-#[derive(Debug)]
+#[derive(Debug, Clone, Copy)]
 pub enum SectionContent<'a> {
     /// The pipeline has not proposed it yet.
     Waiting,
@@ -87,8 +87,10 @@ pub enum SectionContent<'a> {
 pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
     let (head, answers, commands) = (head(comment), answers(comment.answers), commands(comment));
     let room = LIMIT.saturating_sub(length(&head) + length(&answers) + length(&commands));
-    let summary = summary::of_all(comment.workspaces, room);
-    let details = details::of_all(comment.workspaces, room.saturating_sub(length(&summary)));
+    let mut sections = comment.workspaces.to_vec();
+    sections.sort_by_cached_key(summary::place);
+    let summary = summary::of_all(&sections, room);
+    let details = details::of_all(&sections, room.saturating_sub(length(&summary)));
     format!("{head}{summary}{answers}{details}{commands}")
 }
 

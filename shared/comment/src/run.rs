@@ -1,7 +1,7 @@
 //! The comment about one run, which a pipeline writes.
 
 use plangate_base::display::{inert, moment_utc};
-use plangate_overview::{Fact, Marks, Overview, TextStyle, Waiting, Weight, facts};
+use plangate_overview::{Explained, Fact, Marks, Overview, Tense, TextStyle, Waiting, Weight, facts, settings};
 use plangate_plan::projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
@@ -30,26 +30,29 @@ fn marker(run: &Run) -> String {
 /// The comment about one run. `change` is the verified projection, if there is one.
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
-    let overview = change.map(Overview::of);
-    let head = head(view, change, overview.as_ref());
+    let overview = change.map(|change| Overview::with_findings(change, view.run.findings()));
+    let findings = findings(view, change);
+    let head = head(view, &findings, overview.as_ref());
     let Some(overview) = overview else { return bounded(&head, "") };
-    let text = overview.text(&TextStyle { marks: Marks::Diff, ..TextStyle::default() });
-    let whole = format!("{head}{}\n{}{}", shown_row(&overview), folded(&text), commands(view));
+    let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
+    let whole =
+        format!("{head}{}\n{}{}{}", shown_row(&overview), folded(&text), settings_line(&findings), commands(view));
     if length(&whole) <= LIMIT {
         return whole;
     }
     summarized(&view.run, &head, &overview)
 }
 
-fn head(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&Overview>) -> String {
+fn head(view: &RunView, findings: &[Explained], overview: Option<&Overview>) -> String {
     let run = &view.run;
     let name = inert(run.workspace_name());
     let mut text = format!("{}\n### plangate: {}, {}\n\n", marker(run), code(&name), run.status.in_words());
     if let Some(overview) = overview {
         let summary = overview.summary.trim_start_matches("Plan: ").trim_end_matches('.');
-        text += &format!("{summary}\n\n");
+        let tally = overview.tally(Tense::of(run));
+        text += &format!("{}\n\n", if tally.is_empty() { summary } else { &tally });
     }
-    for fact in facts_of(view, change, overview) {
+    for fact in facts_of(view, findings, overview) {
         text += &fact_row(&fact);
     }
     let mut row = |label: &str, value: &str| text += &format!("- {label}: {value}\n");
@@ -70,10 +73,10 @@ fn head(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&O
 }
 
 /// The facts of a decision. A run that is queued later does not update the comment, so it never says that none waits.
-pub(crate) fn facts_of(view: &RunView, change: Option<&ProjectionView<'_>>, overview: Option<&Overview>) -> Vec<Fact> {
+pub(crate) fn facts_of(view: &RunView, findings: &[Explained], overview: Option<&Overview>) -> Vec<Fact> {
     let waiting = view.waiting();
     let waiting = Waiting { queued: waiting.queued.filter(|count| *count > 0), ..waiting };
-    facts(&view.run, overview, &findings(view, change), waiting)
+    facts(&view.run, overview, findings, waiting)
 }
 
 pub(crate) fn fact_row(fact: &Fact) -> String {
@@ -83,7 +86,12 @@ pub(crate) fn fact_row(fact: &Fact) -> String {
         _ => code(&fact.text),
     };
     let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
-    format!("- {}: {text}\n", fact.label)
+    format!("- {}{}: {text}\n", fact.sign(), fact.label)
+}
+
+/// The settings of the policy behind the findings, below the change.
+pub(crate) fn settings_line(findings: &[Explained]) -> String {
+    settings(findings).map_or(String::new(), |names| format!("\nPolicy settings: {}\n", code(&names)))
 }
 
 /// The change in a block, which is folded if it is long.

@@ -22,6 +22,8 @@ pub struct Described<'f> {
     pub finding: &'f FindingRecord,
     /// `None` if its reason says all that is known.
     pub description: Option<Description>,
+    /// Whether the finding is the protection of a resource that only gets a new revision.
+    pub is_revision: bool,
 }
 
 /// Describes findings, in their order. `account` is the one in which the plan acts, if it is known.
@@ -53,16 +55,48 @@ pub fn describe<'f>(
         let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
         if reason.is_harm() { of_harm } else { of_harm.or_else(|| access::describe(change, path, account, &budget)) }
     };
-    findings.iter().map(|finding| Described { finding, description: description(finding) }).collect()
+    let is_revision = |finding: &FindingRecord| {
+        let resource = finding.address.as_deref().and_then(|address| *resources.get(address)?);
+        let is_replaced = finding.reason == Reason::ProtectedReplaced.code() && finding.path.is_none();
+        is_replaced && resource.is_some_and(crate::revisions::is_revision)
+    };
+    let described =
+        |finding| Described { finding, description: description(finding), is_revision: is_revision(finding) };
+    findings.iter().map(described).collect()
+}
+
+/// The levels of [`Described::rank`] that people see, the gravest first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Gravity {
+    /// Something is lost, opened wide or weakened, or the plan cannot be trusted.
+    Danger,
+    /// A person should look at it.
+    Finding,
+    /// The change is larger than the policy allows, or of a kind that it leaves to people. Nothing is known to be wrong.
+    Limit,
 }
 
 impl Described<'_> {
+    /// The level of the rank.
+    #[must_use]
+    pub fn gravity(&self) -> Gravity {
+        match self.rank() {
+            0..=5 => Gravity::Danger,
+            6..=8 => Gravity::Finding,
+            _ => Gravity::Limit,
+        }
+    }
+
     /// The lower, the graver.
     #[must_use]
     pub fn rank(&self) -> u8 {
         let reason = Reason::of_code(&self.finding.reason);
         match (reason, &self.description) {
             (Some(reason), _) if reason <= Reason::ManagesGate || reason == Reason::StoppedChange => 0,
+            _ if self.is_revision => 9,
+            (Some(Reason::ChangeCountExceeded | Reason::ProjectionOverBudget), _) => 9,
+            // These are gaps in the set-up, and are found whatever the change is.
+            (Some(Reason::ProviderVersionUnlocked | Reason::PolicyPatternUseless), _) => 7,
             (_, Some(one)) if !one.is_certain => 8,
             (_, Some(one)) if one.is_unlimited || one.grades.contains(&Grade::Public) => 1,
             (Some(Reason::PlanRoleGranted), _) => 2,

@@ -42,7 +42,7 @@ pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
 pub use approvals::{are_recorded, never_applies};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
-pub use describe::{Described, describe};
+pub use describe::{Described, Gravity, describe};
 pub use description::{Description, Grade};
 pub use finding::{Finding, Reason};
 pub use plangate_resources::{GuardContext, Installation};

@@ -19,8 +19,8 @@ use crate::model::{Content, Line, Mark, Row};
 
 pub(super) use pairing::keeps_positions;
 use pairing::{Pair, content, name, pairs, says_something};
-use parts::{SENSITIVE, has_hidden, is_hidden};
-pub(super) use parts::{UNKNOWN, joined};
+use parts::{SENSITIVE, is_hidden};
+pub(super) use parts::{UNKNOWN, has_hidden, joined};
 use sequence::gaps;
 
 /// A hidden value of which the projection does not say whether it changes.
@@ -49,6 +49,28 @@ impl Line {
     pub(super) fn value(mark: Mark, path: &str, value: impl Into<String>) -> Self {
         Self::new(mark, path, Content::Value(value.into()))
     }
+
+    /// Whether it usually follows from other changes: the provider computes the value anew, or an empty one comes or goes.
+    pub(super) fn is_side_effect(&self) -> bool {
+        let is_unknown = matches!(&self.content, Content::Change(_, after) | Content::Value(after) if after == UNKNOWN);
+        let is_element = self.path.ends_with(']');
+        is_unknown || (self.is_empty() && !is_element)
+    }
+
+    /// Whether it has one value, which is empty.
+    pub(super) fn is_empty(&self) -> bool {
+        matches!(&self.content, Content::Value(value) if ["\"\"", "[]", "{}"].contains(&value.as_str()))
+    }
+}
+
+/// The attribute that a path begins with.
+pub(super) fn top(path: &str) -> &str {
+    path.split(['.', '[']).next().unwrap_or_default()
+}
+
+/// Whether `rest` continues a path, or is its end.
+pub(super) fn is_below(rest: &str) -> bool {
+    rest.is_empty() || rest.starts_with(['.', '['])
 }
 
 /// A value that is not shown, and why.

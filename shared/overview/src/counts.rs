@@ -5,39 +5,80 @@ use std::fmt::Write as _;
 use plangate_plan::actions::Actions;
 use plangate_plan::projection::{ProjectionView, ResourceChange};
 use plangate_plan::value::Value;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
 
 use crate::model::{Effect, Overview};
 
-impl Overview {
-    /// What happens to how many resources, the most severe first: `1 destroyed, 299 changed`.
+/// Whether changes are planned or done.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Tense {
+    /// `1 to destroy`
+    Planned,
+    /// `1 destroyed`
+    Done,
+}
+
+impl Tense {
+    /// Only a run that was applied has done what its plan lists.
     #[must_use]
-    pub fn tally(&self) -> String {
-        self.tally_of(&Effect::ALL)
+    pub fn of(run: &Run) -> Self {
+        if run.status == Status::Applied { Self::Done } else { Self::Planned }
+    }
+
+    const fn choose(self, planned: &'static str, done: &'static str) -> &'static str {
+        match self {
+            Self::Planned => planned,
+            Self::Done => done,
+        }
+    }
+}
+
+impl Effect {
+    /// What happens to so many resources: `2 to destroy`.
+    #[must_use]
+    pub fn counted(self, count: usize, tense: Tense) -> String {
+        let words = match self {
+            Self::Destroy => tense.choose("to destroy", "destroyed"),
+            Self::Replace => tense.choose("to replace", "replaced"),
+            Self::Forget => tense.choose("to forget", "forgotten"),
+            Self::Unknown => "with unknown actions",
+            Self::Revise if count == 1 => "new revision",
+            Self::Revise => "new revisions",
+            Self::Update => tense.choose("to change", "changed"),
+            Self::Create => tense.choose("to create", "created"),
+            Self::Relocate => tense.choose("to move or import", "moved or imported"),
+            Self::Read => tense.choose("to read", "read"),
+        };
+        format!("{count} {words}")
+    }
+}
+
+impl Overview {
+    /// What happens to how many resources, the most severe first: `1 to destroy, 299 to change`.
+    #[must_use]
+    pub fn tally(&self, tense: Tense) -> String {
+        self.tally_of(&Effect::ALL, tense)
     }
 
     /// The same for some effects, and for what is no resource.
-    pub(super) fn tally_of(&self, effects: &[Effect]) -> String {
-        let words = |effect| match effect {
-            Effect::Destroy => "destroyed",
-            Effect::Replace => "replaced",
-            Effect::Forget => "forgotten",
-            Effect::Unknown => "with unknown actions",
-            Effect::Update => "changed",
-            Effect::Create => "created",
-            Effect::Relocate => "moved or imported",
-            Effect::Read => "read",
-        };
-        let count = |effect| {
-            let groups = self.groups.iter().filter(|group| group.effect == effect);
-            groups.map(|group| group.members.len()).sum::<usize>()
-        };
-        let effects = effects.iter().map(|&effect| (count(effect), words(effect)));
-        let others = [
-            (self.invocations.len(), "provider actions run"),
-            (self.outputs.len(), if self.outputs.len() == 1 { "output changed" } else { "outputs changed" }),
-        ];
-        let parts = effects.chain(others).filter(|(count, _)| *count > 0);
-        parts.map(|(count, what)| format!("{count} {what}")).collect::<Vec<_>>().join(", ")
+    pub(super) fn tally_of(&self, effects: &[Effect], tense: Tense) -> String {
+        let mut parts = Vec::new();
+        for &effect in effects {
+            let count = self.resources(effect).count();
+            if count > 0 {
+                parts.push(effect.counted(count, tense));
+            }
+        }
+        for (count, noun, verb) in [
+            (self.invocations.len(), "provider action", tense.choose("to run", "run")),
+            (self.outputs.len(), "output", tense.choose("to change", "changed")),
+        ] {
+            if count > 0 {
+                parts.push(format!("{count} {noun}{} {verb}", if count == 1 { "" } else { "s" }));
+            }
+        }
+        parts.join(", ")
     }
 }
 

@@ -8,7 +8,7 @@ use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::apply_hours::HoursStatus;
-use plangate_guardrails::{Reason, providers};
+use plangate_guardrails::{Gravity, Reason, providers};
 use plangate_plan::projection::PlanDifference;
 use plangate_plan::provider_target::Setting;
 use plangate_records::protocol::approvers::ApproversSummary;
@@ -16,47 +16,16 @@ use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{CancelRecord, Run};
 
+use crate::counts::Tense;
+use crate::fact::{Fact, Weight};
 use crate::findings::Explained;
 use crate::group::split;
-use crate::members::some;
-use crate::model::{Effect, Member, Overview};
+use crate::members::{few, some};
+use crate::model::{Effect, Group, Member, Overview};
 use crate::readers;
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
-
-/// How much a fact matters for the decision.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Weight {
-    /// It tells what the decision is about.
-    Plain,
-    /// It is a reason to look closely.
-    Notice,
-    /// Something is lost or fails.
-    Danger,
-}
-
-/// One fact: a label and a text.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Fact {
-    /// The label.
-    pub label: &'static str,
-    /// The text.
-    pub text: String,
-    /// How much it matters.
-    pub weight: Weight,
-    /// A time behind the text. Each surface writes it in its own way.
-    pub at: Option<Timestamp>,
-    /// Whether the text is a web address.
-    pub is_link: bool,
-}
-
-impl Fact {
-    /// A fact that is only a text.
-    pub fn new(label: &'static str, text: impl Into<String>, weight: Weight) -> Self {
-        Self { label, text: text.into(), weight, at: None, is_link: false }
-    }
-}
 
 /// What the workspace of a run waits for at the moment. The record of the run does not have it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -81,9 +50,11 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
     facts.extend(run.cancel.as_ref().map(canceled));
     facts.extend(provenance(run));
     if let Some(overview) = overview {
-        facts.extend(overview.common_updates().into_iter().map(|text| Fact::new("changes", text, Weight::Plain)));
+        for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
+            facts.extend(overview.common_changes(effect).into_iter().map(|text| Fact::new(label, text, Weight::Plain)));
+        }
         facts.extend(overview.common_creations().map(|text| Fact::new("creates", text, Weight::Plain)));
-        let others = overview.tally_of(&[Effect::Unknown, Effect::Relocate, Effect::Read]);
+        let others = overview.tally_of(&[Effect::Unknown, Effect::Relocate, Effect::Read], Tense::of(run));
         facts.extend((!others.is_empty()).then(|| Fact::new("also", others, Weight::Plain)));
     }
     facts.extend(accounts(run));
@@ -109,19 +80,20 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
         // A finding with a path is about a leftover object, and has to say so.
         let addresses: BTreeSet<String> =
             found().filter(|one| one.path.is_none()).filter_map(|one| one.address.as_deref().map(inert)).collect();
-        let lost = overview.into_iter().flat_map(Overview::losses).filter(|(of, _)| *of == effect);
-        let (protected, others): (Vec<Member>, Vec<Member>) =
-            lost.map(|(_, member)| member.clone()).partition(|member| addresses.contains(&member.address));
-        for (members, remark) in [(&protected, " (although protected)"), (&others, "")] {
-            facts.extend((!members.is_empty()).then(|| Fact::new(label, some(members) + remark, Weight::Danger)));
+        let of = |effect| overview.into_iter().flat_map(move |overview| overview.resources(effect));
+        let (protected, others): (Vec<_>, Vec<_>) = of(effect).partition(|(_, one)| addresses.contains(&one.address));
+        for (resources, remark) in [(&protected, " (although protected)"), (&others, "")] {
+            facts.extend(lost(resources, remark).map(|text| Fact::new(label, text, Weight::Danger)));
         }
-        if protected.len() == addresses.len() && addresses.len() == found().count() {
-            // The finding would repeat these addresses.
-            findings.retain(|one| one.reason != reason.code());
+        let revised = of(Effect::Revise).filter(|(_, one)| addresses.contains(&one.address)).count();
+        if protected.len() + revised == addresses.len() && addresses.len() == found().count() {
+            // The finding would repeat these addresses. That of a new revision is a limit, and has no line above.
+            findings.retain(|one| one.reason != reason.code() || one.gravity == Gravity::Limit);
         }
     }
+    let refresh = overview.and_then(Overview::instance_refresh);
     let is_understood = overview.is_some_and(|all| all.groups.iter().all(|group| group.effect != Effect::Unknown));
-    if facts.is_empty() && is_understood && run.status == Status::AwaitingApproval {
+    if facts.is_empty() && refresh.is_none() && is_understood && run.status == Status::AwaitingApproval {
         facts.push(Fact::new("destroys", "nothing", Weight::Plain));
     }
     if let Some(lock) = run.held_state_lock() {
@@ -136,15 +108,26 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
         let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
         facts.push(Fact::new("readers", readers::in_words(readers), weight));
     }
-    // The size of a change matters less than what it does.
-    findings.sort_by_key(|one| {
-        matches!(Reason::of_code(&one.reason), Some(Reason::ChangeCountExceeded | Reason::ProjectionOverBudget))
-    });
-    facts.extend(findings.iter().map(|one| Fact::new("finding", one.and_setting(&one.brief), Weight::Notice)));
+    let (grave, others): (Vec<_>, Vec<_>) = findings.into_iter().partition(|one| one.gravity == Gravity::Danger);
+    facts.extend(grave.into_iter().map(Explained::fact));
+    facts.extend(refresh.map(|text| Fact::new("instances", text, Weight::Notice)));
+    facts.extend(others.into_iter().map(Explained::fact));
     let more = run.unrecorded_findings();
     facts.extend((more > 0).then(|| Fact::new("finding", format!("and {more} more findings"), Weight::Notice)));
     facts.extend(why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain)));
     facts
+}
+
+/// Resources that are lost, with the cause of their replacement if all of them have the same.
+fn lost(resources: &[(&Group, &Member)], remark: &str) -> Option<String> {
+    let (first, _) = resources.first()?;
+    let members: Vec<Member> = resources.iter().map(|&(_, member)| member.clone()).collect();
+    let mut text = some(&members) + remark;
+    let is_shared = resources.iter().all(|(group, _)| group.causes == first.causes);
+    if is_shared && !first.causes.is_empty() {
+        text += &format!(", because of {}", few(&first.causes));
+    }
+    Some(text)
 }
 
 /// Who has canceled a run. As with a rejection, only those who may read the run get the words of a person.

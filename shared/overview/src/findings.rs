@@ -3,10 +3,12 @@
 use plangate_base::display::inert;
 use plangate_guardrails::policy::Limits;
 use plangate_guardrails::record::FindingRecord;
-use plangate_guardrails::{Described, Reason, describe};
+use plangate_guardrails::{Described, Gravity, Reason, describe};
 use plangate_plan::actions::Actions;
 use plangate_plan::projection::ProjectionView;
+use plangate_records::run::Run;
 
+use crate::fact::{Fact, Weight};
 use crate::members::ROOM;
 
 /// The most places in one text.
@@ -45,9 +47,23 @@ pub struct Explained {
     pub brief: String,
     /// The field of the policy that allows it. `None` if a person always decides.
     pub setting: Option<&'static str>,
+    /// How grave it looks.
+    pub gravity: Gravity,
+    /// The order within and across the levels of gravity: the lower, the graver.
+    pub rank: u8,
 }
 
 impl Explained {
+    /// The line of a first screen or a list. Its label is the level of gravity, so it needs no colour.
+    #[must_use]
+    pub fn fact(&self) -> Fact {
+        match self.gravity {
+            Gravity::Danger => Fact::new("danger", &self.brief, Weight::Danger),
+            Gravity::Finding => Fact::new("finding", &self.brief, Weight::Notice),
+            Gravity::Limit => Fact::new("limit", &self.brief, Weight::Plain),
+        }
+    }
+
     /// The code, the text and the setting, for people who work on the policy.
     #[must_use]
     pub fn with_code(&self) -> String {
@@ -57,12 +73,37 @@ impl Explained {
     /// The text with the setting.
     #[must_use]
     pub fn with_setting(&self) -> String {
-        self.and_setting(&self.text)
+        self.setting.map_or(self.text.clone(), |name| format!("{} (policy: {name})", self.text))
     }
+}
 
-    pub(super) fn and_setting(&self, text: &str) -> String {
-        self.setting.map_or(text.to_owned(), |name| format!("{text} (policy: {name})"))
+/// The settings of the policy behind findings, for the details: `protect, max_changes.total`.
+#[must_use]
+pub fn settings(findings: &[Explained]) -> Option<String> {
+    let mut names = Vec::new();
+    for name in findings.iter().filter_map(|one| one.setting) {
+        if !names.contains(&name) {
+            names.push(name);
+        }
     }
+    if names.is_empty() { None } else { Some(names.join(", ")) }
+}
+
+/// The findings of a run in words, the gravest first. Without the change, they have the words of their reasons.
+#[must_use]
+pub fn explain_run(
+    run: &Run,
+    change: Option<&ProjectionView<'_>>,
+    limits: Option<Limits>,
+    bytes: Option<u64>,
+) -> Vec<Explained> {
+    explain(run.findings(), &Judged { limits, change, bytes, account: Some(run.own_account()) })
+}
+
+/// The key that sorts runs by their gravest finding. Those without a finding come last.
+#[must_use]
+pub fn gravest_first(gravest: Option<&Explained>) -> u8 {
+    gravest.map_or(u8::MAX, |finding| finding.rank)
 }
 
 /// Explains findings, the gravest first. The least grave effects of a reason share one text.
@@ -85,34 +126,48 @@ pub fn by_gravity<'f>(findings: &'f [FindingRecord], judged: &Judged<'_>) -> Vec
     all
 }
 
-/// A reason, the sentence of an effect, and the findings that have both.
-type Alike<'f> = (&'f str, Option<String>, Vec<&'f FindingRecord>);
+/// The findings with the same reason and the same sentence. Gravity and rank are those of the first.
+struct Alike<'f> {
+    code: &'f str,
+    /// `None` for the words of the reason.
+    sentence: Option<String>,
+    gravity: Gravity,
+    rank: u8,
+    findings: Vec<&'f FindingRecord>,
+}
 
 fn grouped<'f>(effects: usize, findings: Vec<Described<'f>>) -> Vec<Alike<'f>> {
     let mut groups: Vec<Alike<'f>> = Vec::new();
-    for Described { finding, description } in findings {
-        let reason = finding.reason.as_str();
+    for described in findings {
+        let (gravity, rank) = (described.gravity(), described.rank());
+        let Described { finding, description, is_revision } = described;
+        let code = finding.reason.as_str();
         let position =
-            |sentence: &Option<String>| groups.iter().position(|(code, known, _)| *code == reason && known == sentence);
-        let has_room = groups.iter().filter(|(code, ..)| *code == reason).count() < effects;
-        let sentence = description.and_then(|one| {
+            |sentence: &Option<String>| groups.iter().position(|one| one.code == code && one.sentence == *sentence);
+        let has_room = groups.iter().filter(|one| one.code == code).count() < effects;
+        let mut sentence = description.and_then(|one| {
             let grades = Vec::from_iter(one.grades.iter().map(|grade| grade.code())).join(", ");
             let sentence = Some(if grades.is_empty() { one.text } else { format!("{} ({grades})", one.text) });
             // The shared text would call a possible effect a certain one.
             (has_room || !one.is_certain && grades.is_empty() || position(&sentence).is_some()).then_some(sentence)?
         });
+        if is_revision {
+            sentence = Some("A new revision needs a person".to_owned());
+        }
         match position(&sentence).and_then(|at| groups.get_mut(at)) {
-            Some((.., alike)) => alike.push(finding),
-            None => groups.push((reason, sentence, vec![finding])),
+            Some(alike) => alike.findings.push(finding),
+            None => groups.push(Alike { code, sentence, gravity, rank, findings: vec![finding] }),
         }
     }
     groups
 }
 
 fn explain_up_to(effects: usize, findings: &[FindingRecord], judged: &Judged<'_>) -> Vec<Explained> {
-    let explained = |(code, sentence, alike): Alike<'_>| {
-        let places: Vec<String> =
-            alike.chunk_by(|one, next| sentence.is_some() && one.address == next.address).filter_map(place).collect();
+    let explained = |Alike { code, sentence, gravity, rank, findings }: Alike<'_>| {
+        let places: Vec<String> = findings
+            .chunk_by(|one, next| sentence.is_some() && one.address == next.address)
+            .filter_map(place)
+            .collect();
         let (text, setting) = match Reason::of_code(code) {
             Some(reason @ Reason::ChangeCountExceeded) => counts(judged).unwrap_or_else(|| meaning(reason)),
             Some(reason @ Reason::ProjectionOverBudget) => size(judged).unwrap_or_else(|| meaning(reason)),
@@ -123,7 +178,7 @@ fn explain_up_to(effects: usize, findings: &[FindingRecord], judged: &Judged<'_>
         let (text, link) = sentence.map_or((text, ":"), |sentence| (sentence, ", in"));
         let first = |most| with_places(&text, link, &places, most);
         let brief = first((2..=PLACES).rfind(|most| first(*most).len() <= ROOM).unwrap_or(1));
-        Explained { reason: inert(code), text: first(PLACES), brief, setting }
+        Explained { reason: inert(code), text: first(PLACES), brief, setting, gravity, rank }
     };
     grouped(effects, by_gravity(findings, judged)).into_iter().map(explained).collect()
 }

@@ -42,8 +42,9 @@ pub(super) fn group(resources: impl Iterator<Item = Resource>) -> Vec<Group> {
 
 /// A group with one resource.
 pub(super) fn alone(resource: Resource) -> Group {
-    let Resource { heading: Heading { effect, mark, kind, phrase, reason }, member, lines, unchanged } = resource;
-    Group { effect, mark, kind, phrase, reason, members: vec![member], lines, unchanged }
+    let Resource { heading, member, lines, unchanged } = resource;
+    let Heading { effect, mark, kind, phrase, reason, causes, folded } = heading;
+    Group { effect, mark, kind, phrase, reason, causes, members: vec![member], lines, folded, unchanged }
 }
 
 /// Splits `items` by a key. The parts and their items keep their order.
@@ -63,6 +64,7 @@ pub(super) fn split<T, K: Eq + Hash>(items: Vec<T>, key: impl Fn(&T) -> K) -> Ve
 /// Groups resources whose lines have the same marks and paths, but not the same values.
 fn of_similar(resources: Vec<(usize, Resource)>) -> Vec<(usize, Group)> {
     let count = resources.first().map_or(0, |(_, one)| one.lines.len());
+    let folded = resources.first().map_or(0, |(_, one)| one.heading.folded.count());
     let mut members = resources;
     let mut outliers = Vec::new();
     let mut different = Vec::new();
@@ -80,7 +82,7 @@ fn of_similar(resources: Vec<(usize, Resource)>) -> Vec<(usize, Group)> {
             different.push(at);
         }
     }
-    let is_useful = members.len() >= SIMILAR && different.len() <= DIFFERENT && different.len() * 2 <= count;
+    let is_useful = members.len() >= SIMILAR && different.len() <= DIFFERENT && different.len() * 2 <= count + folded;
     let mut groups: Vec<(usize, Group)> = Vec::new();
     if is_useful {
         groups.extend(merge(members, &different));

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
-use crate::compare::UNKNOWN;
+use crate::compare::top;
 use crate::group::split;
 use crate::hidden::PARTLY;
 use crate::model::{Content, Effect, Group, Line, Mark, Overview};
@@ -12,6 +12,8 @@ use crate::model::{Content, Effect, Group, Line, Mark, Overview};
 const NAMED: usize = 3;
 /// The most characters of the values of a change. Of a longer one, only the path is named.
 const VALUES: usize = 50;
+/// The same for an image, which is what a release is about. Its tag can be the id of a commit.
+const IMAGES: usize = 140;
 
 /// A changed value of the resource with this address.
 type Changed<'a> = (&'a str, &'a Line);
@@ -21,17 +23,18 @@ impl Overview {
         self.groups.iter().filter(move |group| group.effect == effect)
     }
 
-    /// The most common changes in place. The last text counts the others.
-    pub(super) fn common_updates(&self) -> Vec<String> {
+    /// The most common changes of the resources with an effect. The last text counts the others.
+    pub(super) fn common_changes(&self, effect: Effect) -> Vec<String> {
         let (mut changed, mut silent) = (Vec::<Changed<'_>>::new(), 0);
-        for group in self.with_effect(Effect::Update) {
+        for group in self.with_effect(effect) {
             for member in &group.members {
                 let lines = group.lines.iter().chain(&member.lines).filter(|line| line.mark != Mark::None);
                 let lines = lines.filter(|line| !matches!(&line.content, Content::Value(text) if text == PARTLY));
-                // What the provider computes anew follows from the other changes.
-                let (computed, set): (Vec<&Line>, Vec<&Line>) =
-                    lines.partition(|line| matches!(&line.content, Content::Change(_, after) if after == UNKNOWN));
-                let lines = if set.is_empty() { computed } else { set };
+                let is_cause = |line: &Line| group.causes.iter().any(|cause| top(cause) == top(&line.path));
+                let (following, set): (Vec<&Line>, Vec<&Line>) =
+                    lines.partition(|line| line.is_side_effect() && !is_cause(line));
+                let mut lines = if set.is_empty() { following } else { set };
+                lines.sort_by_key(|line| !is_image(line));
                 silent += usize::from(lines.is_empty());
                 changed.extend(lines.into_iter().map(|line| (member.address.as_str(), line)));
             }
@@ -52,10 +55,12 @@ impl Overview {
 
         let mut texts: Vec<String> = kinds.iter().take(NAMED).filter_map(|(kind, _)| in_words(kind)).collect();
         let more = kinds.iter().skip(NAMED).map(|(kind, _)| kind.len()).sum::<usize>() + silent;
-        match texts.last_mut() {
-            _ if more == 0 => {}
-            Some(last) => last.push_str(&format!(", and {more} more")),
-            None => texts.push(format!("{more} × no value that can be shown")),
+        // A text of its own, because these changes need not be of the resource that was named last.
+        match more {
+            0 => {}
+            _ if texts.is_empty() => texts.push(format!("{more} × no value that can be shown")),
+            1 => texts.push("1 more change in this plan".to_owned()),
+            _ => texts.push(format!("{more} more changes in this plan")),
         }
         texts
     }
@@ -71,8 +76,27 @@ impl Overview {
             several => several.first().map(|(kind, _)| format!("{} × {kind}", several.len())),
         });
         let more: usize = kinds.iter().skip(NAMED).map(Vec::len).sum();
-        let texts: Vec<String> = named.chain((more > 0).then(|| format!("and {more} more"))).collect();
+        let mut texts: Vec<String> = named.collect();
+        match more {
+            0 => {}
+            1 => texts.push("and 1 other resource".to_owned()),
+            _ => texts.push(format!("and {more} other resources")),
+        }
         (!texts.is_empty()).then(|| texts.join(", "))
+    }
+}
+
+fn is_image(line: &Line) -> bool {
+    matches!(line.path.rsplit('.').next(), Some("image" | "image_uri"))
+}
+
+/// Two images in quotes, without what is before their last `/` if that is the same: `"…/shop:1"`, `"…/shop:2"`.
+fn without_registry(before: &str, after: &str) -> [String; 2] {
+    match (before.rsplit_once('/'), after.rsplit_once('/')) {
+        (Some((registry, old)), Some((same, new))) if registry == same && registry.starts_with('"') => {
+            [format!("\"…/{old}"), format!("\"…/{new}")]
+        }
+        _ => [before.to_owned(), after.to_owned()],
     }
 }
 
@@ -80,13 +104,18 @@ impl Overview {
 fn in_words(changes: &[Changed<'_>]) -> Option<String> {
     let ((address, line), others) = changes.split_first()?;
     let subject = if others.is_empty() { format!("{address}:") } else { format!("{} ×", changes.len()) };
-    let is_short = |values: &[&String]| values.iter().map(|value| value.chars().count()).sum::<usize>() <= VALUES;
+    let room = if is_image(line) { IMAGES } else { VALUES };
+    let is_short = |values: &[&String]| values.iter().map(|value| value.chars().count()).sum::<usize>() <= room;
     let values = match &line.content {
         _ if others.iter().any(|(_, other)| other != line) => {
             return Some(format!("{subject} {} (values differ)", line.path));
         }
         _ if line.remark.is_some() => String::new(),
-        Content::Change(before, after) if is_short(&[before, after]) => format!(" {before} → {after}"),
+        Content::Change(before, after) => {
+            let [before, after] =
+                if is_image(line) { without_registry(before, after) } else { [before.clone(), after.clone()] };
+            if is_short(&[&before, &after]) { format!(" {before} → {after}") } else { String::new() }
+        }
         Content::Value(value) if is_short(&[value]) => format!(" {value}"),
         _ => String::new(),
     };

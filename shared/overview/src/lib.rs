@@ -6,43 +6,63 @@
 mod compare;
 mod counts;
 mod decision;
+mod fact;
 mod findings;
+mod fold;
 mod group;
 mod heading;
 mod hidden;
 mod highlights;
+mod instance_refresh;
 mod members;
 mod model;
 mod notes;
 mod outline;
 mod readers;
+mod replacement;
 mod resource;
 mod text;
 mod unreadable;
 
+use plangate_guardrails::record::FindingRecord;
 use plangate_plan::projection::ProjectionView;
 
-pub use counts::summary;
-pub use decision::{Fact, Waiting, Weight, facts};
-pub use findings::{Explained, Judged, by_gravity, explain, explain_all, finding};
-pub use model::{Content, Effect, Group, Invocation, Line, Mark, Member, Overview, Row, Unreadable};
+pub use counts::{Tense, summary};
+pub use decision::{Waiting, facts};
+pub use fact::{Fact, Weight};
+pub use findings::{
+    Explained, Judged, by_gravity, explain, explain_all, explain_run, finding, gravest_first, settings,
+};
+pub use model::{
+    Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
+};
+pub use plangate_guardrails::Gravity;
+pub use plangate_guardrails::revisions::is_revision;
 pub use text::{Marks, TextStyle};
 
 impl Overview {
-    /// The overview of a projection.
+    /// The overview of a projection that was not judged.
     #[must_use]
     pub fn of(view: &ProjectionView<'_>) -> Self {
+        Self::with_findings(view, &[])
+    }
+
+    /// The overview of a projection. What a finding is about has a line of its own.
+    #[must_use]
+    pub fn with_findings(view: &ProjectionView<'_>, findings: &[FindingRecord]) -> Self {
+        let found = fold::Found::of(findings);
         let plan = &view.plan;
         Self {
             summary: summary(view),
             notes: notes::before(plan),
             invocations: plan.invocations.iter().map(notes::invocation).collect(),
-            groups: group::group(view.resources.iter().map(resource::planned)),
+            groups: group::group(view.resources.iter().map(|one| resource::planned(one, &found))),
             outputs: view.outputs.iter().filter_map(compare::output).collect(),
             drift: plan.drift.iter().map(|one| group::alone(resource::drifted(one))).collect(),
             deferred: plan.deferred.iter().map(notes::deferred).collect(),
             variables: plan.variables.iter().map(notes::variable).collect(),
             unreadable: unreadable::of(view),
+            refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
         }
     }
 }

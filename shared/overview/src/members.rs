@@ -35,6 +35,16 @@ pub(super) fn some(members: &[Member]) -> String {
     if more > 0 { format!("{shown} and {more} more") } else { shown }
 }
 
+/// The first names, as many as fit on a first screen, and how many more there are.
+pub(super) fn few(names: &[String]) -> String {
+    let first = |count: usize| names.get(..count).unwrap_or(names).join(", ");
+    let count = (2..=3).rfind(|count| first(*count).len() <= ROOM).unwrap_or(1);
+    match names.len().saturating_sub(count) {
+        0 => first(count),
+        more => format!("{} and {more} more", first(count)),
+    }
+}
+
 /// The address without its last key, and the key: `a.b["c"]` becomes `a.b` and `"c"`. The key is empty if there is none.
 fn split(address: &str) -> (&str, &str) {
     let inside = address.strip_suffix(']');

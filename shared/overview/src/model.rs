@@ -11,6 +11,8 @@ pub enum Effect {
     Forget,
     /// The plan has actions that are not known here.
     Unknown,
+    /// It is replaced by design: the provider registers the next revision under the same name.
+    Revise,
     /// It is changed in place.
     Update,
     /// It is created.
@@ -23,11 +25,12 @@ pub enum Effect {
 
 impl Effect {
     /// All effects, in their order.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Destroy,
         Self::Replace,
         Self::Forget,
         Self::Unknown,
+        Self::Revise,
         Self::Update,
         Self::Create,
         Self::Relocate,
@@ -42,6 +45,7 @@ impl Effect {
             Self::Replace => "replace",
             Self::Forget => "forget",
             Self::Unknown => "unknown",
+            Self::Revise => "revise",
             Self::Update => "update",
             Self::Create => "create",
             Self::Relocate => "move",
@@ -57,12 +61,6 @@ impl Effect {
             Self::Destroy | Self::Forget => Mark::Remove,
             _ => Mark::None,
         }
-    }
-
-    /// Whether an object is gone from the infrastructure or from the state after the apply.
-    #[must_use]
-    pub const fn loses_object(self) -> bool {
-        matches!(self, Self::Destroy | Self::Replace | Self::Forget)
     }
 }
 
@@ -138,12 +136,36 @@ pub struct Group {
     pub phrase: String,
     /// Why.
     pub reason: Option<String>,
+    /// The paths that cause a replacement, if the plan names them.
+    pub causes: Vec<String>,
     /// The resources, in the order of the plan. Never empty.
     pub members: Vec<Member>,
     /// The changes that all of them have.
     pub lines: Vec<Line>,
+    /// The paths that share one line, because they have no value to read.
+    pub folded: Folded,
     /// The number of attributes without a line, because they do not change or have no value.
     pub unchanged: usize,
+}
+
+/// The paths of a created or destroyed resource that have no line of their own.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
+pub struct Folded {
+    /// Those with `""`, `[]` or `{}`.
+    pub empty: Vec<String>,
+    /// Those that are known after the apply.
+    pub unknown: Vec<String>,
+}
+
+/// An Auto Scaling group in which the apply starts replacing the instances.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct InstanceRefresh {
+    /// The address.
+    pub address: String,
+    /// The changed attributes that start it.
+    pub causes: Vec<String>,
+    /// Whether the triggers can be read.
+    pub is_certain: bool,
 }
 
 /// A resource of a group.
@@ -200,12 +222,14 @@ pub struct Overview {
     pub variables: Vec<Line>,
     /// The hidden values that change.
     pub unreadable: Vec<Unreadable>,
+    /// The groups of instances that are replaced, although no resource of the plan is.
+    pub refreshes: Vec<InstanceRefresh>,
 }
 
 impl Overview {
-    /// The resources that an apply destroys, replaces or forgets, by effect.
-    pub fn losses(&self) -> impl Iterator<Item = (Effect, &Member)> {
-        let lost = self.groups.iter().filter(|group| group.effect.loses_object());
-        lost.flat_map(|group| group.members.iter().map(|member| (group.effect, member)))
+    /// The resources with an effect, each with its group.
+    pub fn resources(&self, effect: Effect) -> impl Iterator<Item = (&Group, &Member)> {
+        let groups = self.groups.iter().filter(move |group| group.effect == effect);
+        groups.flat_map(|group| group.members.iter().map(move |member| (group, member)))
     }
 }

@@ -3,14 +3,17 @@
 use std::collections::HashSet;
 
 use plangate_base::display::inert;
+use plangate_guardrails::revisions::is_revision;
+use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
 use plangate_plan::projection::{Attribute, ResourceChange, Shown};
 use plangate_plan::value::Value;
 
-use crate::compare::{self, MAY_CHANGE, ONLY_MOVES, UNKNOWN, borrow};
+use crate::compare::{self, UNKNOWN, borrow, is_below, top};
+use crate::fold::{self, Found};
 use crate::heading::{action, because, origin};
-use crate::hidden;
-use crate::model::{Content, Effect, Line, Mark, Member};
+use crate::model::{Content, Effect, Folded, Line, Mark, Member};
+use crate::{hidden, replacement};
 
 /// The attributes that identify an object to people.
 const IDENTIFYING: [&str; 4] = ["arn", "id", "name", "tags.Name"];
@@ -23,6 +26,8 @@ pub(super) struct Heading {
     pub(super) kind: String,
     pub(super) phrase: String,
     pub(super) reason: Option<String>,
+    pub(super) causes: Vec<String>,
+    pub(super) folded: Folded,
 }
 
 /// A resource with its lines.
@@ -38,69 +43,87 @@ pub(super) struct Resource {
 type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
 
 /// A resource that the plan changes.
-pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
-    read(resource, by_element)
+pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> Resource {
+    let causes = &resource.details.replaced_by;
+    if !matches!(resource.actions, Actions::DeleteThenCreate | Actions::CreateThenDelete) {
+        let mut one = read(resource, &resource.attributes, by_element);
+        replacement::mark_causes(&mut one.lines, causes);
+        if matches!(one.heading.effect, Effect::Create | Effect::Destroy) {
+            one.heading.folded = fold::take(resource, found, &mut one.lines);
+        }
+        return one;
+    }
+    let mut one = read(resource, &replacement::without_unset_texts(&resource.attributes, causes), by_element);
+    one.lines = replacement::cause_first(&one.lines, causes);
+    if is_revision(resource) {
+        one.heading = as_revision(one.heading, resource);
+    } else {
+        replacement::mark_causes(&mut one.lines, causes);
+    }
+    one
 }
 
 /// A resource that was changed outside. The projection has only its changed parts, which make no whole elements.
 pub(super) fn drifted(resource: &ResourceChange<'_, Value<'_>>) -> Resource {
-    read(resource, by_path)
+    read(resource, &resource.attributes, by_path)
 }
 
-fn read(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> Resource {
+/// The heading of a replacement that is a new revision. No attribute of it can change in place, so that is no reason to give.
+fn as_revision(heading: Heading, resource: &ResourceChange<'_, Value<'_>>) -> Heading {
+    let is_edit = resource.details.reason.as_deref() == Some("replace_because_cannot_update");
+    let reason = if is_edit { None } else { heading.reason };
+    Heading {
+        effect: Effect::Revise,
+        mark: "~",
+        phrase: "will be replaced by a new revision".to_owned(),
+        reason,
+        ..heading
+    }
+}
+
+fn read(
+    resource: &ResourceChange<'_, Value<'_>>,
+    attributes: &[Attribute<Value<'_>>],
+    comparison: Comparison,
+) -> Resource {
     let details = &resource.details;
     let (effect, mark, mut phrase) = action(&resource.actions);
     if let Some(key) = &details.deposed {
         // The address is that of the object in use, which stays.
         phrase = format!("(leftover {} of an interrupted replacement, not the object in use) {phrase}", inert(key));
     }
-    let (mut lines, unchanged) = lines(resource, comparison);
+    let mut lines = Vec::new();
+    let unchanged = if resource.actions.is_no_op() { 0 } else { comparison(attributes, &mut lines) };
+    drop_repeated_tags(&mut lines);
     let mut identity = unchanged_identity(resource);
     if matches!(effect, Effect::Destroy | Effect::Forget) {
-        let (names, others) = lines.into_iter().partition(|line| IDENTIFYING.contains(&line.path.as_str()));
+        let identifies = |line: &Line| IDENTIFYING.contains(&line.path.as_str()) && !line.is_empty();
+        let (names, others) = lines.into_iter().partition(identifies);
         identity.extend::<Vec<Line>>(names);
         lines = others;
     }
-    if effect == Effect::Create {
-        lines = with_unknown_together(lines);
-    }
     let reason = details.reason.as_deref().map(|reason| because(reason, &details.replaced_by));
+    let causes = details.replaced_by.iter().map(|path| inert(path)).collect();
     Resource {
-        heading: Heading { effect, mark, kind: inert(&resource.kind), phrase, reason },
+        heading: Heading {
+            effect,
+            mark,
+            kind: inert(&resource.kind),
+            phrase,
+            reason,
+            causes,
+            folded: Folded::default(),
+        },
         member: Member { address: inert(&resource.address), origin: origin(details), identity, lines: Vec::new() },
         lines,
         unchanged,
     }
 }
 
-/// The lines of a resource, and the number of attributes without a line.
-fn lines(resource: &ResourceChange<'_, Value<'_>>, comparison: Comparison) -> (Vec<Line>, usize) {
-    if resource.actions.is_no_op() {
-        return (Vec::new(), 0);
-    }
-    let mut lines = Vec::new();
-    let unchanged = comparison(&resource.attributes, &mut lines);
-    drop_repeated_tags(&mut lines);
-    for line in &mut lines {
-        let caused = |cause: &String| line.path.strip_prefix(&inert(cause)).is_some_and(is_below);
-        let may_differ = line.mark != Mark::None || matches!(&line.content, Content::Value(text) if text == MAY_CHANGE);
-        if may_differ && resource.details.replaced_by.iter().any(caused) {
-            line.remark = Some(match line.remark {
-                Some(ONLY_MOVES) => "only its position changes, which causes the replacement",
-                _ => "causes the replacement",
-            });
-        }
-    }
-    (lines, unchanged)
-}
-
 /// Compares the parts of a split attribute as one value if its elements move, and everything else path by path.
 fn by_element(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usize {
-    fn top<'a>(attribute: &'a Attribute<Value<'_>>) -> Option<&'a str> {
-        attribute.path.split(['.', '[']).next()
-    }
     let mut unchanged = 0;
-    for parts in attributes.chunk_by(|one, next| top(one) == top(next)) {
+    for parts in attributes.chunk_by(|one, next| top(&one.path) == top(&next.path)) {
         // An outline belongs to its path, and a joined value would lose what can be read of it.
         let has_text =
             parts.iter().filter_map(|part| part.outline.as_ref()).any(|outline| outline.is_partly_readable());
@@ -163,11 +186,6 @@ fn is_former_part(attribute: &Attribute<Value<'_>>, path: &str) -> bool {
     below && attribute.after.is_none()
 }
 
-/// Whether `rest` continues a path, or is its end.
-fn is_below(rest: &str) -> bool {
-    rest.is_empty() || rest.starts_with(['.', '['])
-}
-
 /// The attributes that identify an object and stay as they are.
 fn unchanged_identity(resource: &ResourceChange<'_, Value<'_>>) -> Vec<Line> {
     let mut lines = Vec::new();
@@ -185,16 +203,4 @@ fn unchanged_identity(resource: &ResourceChange<'_, Value<'_>>) -> Vec<Line> {
         }
     }
     lines
-}
-
-/// A new resource has many attributes that the provider sets. They take one line together.
-fn with_unknown_together(lines: Vec<Line>) -> Vec<Line> {
-    let is_unknown = |line: &Line| line.content == Content::Value(UNKNOWN.to_owned());
-    let (unknown, mut known): (Vec<Line>, Vec<Line>) = lines.into_iter().partition(is_unknown);
-    if !unknown.is_empty() {
-        let paths: Vec<String> = unknown.into_iter().map(|line| line.path).collect();
-        let content = Content::Value(UNKNOWN.to_owned());
-        known.push(Line { mark: Mark::Add, path: paths.join(", "), content, remark: None });
-    }
-    known
 }

@@ -50,7 +50,7 @@ fn a_plan_is_rendered_in_the_style_of_the_engine() {
 
   + random_pet.name will be created
       + prefix = "team"
-      + id     = (known after apply)
+        # known after apply: id
         # (1 unchanged or unset attribute not shown)
 
  <= data.http.x will be read during the apply
@@ -215,7 +215,8 @@ fn a_brief_text_names_what_it_leaves_out_and_a_filter_shows_one_effect() {
     assert!(overview.text(&TextStyle::default()).contains(&"x".repeat(1000)));
     let only = overview.text(&TextStyle { only: &[Effect::Destroy], ..TextStyle::default() });
     assert_eq!(only, "Plan: 0 to add, 2 to change, 0 to destroy, 0 to replace.\n");
-    assert_eq!(overview.tally(), "2 changed");
+    assert_eq!(overview.tally(Tense::Planned), "2 to change");
+    assert_eq!(overview.tally(Tense::Done), "2 changed");
 }
 
 /// An inline rule of a security group. The AWS provider writes the description of an untouched rule as `""` before a change
@@ -325,8 +326,13 @@ fn the_most_common_changes_are_named_and_all_others_counted() {
     let projection =
         Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
     assert_eq!(
-        Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).common_updates(),
-        ["10 × image (values differ)", "9 × memory 512 → 1024", "aws_x.r[7]: memory 512 → 0, and 1 more"]
+        Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).common_changes(Effect::Update),
+        [
+            "10 × image (values differ)",
+            "9 × memory 512 → 1024",
+            "aws_x.r[7]: memory 512 → 0",
+            "1 more change in this plan"
+        ]
     );
 }
 

@@ -31,6 +31,8 @@ pub struct TextStyle<'a> {
     pub marks: Marks,
     /// Whether very long values and lists are cut. Each cut names what is missing. Never set it before a decision.
     pub brief: bool,
+    /// Whether a value follows its path at once. On a phone, a column of values would be off the screen.
+    pub narrow: bool,
     /// Only resources with these effects, and nothing else of the plan. Empty: everything.
     pub only: &'a [Effect],
 }
@@ -151,6 +153,9 @@ impl Writer<'_> {
             }
             _ => self.lines(&group.lines, 7),
         }
+        if let Some(folded) = group.folded.text() {
+            let _ = writeln!(self.out, "        # {}", self.shortened(&folded));
+        }
         if group.unchanged > 0 {
             let plural = if group.unchanged == 1 { "" } else { "s" };
             let _ =
@@ -199,7 +204,8 @@ impl Writer<'_> {
         let longest = lines.iter().map(|line| line.path.chars().count()).max().unwrap_or_default();
         for line in lines {
             // Limit the column, so that one very long path does not move all values off the screen.
-            let fill = longest.min(40).saturating_sub(line.path.chars().count());
+            let column = if self.style.narrow { 0 } else { longest.min(40) };
+            let fill = column.saturating_sub(line.path.chars().count());
             let mark = self.coloured(&line.mark.text(), width);
             let remark = line.remark.map_or(String::new(), |remark| format!(" ({remark})"));
             let value = line.short().map_or(String::new(), |value| format!(" {}", self.shortened(&value)));

@@ -1,6 +1,6 @@
 //! The change: a section for each effect, and one for each of the other parts of a plan.
 
-use plangate_overview::{Effect, Group, Invocation, Line, Mark, Member, Overview};
+use plangate_overview::{Effect, Group, Invocation, Line, Mark, Member, Overview, Tense};
 
 use crate::lines;
 use crate::markup::Html;
@@ -60,48 +60,35 @@ pub(crate) fn write(html: &mut Html, overview: &Overview) {
 
 fn sections(overview: &Overview) -> Vec<Section<'_>> {
     let mut sections = Vec::new();
-    let mut add = |id, count: usize, (one, many): (&str, &str), content| {
+    let mut add = |id, count: usize, heading: String, content| {
         if count > 0 {
-            let heading = format!("{count} {}", if count == 1 { one } else { many });
             sections.push(Section { id, heading, content });
         }
     };
-    let invocations = &overview.invocations;
-    add("run", invocations.len(), ("provider action", "provider actions"), Content::Invocations(invocations));
+    let counted = |count: usize, noun: &str| format!("{count} {noun}{}", if count == 1 { "" } else { "s" });
+    let count = overview.invocations.len();
+    add("run", count, counted(count, "provider action"), Content::Invocations(&overview.invocations));
     for effect in Effect::ALL {
         let groups: Vec<&Group> = overview.groups.iter().filter(|group| group.effect == effect).collect();
-        let count = groups.iter().map(|group| group.members.len()).sum();
-        let words = words(effect);
-        add(effect.word(), count, (words, words), Content::Groups(groups));
+        let count = overview.resources(effect).count();
+        add(effect.word(), count, effect.counted(count, Tense::Planned), Content::Groups(groups));
     }
-    add("outputs", overview.outputs.len(), ("output", "outputs"), Content::Lines(&overview.outputs));
-    let drift = overview.drift.iter().collect();
-    let outside = "changed outside of the configuration";
-    add("outside", overview.drift.len(), (outside, outside), Content::Groups(drift));
-    let later = "left to a later run";
-    add("later", overview.deferred.len(), (later, later), Content::Texts(&overview.deferred));
-    add("variables", overview.variables.len(), ("variable", "variables"), Content::Lines(&overview.variables));
+    let count = overview.outputs.len();
+    add("outputs", count, counted(count, "output"), Content::Lines(&overview.outputs));
+    let count = overview.drift.len();
+    let drift = Content::Groups(overview.drift.iter().collect());
+    add("outside", count, format!("{count} changed outside of the configuration"), drift);
+    let count = overview.deferred.len();
+    add("later", count, format!("{count} left to a later run"), Content::Texts(&overview.deferred));
+    let count = overview.variables.len();
+    add("variables", count, counted(count, "variable"), Content::Lines(&overview.variables));
     sections
-}
-
-/// What happens to resources, after their number.
-const fn words(effect: Effect) -> &'static str {
-    match effect {
-        Effect::Destroy => "to destroy",
-        Effect::Replace => "to replace",
-        Effect::Forget => "to forget",
-        Effect::Unknown => "with unknown actions",
-        Effect::Update => "to change",
-        Effect::Create => "to create",
-        Effect::Relocate => "to move or import",
-        Effect::Read => "to read",
-    }
 }
 
 /// Whether the heading of the section has the same meaning as the phrase.
 fn is_in_heading(group: &Group) -> bool {
     matches!(group.phrase.as_str(), "will be destroyed" | "will be updated in place" | "will be created")
-        || group.effect == Effect::Relocate
+        || matches!(group.effect, Effect::Relocate | Effect::Revise)
 }
 
 /// The number of lines that a group takes.
@@ -145,11 +132,13 @@ fn group(html: &mut Html, group: &Group, is_long: bool) {
     match group.members.as_slice() {
         [member] => {
             about(html, &member.identity, group.unchanged);
-            lines::write(html, group.lines.iter(), plain);
+            lines::write_group(html, group);
+            folded(html, group);
         }
         several => {
             about(html, &[], group.unchanged);
-            lines::write(html, group.lines.iter(), plain);
+            lines::write_group(html, group);
+            folded(html, group);
             members(html, several, plain);
         }
     }
@@ -169,6 +158,13 @@ fn about(html: &mut Html, identity: &[Line], unchanged: usize) {
     if unchanged > 0 {
         html.raw(if identity.is_empty() { "" } else { " · " });
         html.text(&unchanged.to_string()).raw(" unchanged or unset");
+    }
+}
+
+/// The paths without a value to read.
+fn folded(html: &mut Html, group: &Group) {
+    if let Some(text) = group.folded.text() {
+        html.raw("<p class=folded>").text(&text).raw("</p>");
     }
 }
 

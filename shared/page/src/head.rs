@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
-use plangate_overview::{Fact, Weight, facts};
+use plangate_overview::{Explained, Fact, Weight, facts};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
@@ -44,11 +44,7 @@ fn write_facts(html: &mut Html, facts: &[Fact]) {
             html.raw("<dt>").text(label);
         }
         last = label;
-        html.raw(match weight {
-            Weight::Plain => "<dd>",
-            Weight::Notice => "<dd class=notice>",
-            Weight::Danger => "<dd class=danger>",
-        });
+        html.raw(value_tag(*weight));
         match text.split_once("://").filter(|_| *is_link) {
             Some((_, shown)) => html.raw("<a").attribute("href", text).raw(">").text(shown).raw("</a>"),
             None => html.text(text),
@@ -58,6 +54,15 @@ fn write_facts(html: &mut Html, facts: &[Fact]) {
         } else {
             html.raw("\n");
         }
+    }
+}
+
+/// The tag that begins the text of a fact.
+pub(crate) const fn value_tag(weight: Weight) -> &'static str {
+    match weight {
+        Weight::Plain => "<dd>",
+        Weight::Notice => "<dd class=notice>",
+        Weight::Danger => "<dd class=danger>",
     }
 }
 
@@ -84,11 +89,24 @@ pub(crate) fn time(html: &mut Html, at: Timestamp) {
     html.text(&text.replace('T', " ").replace('Z', " UTC")).raw("</time>\n");
 }
 
+/// The findings with the settings behind them, for people who work on the policy.
+fn write_settings(html: &mut Html, findings: &[Explained]) {
+    if findings.is_empty() {
+        return;
+    }
+    html.raw("<details id=settings><summary>Findings and their settings in the policy</summary><ul>");
+    for finding in findings {
+        html.raw("<li>").text(&finding.with_code());
+    }
+    html.raw("</ul></details>\n");
+}
+
 /// Writes the end of the page: how to decide, and what was shown.
 pub(crate) fn write_end(html: &mut Html, page: &Page<'_>) {
     let digest = page.projection.to_string();
     html.raw("<footer>\n");
-    if let Some(RunPart { run, at, .. }) = &page.run {
+    if let Some(RunPart { run, at, findings, .. }) = &page.run {
+        write_settings(html, findings);
         let id = run.id.as_str();
         if run.status == Status::AwaitingApproval {
             html.raw("<h2>To decide (usually not the proposer)</h2>\n<pre>plangate approve ")

@@ -16,7 +16,7 @@ use base64::engine::general_purpose::STANDARD;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
-use plangate_overview::{Explained, Overview, Waiting};
+use plangate_overview::{Explained, Overview, Tense, Waiting};
 use plangate_records::run::Run;
 
 use markup::Html;
@@ -66,7 +66,8 @@ impl Page<'_> {
 
     /// What happens to how many resources.
     fn tally(&self) -> String {
-        let tally = self.overview.tally();
+        let tense = self.run.map_or(Tense::Planned, |part| Tense::of(part.run));
+        let tally = self.overview.tally(tense);
         if tally.is_empty() { self.overview.summary.clone() } else { tally }
     }
 }

@@ -1,6 +1,6 @@
 //! Changed values.
 
-use plangate_overview::{Content, Line, Mark, Row};
+use plangate_overview::{Content, Group, Line, Mark, Row};
 
 use crate::markup::Html;
 
@@ -16,13 +16,27 @@ const ROWS: usize = 24;
 /// In a resource that is created or destroyed, all values are added or removed. They have no marks of their own then, so
 /// `plain` is the mark that goes without saying.
 pub(crate) fn write<'l>(html: &mut Html, lines: impl Iterator<Item = &'l Line>, plain: Mark) {
+    write_toned(html, lines, plain, |_| false);
+}
+
+/// The same for the lines of a group. Those that only follow from a replacement have no colours.
+pub(crate) fn write_group(html: &mut Html, group: &Group) {
+    write_toned(html, group.lines.iter(), group.effect.usual_mark(), |line| group.is_minor(line));
+}
+
+fn write_toned<'l>(
+    html: &mut Html,
+    lines: impl Iterator<Item = &'l Line>,
+    plain: Mark,
+    is_minor: impl Fn(&Line) -> bool,
+) {
     let mut lines = lines.peekable();
     if lines.peek().is_none() {
         return;
     }
     html.raw("<dl>");
     for line in lines {
-        html.raw("<dt>").text(&line.path).raw("<dd>");
+        html.raw("<dt>").text(&line.path).raw(if is_minor(line) { "<dd class=minor>" } else { "<dd>" });
         write_value(html, line, plain);
     }
     html.raw("</dl>");

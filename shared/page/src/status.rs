@@ -2,8 +2,9 @@
 
 use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
+use plangate_overview::Explained;
 
-use crate::head::time;
+use crate::head::{time, value_tag};
 use crate::markup::Html;
 use crate::{SCRIPT, begin};
 
@@ -38,6 +39,8 @@ pub struct StatusEntry<'a> {
     pub name: &'a str,
     /// What there is to know.
     pub text: &'a str,
+    /// The gravest finding of a run.
+    pub finding: Option<&'a Explained>,
     /// The commands for the next step.
     pub next: &'a [String],
 }
@@ -71,6 +74,9 @@ impl StatusPage<'_> {
                 .raw("</h2>\n<dl class=entries>\n");
             for entry in &section.entries {
                 html.raw("<div><dt>").text(&inert(entry.name)).raw("</dt> <dd>").text(&inert(entry.text)).raw("</dd>");
+                if let Some(fact) = entry.finding.map(Explained::fact) {
+                    html.raw(" ").raw(value_tag(fact.weight)).text(fact.label).raw(": ").text(&fact.text).raw("</dd>");
+                }
                 for next in entry.next {
                     html.raw(" <dd><code>").text(&inert(next)).raw("</code></dd>");
                 }

@@ -60,7 +60,7 @@ fn a_change_is_a_list_of_paths_and_values() {
 </section>
 "#;
     assert_eq!(change(&html), expected);
-    assert!(html.contains("<title>shop: 1 changed, 1 created, 1 output changed</title>"), "{html}");
+    assert!(html.contains("<title>shop: 1 to change, 1 to create, 1 output to change</title>"), "{html}");
 }
 
 /// A change with a hostile text in each place, and each way in which a value is written.
@@ -81,6 +81,8 @@ fn hostile() -> Overview {
         kind: text(),
         phrase: text(),
         reason: Some(text()),
+        causes: vec![text()],
+        folded: plangate_overview::Folded { empty: vec![text()], unknown: vec![text()] },
         members: vec![member.clone(); members],
         lines: lines.clone(),
         unchanged: 1,
@@ -95,6 +97,7 @@ fn hostile() -> Overview {
         deferred: vec![text()],
         variables: lines.clone(),
         unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
+        refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],
     }
 }
 
@@ -104,8 +107,9 @@ fn text_of_a_plan_or_a_run_never_becomes_markup() {
     let mut run = run();
     run.purpose.as_mut().unwrap().message = Some(HOSTILE.parse().unwrap());
     run.purpose.as_mut().unwrap().branch = Some(HOSTILE.parse().unwrap());
-    let findings =
-        [Explained { reason: HOSTILE.to_owned(), text: String::new(), brief: HOSTILE.to_owned(), setting: None }];
+    let text = || HOSTILE.to_owned();
+    let gravity = plangate_overview::Gravity::Danger;
+    let findings = [Explained { reason: text(), text: text(), brief: text(), setting: None, gravity, rank: 0 }];
     let part = RunPart { run: &run, findings: &findings, at: run.updated_at, waiting: Waiting::default() };
     let html = Page { heading: HOSTILE, run: Some(part), overview: &overview, projection: Digest::of(b"") }.html();
     let plain = html.replace(STYLE, "").replace(SCRIPT, "");

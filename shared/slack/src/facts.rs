@@ -39,12 +39,14 @@ fn paragraph(facts: &[Fact], most: usize) -> Vec<Value> {
     for fact in facts {
         let start = if parts.is_empty() { "" } else { "\n" };
         let (label, value) = (capital(fact.label), cut(&fact.text, most));
+        let sign = fact.sign();
         if fact.weight == Weight::Danger {
-            parts.push(bold(&format!("{start}🔴 {label}: {value}")));
+            parts.push(bold(&format!("{start}{sign}{label}: {value}")));
         } else if fact.label == last {
-            parts.push(text(&format!("{start}• {value}")));
+            let bullet = if sign.is_empty() { "• " } else { sign };
+            parts.push(text(&format!("{start}{bullet}{value}")));
         } else {
-            parts.push(bold(&format!("{start}{label}: ")));
+            parts.push(bold(&format!("{start}{sign}{label}: ")));
             match value.split_once("://").filter(|_| fact.is_link) {
                 // The proposer names this address, so the text shows where it leads.
                 Some((_, shown)) => parts.push(link(&fact.text, shown)),

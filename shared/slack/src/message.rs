@@ -4,7 +4,9 @@
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_guardrails::policy::Limits;
-use plangate_overview::{Fact, Judged, Overview, TextStyle, Waiting, Weight, explain, facts, summary};
+use plangate_overview::{
+    Explained, Fact, Overview, Tense, TextStyle, Waiting, Weight, explain_run, facts, settings, summary,
+};
 use plangate_plan::projection::ProjectionView;
 use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
@@ -66,11 +68,12 @@ impl Message {
     pub fn of(subject: &Subject<'_>, waiting: Waiting, page: Option<&str>) -> Self {
         let run = subject.run;
         let view = view(subject);
-        let overview = view.as_ref().map(Overview::of);
-        let tally = overview.as_ref().map(Overview::tally).filter(|tally| !tally.is_empty());
+        let overview = view.as_ref().map(|view| Overview::with_findings(view, run.findings()));
+        let findings = findings(subject, view.as_ref());
+        let tally = overview.as_ref().map(|overview| overview.tally(Tense::of(run))).filter(|tally| !tally.is_empty());
         let tally = tally.unwrap_or_else(|| counts(run, view.as_ref()).trim_end_matches('.').to_owned());
         let waits = run.status == Status::AwaitingApproval;
-        let facts = about(subject, view.as_ref(), overview.as_ref(), waiting);
+        let facts = about(subject, &findings, overview.as_ref(), waiting);
         let head = |shown: String| {
             let facts = [facts.as_slice(), &[Fact::new("shown", shown, Weight::Plain)]].concat();
             let title = header(&format!("{}: {}", subject.workspace, headline(run.status)));
@@ -80,7 +83,7 @@ impl Message {
             let change = change(overview)?;
             let mut blocks = head(overview.shown(&format!("below ({tally})")));
             blocks.extend(change);
-            blocks.push(footer(run));
+            blocks.push(footer(run, &findings));
             blocks.extend(if waits { decision(subject, &tally, waiting) } else { next_steps(subject) });
             fits(&blocks).then_some(blocks)
         });
@@ -90,7 +93,7 @@ impl Message {
             let summary = overview.as_ref().and_then(|overview| outline(overview, &blocks));
             blocks.extend(summary.unwrap_or_default());
             blocks.push(section(&elsewhere(run, waits)));
-            blocks.push(footer(run));
+            blocks.push(footer(run, &findings));
             blocks.extend(next_steps(subject));
             blocks
         });
@@ -150,10 +153,16 @@ pub(crate) fn view<'a>(subject: &Subject<'a>) -> Option<ProjectionView<'a>> {
     ProjectionView::parse(bytes).ok()
 }
 
+/// The findings in words, the gravest first.
+pub(crate) fn findings(subject: &Subject<'_>, view: Option<&ProjectionView<'_>>) -> Vec<Explained> {
+    let bytes = subject.run.projection.as_ref().map(|projection| projection.object.bytes);
+    explain_run(subject.run, view, subject.limits, bytes)
+}
+
 /// The facts of the decision, with why a run has failed and what its reviewer has said.
 pub(crate) fn about(
     subject: &Subject<'_>,
-    view: Option<&ProjectionView<'_>>,
+    findings: &[Explained],
     overview: Option<&Overview>,
     waiting: Waiting,
 ) -> Vec<Fact> {
@@ -168,17 +177,12 @@ pub(crate) fn about(
             if projection.counts.delete + projection.counts.replace > 0 { Weight::Danger } else { Weight::Plain };
         all.push(Fact::new("plan", counts(run, None).trim_start_matches("Plan: "), weight));
     }
-    let bytes = run.projection.as_ref().map(|projection| projection.object.bytes);
-    let findings = explain(
-        run.findings(),
-        &Judged { limits: subject.limits, change: view, bytes, account: Some(run.own_account()) },
-    );
-    all.extend(facts(run, overview, &findings, waiting));
+    all.extend(facts(run, overview, findings, waiting));
     if let Some(review) = &run.review {
         let cause = review.cause.map_or(String::new(), |cause| format!(" ({})", cause.code()));
         let verdict = format!("{}: {}{cause}", review.binding, review.decision.as_str());
         let lines: Vec<String> = std::iter::once(verdict).chain(review.findings.iter().map(remark)).collect();
-        let behind_findings = all.iter().rposition(|fact| fact.label == "finding").map_or(0, |at| at + 1);
+        let behind_findings = all.iter().rposition(Fact::is_finding).map_or(0, |at| at + 1);
         all.insert(behind_findings, Fact::new("reviewer", lines.join("\n"), Weight::Notice));
     }
     all
@@ -207,7 +211,7 @@ pub(crate) fn shortened(line: &str) -> String {
 
 /// The blocks with all of the change. `None` if a line is longer than Slack accepts.
 pub(crate) fn change(overview: &Overview) -> Option<Vec<Value>> {
-    let text = overview.text(&TextStyle::default());
+    let text = overview.text(&TextStyle { narrow: true, ..TextStyle::default() });
     // The last line, and the first of a long text, is the number of changes, which is a fact already.
     let text = text.strip_prefix(&format!("{}\n\n", overview.summary)).unwrap_or(&text);
     let change = text.trim_end().rsplit_once('\n').map_or("", |(list, _)| list);
@@ -235,9 +239,13 @@ fn elsewhere(run: &Run, waits: bool) -> String {
     format!("The whole change is too large for a message. `plangate show {}` shows it.{decide}", run.id)
 }
 
-pub(crate) fn footer(run: &Run) -> Value {
+/// The small print: the run, its projection, and the settings of the policy behind its findings.
+pub(crate) fn footer(run: &Run, findings: &[Explained]) -> Value {
     let digest = run.projection.as_ref().map(|projection| projection.object.digest.to_string());
-    let text = format!("{}, {}, projection {}", run.id, run.kind, digest.unwrap_or_else(|| "none".to_owned()));
+    let mut text = format!("{}, {}, projection {}", run.id, run.kind, digest.unwrap_or_else(|| "none".to_owned()));
+    if let Some(settings) = settings(findings) {
+        text += &format!(", policy settings: {settings}");
+    }
     json!({ "type": "context", "elements": [plain(&text)] })
 }
 

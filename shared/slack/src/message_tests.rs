@@ -144,10 +144,10 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         run.id.as_str(),
         "ana",
         "applicable",
-        "everything, below (2 created)",
+        "everything, below (2 to create)",
         "+ terraform_data.x will be created\n      + input = \"one\"",
         "+ terraform_data.y will be created\n      + input = \"two\"",
-        "The change widens access: terraform_data.x (input) (policy: access_widening)",
+        "The change widens access: terraform_data.x (input)",
         "Expires: ",
         &digest,
     ] {
@@ -158,7 +158,7 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         json!(message.blocks).to_string().contains(&format!("\"timestamp\":{expiry}")),
         "in the reader's time zone"
     );
-    assert_eq!(message.text, "payments: a change waits for approval. 2 created");
+    assert_eq!(message.text, "payments: a change waits for approval. 2 to create");
     let buttons = message.blocks.last().unwrap()["elements"].as_array().unwrap();
     assert_eq!(buttons.iter().map(|b| b["action_id"].as_str().unwrap()).collect::<Vec<_>>(), [APPROVE, REJECT]);
     assert!(buttons.iter().all(|b| b["value"] == format!("v1 {} {digest}", run.id)));
@@ -313,7 +313,7 @@ fn the_one_destroyed_resource_of_many_comes_first() {
     let message = message(&run(Status::AwaitingApproval, &projection), &projection);
     within_limits(&message);
     let text = all(&message);
-    assert_eq!(message.text, "payments: a change waits for approval. 1 destroyed, 299 changed");
+    assert_eq!(message.text, "payments: a change waits for approval. 1 to destroy, 299 to change");
     assert!(text.contains("Destroys: terraform_data.room[147]"), "{text}");
     assert!(
         text.contains("terraform_data.room[0 to 146, 148 to 299]") && text.contains("~ input = 80 -> 85"),

@@ -130,12 +130,12 @@ impl Message {
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
         if !gone {
             let listed = view.as_ref().and_then(|view| change(&Overview::of(view))).and_then(|shown| {
-                let blocks = [blocks.clone(), shown, vec![footer(run)]].concat();
+                let blocks = [blocks.clone(), shown, vec![footer(run, &[])]].concat();
                 // The text that follows needs some room.
                 fits_with(900, &blocks).then_some(blocks)
             });
             let whole = listed.is_some();
-            blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run)]].concat());
+            blocks = listed.unwrap_or_else(|| [blocks.clone(), vec![footer(run, &[])]].concat());
             let see = if whole { "" } else { "It is too large for a message. " };
             let what = if changed.is_empty() { "drift. The next message follows when it changes." } else { "plan." };
             blocks.push(section(&format!("{see}`plangate show {}` shows the whole {what}", run.id)));

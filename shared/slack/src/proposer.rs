@@ -43,7 +43,7 @@ impl Message {
         let blocks = vec![title, json!({ "type": "section", "fields": fields }), section(&text)];
         Some(Self {
             text: format!("{place}: {headline}"),
-            blocks: [blocks, next_steps(subject), vec![footer(run)]].concat(),
+            blocks: [blocks, next_steps(subject), vec![footer(run, &[])]].concat(),
         })
     }
 }

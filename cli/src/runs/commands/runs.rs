@@ -8,10 +8,11 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::runs::find_run::Candidates;
+use crate::runs::gravest::GravestFindings;
 use crate::runs::run_list::{self, RunFilter};
 use crate::runs::run_table::RunTable;
 
-/// Lists runs, newest first.
+/// Lists runs, newest first. If only those that wait are asked for, people get the gravest first.
 ///
 /// # Errors
 /// The API refuses or does not respond.
@@ -19,7 +20,7 @@ pub(crate) fn runs(api: &Api<'_>, console: &Console, args: &Runs) -> Result<Exit
     let workspace = args.workspace.as_deref().map(|name| configuration::workspace_id(api, name)).transpose()?;
     let statuses = if args.waiting { Candidates::Waiting.statuses() } else { args.status.clone() };
     let filter = RunFilter { workspace, statuses, mine: args.mine, before: None };
-    let answer = run_list::list(api, &filter, args.limit as usize)?;
+    let mut answer = run_list::list(api, &filter, args.limit as usize)?;
     if console.json {
         console.out_json(&answer)?;
         return Ok(Exit::Success);
@@ -34,7 +35,17 @@ pub(crate) fn runs(api: &Api<'_>, console: &Console, args: &Runs) -> Result<Exit
         return Ok(Exit::Success);
     }
     let names = run_list::workspace_names(api, &answer.runs);
-    let table = RunTable { names: &names, now: clock::now()?, width: console.width(), paint: console.paint };
+    let findings = GravestFindings::read(api, &answer.runs);
+    if filter.statuses == Candidates::Waiting.statuses() {
+        findings.sort(&mut answer.runs);
+    }
+    let table = RunTable {
+        names: &names,
+        findings: &findings,
+        now: clock::now()?,
+        width: console.width(),
+        paint: console.paint,
+    };
     console.out(&table.text(&answer.runs))?;
     Ok(Exit::Success)
 }

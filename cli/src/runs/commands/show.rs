@@ -69,7 +69,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         return Ok(Exit::Success);
     }
     let now = clock::now()?;
-    let overview = change.as_ref().map(Overview::of);
+    let overview = change.as_ref().map(|change| Overview::with_findings(change, run.run.findings()));
     let mut head = if args.record {
         run_view::record(&run, now, console.paint)
     } else {
@@ -112,7 +112,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
 fn write_page(api: &Api<'_>, console: &Console, run: &RunView, file: &Path) -> Result<(), CliError> {
     let projection = projection::fetch(api, run)?;
     let change = projection.view()?;
-    let overview = Overview::of(&change);
+    let overview = Overview::with_findings(&change, run.run.findings());
     let findings = facts::findings(run, Some(&change));
     let part = RunPart { run: &run.run, findings: &findings, at: clock::now()?, waiting: run.waiting() };
     let heading = run.run.workspace_name();

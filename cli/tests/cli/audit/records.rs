@@ -68,6 +68,7 @@ Guardrails
                  {}
   policy         {}
   findings       access-widened  terraform_data.greeting  input
+  settings       access_widening
 
 Decision
   decision       approved
@@ -91,7 +92,7 @@ Apply
 Projection
   + terraform_data.greeting will be created
       + input = (sensitive value)
-      + id    = (known after apply)
+        # known after apply: id
 
 Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.
 ",
@@ -226,14 +227,15 @@ fn runs_stand_in_columns_and_come_in_pages() {
         ok(&RunsAnswer { runs: vec![recent(status).into()], cursor: first.then(|| "c".to_owned()) })
     });
     let said = gate.run(&["runs"]);
+    let finding = "finding: The change widens access: terraform_data.greeting (input)";
     let (id, workspace) = (run_id(), workspace_id());
     assert_eq!(
         said.out,
         format!(
             "\
-RUN                             STATUS             WORKSPACE            CHANGE  AGE  BY   DECIDED
-{id}  awaiting_approval  {workspace}  +1      2 h  ana  -
-{id}  applied            {workspace}  +1      2 h  ana  ben
+RUN                             STATUS             WORKSPACE            CHANGE  AGE  BY   DECIDED  FINDING
+{id}  awaiting_approval  {workspace}  +1      2 h  ana  -        {finding}
+{id}  applied            {workspace}  +1      2 h  ana  ben      {finding}
 "
         )
     );

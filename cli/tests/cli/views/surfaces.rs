@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::ids::RunId;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
@@ -17,7 +18,7 @@ use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok};
-use crate::runs::{page, run, run_id};
+use crate::runs::{now, page, run, run_id};
 use crate::terminal::Terminal;
 
 /// A run that waits for approval of these resources, with two runs behind it.
@@ -165,6 +166,109 @@ fn every_changed_value_is_shown_or_no_approval_is_offered() {
     for limited in ["Slack", "comment", "pull request"] {
         assert_eq!(outcomes[limited].len(), 2, "the plans are on both sides of the limit of {limited}");
     }
+}
+
+/// A new rule that opens SSH to the internet.
+fn open_ssh() -> Value {
+    let rule = json!({"type": "ingress", "from_port": 22, "to_port": 22, "protocol": "tcp", "cidr_blocks": ["0.0.0.0/0"], "description": ""});
+    let change = json!({"actions": ["create"], "before": null, "after": rule, "after_unknown": {"id": true}});
+    json!({"address": "aws_security_group_rule.ssh", "type": "aws_security_group_rule", "change": change})
+}
+
+/// More new resources than the policy allows.
+fn too_many() -> Vec<Value> {
+    (0..11).map(|n| resource(&format!("new[{n}]"), &["create"], &Value::Null, &json!({"size": 1}))).collect()
+}
+
+#[test]
+fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_below() {
+    let waiting = Waiting::of(&[too_many(), vec![open_ssh()]].concat());
+    for (surface, text, _) in waiting.surfaces().into_iter().filter(|(name, ..)| *name != "show --only") {
+        let text = text.rsplit("</style>").next().unwrap().to_lowercase();
+        let mut rest = text.as_str();
+        for word in ["danger", "opens port 22", "limit", "12 changes, 10 allowed"] {
+            rest = rest.split_once(word).unwrap_or_else(|| panic!("{surface}: no `{word}` in\n{text}")).1;
+        }
+        assert!(text.contains("empty: description; known after apply: id"), "{surface}: {text}");
+        assert!(!text.contains("12 created"), "{surface}: {text}");
+        let (first, details) = text.split_once("everything, ").unwrap();
+        assert!(!first.contains("access_widening"), "{surface}: {text}");
+        assert!(["approve", "show"].contains(&surface) || details.contains("access_widening"), "{surface}: {text}");
+    }
+    assert!(waiting.show(&["--record"]).contains("access_widening, max_changes"));
+}
+
+#[test]
+fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first() {
+    let (large, mut grave) = (Waiting::of(&too_many()), Waiting::of(&[open_ssh()]));
+    let older = RunId::new(now().minus_seconds(60), [1; 10]);
+    grave.view.run.id = older.clone();
+    let in_order = |text: &str| {
+        let (danger, limit) = (text.find("pens port 22"), text.find("llow"));
+        assert!(danger.is_some() && danger < limit, "{text}");
+    };
+
+    let runs = [("large", &large), ("open", &grave)];
+    let changes = runs.map(|(_, one)| ProjectionView::parse(one.projection.bytes()).unwrap());
+    let sections = runs.iter().zip(&changes).map(|((name, one), change)| {
+        let content = SectionContent::Run { view: &one.view, change: Some(change) };
+        Section { name, folder: "", content, next: None, can_decide: true, missing: &[] }
+    });
+    let (commit, workspaces) = (&"a".repeat(40).parse().unwrap(), &Vec::from_iter(sections));
+    let comment =
+        PullRequestComment { commit, workspaces, unaffected: 0, answers: &[], takes_commands: true, notice: None };
+    in_order(of_pull_request(&comment).split_once("<details").unwrap().0);
+
+    let subjects = runs.map(|(workspace, one)| {
+        let projection = Some(one.projection.bytes());
+        (Subject { run: &one.view.run, workspace, projection, limits: None, next: &[] }, one.view.waiting())
+    });
+    in_order(&json!(Message::together(1, &subjects).blocks).to_string());
+    in_order(&json!(Message::together_without_changes(1, &subjects).blocks).to_string());
+
+    let listing = |views: [RunView; 2], is_readable: bool| {
+        let (digest, bytes) = (grave.projection.digest(), grave.projection.bytes().len() as u64);
+        let exact = Some(serde_json::from_slice(grave.projection.bytes()).unwrap());
+        let digest = if is_readable { digest } else { large.projection.digest() };
+        let projection = ProjectionAnswer { digest, bytes, projection: exact, url: None };
+        Gate::answering(move |request, _| match (request.path(), request.parameter("status").as_deref()) {
+            ("/v1/whoami", _) => ok(&json!({"identity": "arn", "person": "bob", "grants": []})),
+            ("/v1/workspaces", _) => ok(&json!({"documents": []})),
+            ("/v1/runs", None | Some("awaiting_approval")) => ok(&json!({"runs": views})),
+            ("/v1/runs", _) => ok(&json!({"runs": []})),
+            (path, _) if path.ends_with("/projection") => ok(&projection),
+            _ => ok(&json!({"run": views[1]})),
+        })
+    };
+    let views = [large.view.clone(), grave.view.clone()];
+    let gate = listing(views.clone(), true);
+    for arguments in [&["status"][..], &["status", "--html", "-"], &["runs", "--waiting"]] {
+        in_order(gate.run(arguments).out.rsplit("</style>").next().unwrap());
+    }
+    let first = gate.run(&["--json", "status"]).json()["open"][0].take();
+    assert_eq!((&first["run"], &first["finding"]["gravity"]), (&json!(older), &json!("danger")));
+    let history = gate.run(&["runs"]).out;
+    assert!(history.lines().nth(2).unwrap().contains("danger: Opens port 22"), "{history}");
+    assert_eq!(gate.run(&["--json", "runs", "--waiting"]).json()["runs"][1]["id"], json!(older));
+
+    // The lines of findings have no numbers, so the second number is the second run.
+    let mut terminal = Terminal::start_with(&gate, &["approve"], &[]);
+    terminal.wait_for("Which run?");
+    terminal.enter("0");
+    let choice = terminal.end().0;
+    in_order(&choice);
+    let numbered = choice.lines().filter(|line| line.starts_with(" 1 ") || line.starts_with(" 2 "));
+    assert_eq!(numbered.filter(|line| line.contains("awaiting_approval")).count(), 2, "{choice}");
+
+    let recorded = "finding: The change widens access: aws_security_group_rule.ssh";
+    assert!(listing(views.clone(), false).run(&["runs"]).out.contains(recorded));
+    let ended = views.map(|mut view| {
+        view.run.status = Status::Expired;
+        view
+    });
+    let gate = listing(ended, true);
+    assert!(gate.run(&["runs"]).out.contains(recorded));
+    assert!(gate.seen().iter().all(|request| !request.path().ends_with("/projection")));
 }
 
 #[test]

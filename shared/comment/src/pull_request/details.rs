@@ -10,9 +10,9 @@ use plangate_wire::RunView;
 
 use super::summary::urgency;
 use super::{Section, SectionContent};
-use crate::LIMIT;
 use crate::markdown::{code, fenced, html_code, length};
-use crate::run::{commands, fact_row, facts_of, shown_row};
+use crate::run::{commands, fact_row, facts_of, settings_line, shown_row};
+use crate::{LIMIT, findings};
 
 /// The lines of the summaries of a change that is too long, from the longest to the shortest.
 const OUTLINES: [usize; 5] = [40, 20, 10, 5, 3];
@@ -85,13 +85,15 @@ fn quoted(text: &str) -> String {
 }
 
 fn of_change(section: &Section<'_>, view: &RunView, change: &ProjectionView<'_>) -> Vec<String> {
-    let overview = Overview::of(change);
-    let facts = facts_of(view, Some(change), Some(&overview));
+    let overview = Overview::with_findings(change, view.run.findings());
+    let findings = findings(view, Some(change));
+    let facts = facts_of(view, &findings, Some(&overview));
     let facts: String = facts.iter().filter(|fact| !SHOWN.contains(&fact.label)).map(fact_row).collect();
-    let whole = overview.text(&TextStyle { marks: Marks::Diff, ..TextStyle::default() });
+    let whole = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
     let mut forms = Vec::new();
     if length(&whole) <= LIMIT {
-        forms.push(format!("{facts}{}\n{}{}", shown_row(&overview), fenced("diff", &whole), decisions(section, view)));
+        let below = settings_line(&findings) + &decisions(section, view);
+        forms.push(format!("{facts}{}\n{}{below}", shown_row(&overview), fenced("diff", &whole)));
     }
     // A decision needs the whole change, so a summary has no commands for it.
     let show = code(&format!("plangate show {}", view.run.id));

@@ -1,9 +1,11 @@
-//! The line of each workspace: its state, the number of changes, and what to do next.
+//! The line of each workspace: its state, the number of changes, its gravest finding, and what to do next.
 
 use std::collections::BTreeSet;
 
 use plangate_base::display::{inert, moment_utc};
 use plangate_base::types::{Counts, Kind};
+use plangate_overview::{Effect, Explained, Tense, gravest_first, is_revision};
+use plangate_plan::projection::ProjectionView;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
@@ -13,7 +15,9 @@ use plangate_wire::RunView;
 use relative_path::RelativePath;
 
 use super::{Section, SectionContent, TEXT, shortened};
+use crate::findings;
 use crate::markdown::{code, length, link, sentences};
+use crate::run::fact_row;
 
 /// What the last line needs, if workspaces are left out.
 const LAST_LINE: usize = 200;
@@ -32,7 +36,7 @@ const fn sign(state: State) -> &'static str {
 pub(super) fn of_all(sections: &[Section<'_>], room: usize) -> String {
     let states: Vec<(State, String)> = sections.iter().map(state).collect();
     let lines = sections.iter().zip(&states);
-    let whole: String = lines.clone().map(|(section, state)| whole_line(section, state)).collect();
+    let whole: String = lines.clone().map(|(section, state)| whole_line(section, state, sections.len() == 1)).collect();
     // The details need room, too.
     if length(&whole) <= room / 2 {
         return whole;
@@ -57,12 +61,18 @@ pub(super) fn of_all(sections: &[Section<'_>], room: usize) -> String {
     text
 }
 
-fn whole_line(section: &Section<'_>, (urgency, state): &(State, String)) -> String {
+fn whole_line(section: &Section<'_>, (urgency, state): &(State, String), is_alone: bool) -> String {
     let folder =
         if section.folder.is_empty() { String::new() } else { format!(" in {}", code(&inert(section.folder))) };
     let next: String = next(section).iter().map(|sentence| format!(" {sentence}")).collect();
+    let finding = match (section.content, gravest(section)) {
+        // The details of a single workspace are unfolded, and begin with its findings.
+        (SectionContent::Run { change: Some(_), .. }, _) if is_alone => String::new(),
+        (_, Some(finding)) => format!("  {}", fact_row(&finding.fact())),
+        (_, None) => String::new(),
+    };
     format!(
-        "- {} **{}**{folder}: {state}.{next}{}\n",
+        "- {} **{}**{folder}: {state}.{next}{}\n{finding}",
         sign(*urgency),
         code(&inert(section.name)),
         source(section, true)
@@ -70,7 +80,24 @@ fn whole_line(section: &Section<'_>, (urgency, state): &(State, String)) -> Stri
 }
 
 fn short_line(section: &Section<'_>, (urgency, state): &(State, String)) -> String {
-    format!("- {} {}: {state}{}\n", sign(*urgency), code(&inert(section.name)), source(section, false))
+    let fact = gravest(section).map(|finding| finding.fact());
+    let gravity = fact.map_or(String::new(), |fact| format!(", {}{}", fact.sign(), fact.label));
+    format!("- {} {}: {state}{gravity}{}\n", sign(*urgency), code(&inert(section.name)), source(section, false))
+}
+
+fn gravest(section: &Section<'_>) -> Option<Explained> {
+    let SectionContent::Run { view, change } = section.content else { return None };
+    findings(view, change).into_iter().next()
+}
+
+/// The key that sorts the changes which are still to be decided before all others, the gravest first.
+pub(super) fn place(section: &Section<'_>) -> u8 {
+    match section.content {
+        SectionContent::Run { view, .. } if matches!(view.run.status, Status::Planned | Status::AwaitingApproval) => {
+            gravest_first(gravest(section).as_ref())
+        }
+        _ => gravest_first(None),
+    }
 }
 
 /// Where to read more.
@@ -102,18 +129,20 @@ fn state(section: &Section<'_>) -> (State, String) {
         SectionContent::Undone(run) => {
             (State::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
         }
-        SectionContent::Run { view, .. } => state_of_run(&view.run, section.folder, section.next.is_some()),
+        SectionContent::Run { view, change } => {
+            state_of_run(&view.run, *change, section.folder, section.next.is_some())
+        }
     }
 }
 
-fn state_of_run(run: &Run, folder: &str, can_apply: bool) -> (State, String) {
+fn state_of_run(run: &Run, change: Option<&ProjectionView<'_>>, folder: &str, can_apply: bool) -> (State, String) {
     let words = run.status.in_words();
     let text = match run.status {
-        Status::Planned if can_apply => return (State::Waiting, format!("{}, not applied yet", changes(run))),
-        Status::Planned => changes(run),
-        Status::Applied => format!("{words}: {}", changes(run)),
-        Status::AwaitingApproval => format!("{}, {words}{}", changes(run), deadline(run)),
-        Status::Approved | Status::Applying => format!("{}, {}", changes(run), run.status_in_words()),
+        Status::Planned if can_apply => return (State::Waiting, format!("{}, not applied yet", changes(run, change))),
+        Status::Planned => changes(run, change),
+        Status::Applied => format!("{words}: {}", changes(run, change)),
+        Status::AwaitingApproval => format!("{}, {words}{}", changes(run, change), deadline(run)),
+        Status::Approved | Status::Applying => format!("{}, {}", changes(run, change), run.status_in_words()),
         Status::Rejected => match &run.decision {
             Some(decision) => format!("{words} by {}", code(&inert(decision.by.name()))),
             None => words.to_owned(),
@@ -142,19 +171,23 @@ fn from_top(detail: &str, folder: &str) -> Option<String> {
 }
 
 /// The number of changes in words: `3 to add, **1 to destroy**`.
-fn changes(run: &Run) -> String {
+fn changes(run: &Run, change: Option<&ProjectionView<'_>>) -> String {
     let Some(projection) = &run.projection else { return "changes".to_owned() };
     let Counts { create, update, delete, replace } = projection.counts;
+    let revisions = change.map_or(0, |change| change.resources.iter().filter(|one| is_revision(one)).count());
     let counts = [
         (create, "to add", ""),
         (update, "to change", ""),
-        (replace, "to replace", "**"),
+        (replace.saturating_sub(revisions as u64), "to replace", "**"),
         (delete, "to destroy", "**"),
     ];
     let words = counts.iter().filter(|(count, ..)| *count > 0);
-    let words = words.map(|(count, what, mark)| format!("{mark}{count} {what}{mark}")).collect::<Vec<_>>().join(", ");
+    let mut words: Vec<String> = words.map(|(count, what, mark)| format!("{mark}{count} {what}{mark}")).collect();
+    if revisions > 0 {
+        words.insert(0, Effect::Revise.counted(revisions, Tense::Planned));
+    }
     // Outputs, moves and imports are no changes of resources.
-    if words.is_empty() { "no resource to change".to_owned() } else { words }
+    if words.is_empty() { "no resource to change".to_owned() } else { words.join(", ") }
 }
 
 fn deadline(run: &Run) -> String {

@@ -261,7 +261,8 @@ fn each_workspace_has_its_state_and_the_next_step() {
          Next: read the apply log, and propose the remaining changes or the former \
          configuration; \
          a part of the change may have been made. \
-         The log: `plangate log {id} apply`. `/plangate apply staging` repeats it. {page}\n\
+         The log: `plangate log {id} apply`. `/plangate apply staging` repeats it. {page}\n  \
+         - 🟠 finding: `The change widens access: aws_security_group.web (ingress)`\n\
          - ❌ **`test`**: not planned: no lock file.\n\
          - ⏳ **`tools`**: waits for the pipeline.\n\n\
          <details><summary><code>production</code></summary>\n\n{too_long}\n\n</details>\n\n\

@@ -18,7 +18,7 @@ pub(super) fn is_hidden(value: &Value<'_>) -> bool {
 }
 
 /// Whether a part of a value is not shown, so that it can differ from a value that looks the same.
-pub(super) fn has_hidden(value: &Value<'_>) -> bool {
+pub(crate) fn has_hidden(value: &Value<'_>) -> bool {
     is_hidden(value) || value.elements().iter().any(has_hidden) || value.fields().iter().any(|(_, one)| has_hidden(one))
 }
 

@@ -15,4 +15,5 @@ mod kinds_of_change;
 mod masking;
 mod oracle;
 mod properties;
+mod ranking;
 mod unmarked;

@@ -1,0 +1,89 @@
+//! Folds the lines of a created or destroyed resource that have no value to read into one line that names them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::display::inert;
+use plangate_guardrails::is_about_access;
+use plangate_guardrails::record::FindingRecord;
+use plangate_plan::projection::{ResourceChange, Shown};
+use plangate_plan::value::Value;
+
+use crate::compare::{UNKNOWN, top};
+use crate::model::{Content, Folded, Line};
+
+/// The attributes that findings are about, by the address of their resource.
+#[derive(Debug, Default)]
+pub(super) struct Found<'f>(BTreeMap<&'f str, Vec<&'f str>>);
+
+impl<'f> Found<'f> {
+    pub(super) fn of(findings: &'f [FindingRecord]) -> Self {
+        let mut found = Self::default();
+        for finding in findings {
+            let (Some(address), Some(path)) = (&finding.address, &finding.path) else { continue };
+            // In older formats of records, the path ends with the real reason: `retention_in_days: safeguard-removed`.
+            let path = path.split_once(": ").map_or(path.as_str(), |(path, _)| path);
+            found.0.entry(address).or_default().push(top(path));
+        }
+        found
+    }
+}
+
+/// Why a line is folded.
+enum Fold {
+    Empty,
+    Unknown,
+}
+
+/// Takes the lines out of `lines` that are folded.
+pub(super) fn take(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>, lines: &mut Vec<Line>) -> Folded {
+    let kept = kept_attributes(resource, found);
+    let mut folded = Folded::default();
+    for line in std::mem::take(lines) {
+        match fold(&line, &resource.kind, &kept) {
+            Some(Fold::Empty) => folded.empty.push(line.path),
+            Some(Fold::Unknown) => folded.unknown.push(line.path),
+            None => lines.push(line),
+        }
+    }
+    folded
+}
+
+/// Whether a line is folded. `false` and `0` are values, and so is the text `"[]"`, which has quotes.
+fn fold(line: &Line, kind: &str, kept: &BTreeSet<String>) -> Option<Fold> {
+    // The empty path is the whole resource.
+    if kept.contains(top(&line.path)) || kept.contains("") {
+        return None;
+    }
+    match &line.content {
+        _ if line.is_empty() => Some(Fold::Empty),
+        Content::Value(value) if value == UNKNOWN && !is_about_access(kind, &line.path) => Some(Fold::Unknown),
+        _ => None,
+    }
+}
+
+/// The attributes that keep all of their lines: those with a finding, and hidden ones, of which an outline can show empty parts.
+fn kept_attributes(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> BTreeSet<String> {
+    let attributes = resource.attributes.iter();
+    let hidden = attributes.filter(|one| one.before == Some(Shown::Sensitive) || one.after == Some(Shown::Sensitive));
+    let with_finding = found.0.get(resource.address.as_ref()).into_iter().flatten().copied();
+    hidden.map(|one| top(&one.path)).chain(with_finding).map(inert).collect()
+}
+
+impl Folded {
+    /// The number of paths.
+    pub(super) const fn count(&self) -> usize {
+        self.empty.len() + self.unknown.len()
+    }
+
+    /// The line that names them: `empty: replica, tags; known after apply: arn, id`.
+    #[must_use]
+    pub fn text(&self) -> Option<String> {
+        let mut parts = Vec::new();
+        for (label, paths) in [("empty", &self.empty), ("known after apply", &self.unknown)] {
+            if !paths.is_empty() {
+                parts.push(format!("{label}: {}", paths.join(", ")));
+            }
+        }
+        if parts.is_empty() { None } else { Some(parts.join("; ")) }
+    }
+}
