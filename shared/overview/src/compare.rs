@@ -150,7 +150,7 @@ fn whole(path: &str, value: &Value<'_>, mark: Mark, lines: &mut Vec<Line>) {
         }
         _ => lines.push(match value.text().and_then(|text| decoded_user_data(path, text)) {
             Some(script) => Line {
-                remark: Some(DECODED),
+                remark: Some(DECODED.to_owned()),
                 ..Line::new(mark, path, on_one_side(&Value::String(script.into()), mark))
             },
             None => Line::new(mark, path, on_one_side(value, mark)),
@@ -228,7 +228,7 @@ fn list(path: &str, old: &[Value<'_>], new: &[Value<'_>], lines: &mut Vec<Line>)
             element(&at(pair.to), before, after, pair.moved, lines);
         } else if pair.moved {
             let line = Line::value(Mark::Change, &at(pair.to), inline(after));
-            lines.push(Line { remark: Some(ONLY_MOVES), ..line });
+            lines.push(Line { remark: Some(ONLY_MOVES.to_owned()), ..line });
         }
     }
     let paired: BTreeSet<usize> = pairs.values().map(|pair| pair.to).collect();
@@ -254,13 +254,13 @@ fn unchanged_fields<'v, 'd>(
 fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines: &mut Vec<Line>) {
     if let Some((key, value)) = name(before).filter(|(key, value)| after.field(key) == Some(value)) {
         let line = Line::value(Mark::None, &below(path, PathStep::Key(key)), inline(value));
-        lines.push(Line { remark: moved.then_some("at another position"), ..line });
+        lines.push(Line { remark: moved.then(|| "at another position".to_owned()), ..line });
     } else {
         let unchanged: Box<[_]> = unchanged_fields(before, after).cloned().collect();
         if !unchanged.is_empty() {
             let line = Line::value(Mark::None, path, inline(&Value::Object(unchanged)));
             lines.push(Line {
-                remark: Some(if moved { "unchanged, at another position" } else { "unchanged" }),
+                remark: Some(if moved { "unchanged, at another position" } else { "unchanged" }.to_owned()),
                 ..line
             });
         } else if moved {
@@ -285,7 +285,7 @@ fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
             [None, Some(_)] => "decoded; the former value was not encoded",
             _ => DECODED,
         };
-        return lines.push(Line { remark: Some(remark), ..Line::new(Mark::Change, path, content) });
+        return lines.push(Line { remark: Some(remark.to_owned()), ..Line::new(Mark::Change, path, content) });
     }
     if let (Some(old), Some(new)) = (Value::of_document(before), Value::of_document(after)) {
         let count = lines.len();

@@ -37,12 +37,15 @@ enum Fold {
 /// Takes the lines out of `lines` that are folded.
 pub(super) fn take(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>, lines: &mut Vec<Line>) -> Folded {
     let kept = kept_attributes(resource, found);
+    // The configuration sets these, so they are no results of the provider.
+    let configured = resource.attributes.iter().filter(|one| one.origin.is_some());
+    let configured: BTreeSet<String> = configured.map(|one| inert(&one.path)).collect();
     let mut folded = Folded::default();
     for line in std::mem::take(lines) {
         match fold(&line, &resource.kind, &kept) {
             Some(Fold::Empty) => folded.empty.push(line.path),
-            Some(Fold::Unknown) => folded.unknown.push(line.path),
-            None => lines.push(line),
+            Some(Fold::Unknown) if !configured.contains(&line.path) => folded.unknown.push(line.path),
+            Some(Fold::Unknown) | None => lines.push(line),
         }
     }
     folded

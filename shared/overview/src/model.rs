@@ -100,7 +100,7 @@ pub struct Line {
     /// The change of the value.
     pub content: Content,
     /// A remark behind the value.
-    pub remark: Option<&'static str>,
+    pub remark: Option<String>,
 }
 
 /// How a value, or the change of a value, is written.

@@ -51,5 +51,5 @@ pub(super) fn variable(variable: &VariableValue<'_, Value<'_>>) -> Line {
         _ => shown(&variable.value),
     };
     let line = Line::value(Mark::None, &variable.name, value);
-    Line { remark: Some(variable.source.as_str()), ..line }
+    Line { remark: Some(variable.source.as_str().to_owned()), ..line }
 }

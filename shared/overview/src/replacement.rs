@@ -61,10 +61,11 @@ fn is_cause(line: &Line, causes: &[String]) -> bool {
 /// Adds a remark to the lines that cause the replacement.
 pub(super) fn mark_causes(lines: &mut [Line], causes: &[String]) {
     for line in lines.iter_mut().filter(|line| is_cause(line, causes)) {
-        line.remark = Some(match line.remark {
+        let remark = match line.remark.as_deref() {
             Some(ONLY_MOVES) => "only its position changes, which causes the replacement",
             _ => "causes the replacement",
-        });
+        };
+        line.remark = Some(remark.to_owned());
     }
 }
 

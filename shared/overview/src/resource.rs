@@ -1,12 +1,14 @@
 //! The change of one resource.
 
+use std::collections::BTreeMap;
+
 use std::collections::HashSet;
 
 use plangate_base::display::inert;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
-use plangate_plan::projection::{Attribute, ResourceChange, Shown};
+use plangate_plan::projection::{Attribute, Origin, Proof, ResourceChange, Shown};
 use plangate_plan::value::Value;
 
 use crate::compare::{self, UNKNOWN, borrow, is_below, top};
@@ -95,6 +97,7 @@ fn read(
     let mut lines = Vec::new();
     let unchanged = if resource.actions.is_no_op() { 0 } else { comparison(attributes, &mut lines) };
     drop_repeated_tags(&mut lines);
+    name_origins(attributes, &mut lines);
     let mut identity = unchanged_identity(resource);
     if matches!(effect, Effect::Destroy | Effect::Forget) {
         let identifies = |line: &Line| IDENTIFYING.contains(&line.path.as_str()) && !line.is_empty();
@@ -117,6 +120,21 @@ fn read(
         member: Member { address: inert(&resource.address), origin: origin(details), identity, lines: Vec::new() },
         lines,
         unchanged,
+    }
+}
+
+/// Adds to an unknown value the resources from which it comes: `role = (known after apply) (aws_iam_role.task.arn)`.
+fn name_origins(attributes: &[Attribute<Value<'_>>], lines: &mut [Line]) {
+    let origins: BTreeMap<String, &Origin> =
+        attributes.iter().filter_map(|one| Some((inert(&one.path), one.origin.as_deref()?))).collect();
+    for line in lines.iter_mut().filter(|line| line.remark.is_none()) {
+        let Some(origin) = origins.get(&line.path) else { continue };
+        let names: Vec<String> =
+            origin.referred.all().iter().map(|one| format!("{}.{}", one.address, one.attribute)).collect();
+        if !names.is_empty() {
+            let how = if origin.proof == Proof::Alone { "" } else { "made from " };
+            line.remark = Some(format!("{how}{}", inert(&names.join(", "))));
+        }
     }
 }
 

@@ -188,7 +188,7 @@ impl Writer<'_> {
         let origin = member.origin.as_ref().map_or(String::new(), |origin| format!(" {origin}"));
         let in_row = |line: &Line| {
             let value = line.short().filter(|_| line.mark == Mark::Change || line.mark == effect.usual_mark())?;
-            let remark = line.remark.map_or(String::new(), |remark| format!(" ({remark})"));
+            let remark = line.remark.as_ref().map_or(String::new(), |remark| format!(" ({remark})"));
             Some(format!("{} = {}{remark}", line.path, self.shortened(&value)))
         };
         if let Some(own) = member.own_lines().map(in_row).collect::<Option<Vec<_>>>() {
@@ -207,7 +207,7 @@ impl Writer<'_> {
             let column = if self.style.narrow { 0 } else { longest.min(40) };
             let fill = column.saturating_sub(line.path.chars().count());
             let mark = self.coloured(&line.mark.text(), width);
-            let remark = line.remark.map_or(String::new(), |remark| format!(" ({remark})"));
+            let remark = line.remark.as_ref().map_or(String::new(), |remark| format!(" ({remark})"));
             let value = line.short().map_or(String::new(), |value| format!(" {}", self.shortened(&value)));
             let _ = writeln!(self.out, "{mark} {}{:fill$} ={value}{remark}", line.path, "");
             if let Content::Rows(rows) = &line.content {

@@ -56,7 +56,7 @@ pub(crate) fn write_value(html: &mut Html, line: &Line, plain: Mark) {
         }
         Content::Rows(rows) => write_rows(html, rows, plain),
     }
-    if let Some(remark) = line.remark {
+    if let Some(remark) = &line.remark {
         html.raw(" <em>").text(remark).raw("</em>");
     }
 }

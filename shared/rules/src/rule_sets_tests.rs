@@ -92,7 +92,9 @@ fn approves(rules: &ReviewRules, plan: &Value, account: &str) -> bool {
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
     let projection = Projection::of(&document, &Redactions::nothing());
     let verdict = review(&InProcess, rules, projection.bytes(), Circumstances { policy: "", account }).unwrap();
-    serde_json::from_str::<Value>(&verdict).unwrap()["decision"] == "approve"
+    let approves = serde_json::from_str::<Value>(&verdict).unwrap()["decision"] == "approve";
+    assert_eq!(verdict.contains("This trusts whoever"), approves && verdict.contains("`release-"), "{verdict}");
+    approves
 }
 
 fn passes(sets: &[NamedSet], changes: &[Change]) -> bool {

@@ -125,7 +125,7 @@ fn a_replacement_begins_with_its_cause_and_ends_with_what_becomes_unknown() {
     assert_eq!(paths(&named), ["zone", "gone", "size", "arn", "map.key"]);
     assert_eq!(paths(&with(json!({"after_unknown": unknown}))), ["gone", "size", "zone", "arn", "map.key"]);
     let by_unset = with(json!({"after_unknown": unknown, "replace_paths": [["unset"]]}));
-    assert_eq!((paths(&by_unset)[0], by_unset.lines[0].remark), ("unset", Some("causes the replacement")));
+    assert_eq!((paths(&by_unset)[0], by_unset.lines[0].remark.as_deref()), ("unset", Some("causes the replacement")));
 }
 
 #[test]
@@ -232,4 +232,23 @@ fn a_change_that_starts_an_instance_refresh_has_a_note() {
     assert_eq!(note(by_tag, "max_size", json!({})), None);
     assert_eq!(note(plain, "tag", json!({})), None);
     assert_eq!(note(json!([]), "launch_template", json!({})), None);
+}
+
+#[test]
+fn an_unknown_value_that_the_configuration_sets_keeps_its_row_and_names_its_origin() {
+    let unknown = json!({"after_unknown": {"arn": true, "event_source_arn": true, "batch_size": true}});
+    let rows = [
+        row("aws_lambda_event_source_mapping", &["create"], Value::Null, json!({}), unknown),
+        row("aws_sqs_queue", &["create"], Value::Null, json!({}), json!({"after_unknown": {"arn": true}})),
+    ];
+    let expressions =
+        json!({"event_source_arn": {"references": ["aws_sqs_queue.x.arn", "aws_sqs_queue.x"]}, "batch_size": {}});
+    let block =
+        json!({"address": rows[0]["address"], "mode": "managed", "type": rows[0]["type"], "expressions": expressions});
+    let text = json!({"format_version": "1.2", "resource_changes": rows, "configuration": {"root_module": {"resources": [block]}}}).to_string();
+    let projection = Projection::of(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing());
+    let overview = Overview::with_findings(&ProjectionView::parse(projection.bytes()).unwrap(), &[]);
+    let lines: Vec<_> =
+        overview.groups[0].lines.iter().map(|line| (line.path.as_str(), line.remark.as_deref())).collect();
+    assert_eq!(lines, [("batch_size", None), ("event_source_arn", Some("made from aws_sqs_queue.x.arn"))]);
 }

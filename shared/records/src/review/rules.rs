@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::review::Cause;
-use crate::review::sets::ReviewRules;
+use crate::review::sets::{RELEASE_RULES, ReviewRules};
 use crate::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
 
 /// How many attributes a finding names.
@@ -253,7 +253,9 @@ impl<'a> Tally<'a> {
     fn into_verdict(self) -> String {
         let accepted: Vec<String> = self.accepted.iter().map(|(rule, count)| format!("`{rule}` ({count})")).collect();
         let (decision, reasoning) = if self.objections == 0 && !accepted.is_empty() {
-            (Judgement::Approve, format!("The rules accept everything that changes: {}.", accepted.join(", ")))
+            let is_release = RELEASE_RULES.iter().any(|rule| self.accepted.contains_key(rule));
+            let trust = if is_release { " This trusts whoever can push that image or code." } else { "" };
+            (Judgement::Approve, format!("The rules accept everything that changes: {}.{trust}", accepted.join(", ")))
         } else if accepted.is_empty() {
             (Judgement::Escalate, "The rules accept no part of this change.".to_owned())
         } else {

@@ -21,6 +21,9 @@ coded_enum! {
     }
 }
 
+/// The rules of `releases`, which accept something that they cannot read.
+pub(super) const RELEASE_RULES: [&str; 2] = ["release-code", "release-image"];
+
 /// A Rego module, with its file name.
 type Module = (&'static str, &'static str);
 

@@ -2,7 +2,7 @@
 # this set trusts everybody who can push it.
 package main
 
-accept contains {"rule": "image", "address": resource.address, "path": path} if {
+accept contains {"rule": "release-image", "address": resource.address, "path": path} if {
 	some resource in input.projection.resources
 	path := containers_as_text[resource.type]
 	change := resource.attributes[path]
@@ -17,7 +17,7 @@ accept contains {"rule": "image", "address": resource.address, "path": path} if 
 
 containers_as_text := {"aws_batch_job_definition": "container_properties", "aws_ecs_task_definition": "container_definitions"}
 
-accept contains {"rule": "image", "address": resource.address, "path": path} if {
+accept contains {"rule": "release-image", "address": resource.address, "path": path} if {
 	some resource in input.projection.resources
 	path := containers_as_blocks[resource.type]
 	change := resource.attributes[path]
@@ -33,7 +33,7 @@ containers_as_blocks := {
 	"kubernetes_deployment_v1": "spec",
 }
 
-accept contains {"rule": "image", "address": resource.address, "path": "image_uri"} if {
+accept contains {"rule": "release-image", "address": resource.address, "path": "image_uri"} if {
 	some resource in input.projection.resources
 	resource.type == "aws_lambda_function"
 	change := resource.attributes.image_uri
@@ -41,7 +41,7 @@ accept contains {"rule": "image", "address": resource.address, "path": "image_ur
 }
 
 # An output that names the image.
-accept contains {"rule": "image", "output": output.name} if {
+accept contains {"rule": "release-image", "output": output.name} if {
 	some output in input.projection.outputs
 	repository(output.before.known) == repository(output.after.known)
 	contains(repository(output.after.known), "/")
@@ -56,7 +56,7 @@ image_pattern := `((?:[[:word:].:-]+/)*[[:word:].-]+)(?::[[:word:]][[:word:].-]*
 without_versions(blocks) := regex.replace(json.marshal(blocks), concat("", [`([{,]"image(?:_identifier)?":")`, image_pattern, `"`]), `$1$2"`)
 
 # Code in a file, or in the same bucket.
-accept contains {"rule": "code", "address": resource.address, "path": path} if {
+accept contains {"rule": "release-code", "address": resource.address, "path": path} if {
 	some resource in input.projection.resources
 	resource.type == "aws_lambda_function"
 	some path in {"code_sha256", "filename", "s3_key", "s3_object_version", "source_code_hash"}
@@ -66,7 +66,7 @@ accept contains {"rule": "code", "address": resource.address, "path": path} if {
 }
 
 # AWS measures the new code.
-accept contains {"rule": "code", "address": resource.address, "path": path} if {
+accept contains {"rule": "release-code", "address": resource.address, "path": path} if {
 	some resource in input.projection.resources
 	resource.type == "aws_lambda_function"
 	some path in {"code_sha256", "source_code_size"}
