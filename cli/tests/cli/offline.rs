@@ -240,3 +240,41 @@ fn the_role_of_a_provider_is_named_and_an_unknown_one_needs_a_person() {
         assert!(said.code == code && said.err.contains(place), "{said:?}");
     }
 }
+
+#[test]
+fn the_configuration_beside_a_plan_or_in_a_named_folder_proves_its_references() {
+    let read = "data.aws_iam_policy_document.d";
+    let former = r#"{"Version":"2012-10-17","Statement":{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}}"#;
+    let plan = serde_json::json!({
+        "format_version": "1.2",
+        "resource_changes": [
+            {"address": read, "type": "aws_iam_policy_document", "change": {
+                "actions": ["read"], "after": {"statement": [{"actions": ["s3:GetObject"], "resources": ["*"]}]}, "after_unknown": {"json": true}}},
+            {"address": "aws_iam_policy.p", "type": "aws_iam_policy", "change": {
+                "actions": ["update"], "before": {"policy": former}, "after": {}, "after_unknown": {"policy": true}}},
+        ],
+        "configuration": {"root_module": {"resources": [{
+            "address": "aws_iam_policy.p", "mode": "managed", "type": "aws_iam_policy",
+            "expressions": {"policy": {"references": [format!("{read}.json"), read]}}}]}},
+    });
+    let files = folder();
+    for (name, policy) in [("alone", format!("{read}.json")), ("wrapped", format!("lower({read}.json)"))] {
+        let main = format!(
+            "data \"aws_iam_policy_document\" \"d\" {{}}\nresource \"aws_iam_policy\" \"p\" {{ policy = {policy} }}\n"
+        );
+        write(files.path(), &format!("{name}/main.tf"), &main);
+        write(files.path(), &format!("{name}/plan.json"), &plan.to_string());
+    }
+    write(files.path(), "plan.json", &plan.to_string());
+    write(files.path(), "policy.json", r#"{"schema":"plangate.policy.v1"}"#);
+    let path = |name: &str| files.path().join(name).to_str().unwrap().to_owned();
+    let guard = |plan: &str, more: &[&str]| {
+        let said = said(&[&["guard", "--policy", &path("policy.json"), &path(plan)], more].concat());
+        (said.out.starts_with("eligible"), said.err.contains("--configuration"))
+    };
+    assert_eq!(guard("alone/plan.json", &[]), (true, false));
+    assert_eq!(guard("wrapped/plan.json", &[]), (false, false));
+    assert_eq!(guard("plan.json", &[]), (false, true), "with a hint");
+    assert_eq!(guard("plan.json", &["--configuration", &path("alone")]), (true, false));
+    assert_eq!(guard("plan.json", &["--configuration", &path("none")]), (false, true), "an error");
+}

@@ -3,6 +3,7 @@
 use plangate_base::types::PlanExit;
 use plangate_bundle::LOCK_FILE_NAME;
 use plangate_plan::document::{PlanDocument, PlanOutcome};
+use plangate_plan::projection::{Projection, Redactions};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
 use plangate_test_provider::Mirror;
@@ -215,4 +216,33 @@ resource "terraform_data" "x" {
     assert_eq!(receipt.planned, None);
     assert_eq!(failure.reason, FailureReason::PlanErrored);
     assert!(failure.detail.contains("terraform_data.x") && failure.detail.contains("/opt/none/python3"), "{failure:?}");
+}
+
+const REFERRING: &str = r#"
+resource "terraform_data" "source" {}
+resource "terraform_data" "alone" {
+  input = terraform_data.source.id
+}
+resource "terraform_data" "wrapped" {
+  input = replace(terraform_data.source.id, "-", "")
+}
+"#;
+
+#[test]
+fn a_reference_alone_is_proven_and_one_in_a_function_is_not() {
+    let mut program = program(&[("main.tf", REFERRING)]);
+    let planned = plan(&mut program);
+    let document = document(&program, &planned);
+    let projection = Projection::of(&PlanDocument::parse_untrusted(&document).unwrap(), &Redactions::nothing());
+    let projection: Value = serde_json::from_slice(projection.bytes()).unwrap();
+    let attributes = |name: &str| {
+        let mut resources = projection["resources"].as_array().unwrap().iter();
+        resources.find(|one| one["address"] == format!("terraform_data.{name}")).unwrap()["attributes"].clone()
+    };
+    let source = json!({ "after": { "known": "terraform_data.source.id" } });
+    assert_eq!(attributes("alone")["input (reference)"], source);
+    assert_eq!(attributes("wrapped")["input (reference)"], Value::Null);
+    assert_eq!(attributes("wrapped")["input (made from)"], source);
+    // The apply computes the projection again.
+    program.apply_well(&planned);
 }

@@ -32,7 +32,7 @@ use crate::access::unset::Unset;
 use crate::finding::{Finding, Reason};
 use crate::plangate_resources::GuardContext;
 use crate::policy::{AccessWidening, Policy};
-use crate::policy_documents::ResolvedPolicies;
+use crate::resolved_policies::ResolvedPolicies;
 
 pub(super) use describe::describe;
 pub(super) use origins::Origins;

@@ -41,6 +41,8 @@ pub(super) fn required(
         .collect();
     let found = findings.iter().enumerate().map(|(at, finding)| {
         let description = descriptions.get(at).and_then(Option::as_ref);
+        let description =
+            description.filter(|one| finding.reason != Reason::AccessNotUnderstood || one.is_of_references);
         let grades =
             Grade::ALL.iter().copied().filter(|grade| description.is_none_or(|one| one.counts_as(*grade))).collect();
         let address = finding.address.as_deref();
@@ -89,7 +91,9 @@ fn of_found(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredApproval> {
 
 fn is_meant(rule: &ApprovalRule, found: &Found<'_>, policy: &Policy) -> bool {
     let has_grade = rule.grades.is_empty() || rule.grades.iter().any(|grade| found.grades.contains(grade));
-    if found.reason == Reason::AccessWidened && !has_grade {
+    let counts_as_widened =
+        found.reason == Reason::AccessNotUnderstood && rule.reasons().all(|reason| reason != found.reason);
+    if (found.reason == Reason::AccessWidened || counts_as_widened) && !has_grade {
         return false;
     }
     if rule.is_about_resources() {

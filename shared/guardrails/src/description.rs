@@ -35,6 +35,8 @@ pub struct Description {
     pub is_certain: bool,
     /// Whether somebody may do everything in the account.
     pub(super) is_unlimited: bool,
+    /// Whether it is about the resources that unknown values refer to. Its grades then also hold for `access-not-understood`.
+    pub(super) is_of_references: bool,
 }
 
 /// How many names or effects a sentence lists, and the most characters of a name.
@@ -43,7 +45,14 @@ const LISTED: (usize, usize) = (3, 80);
 impl Description {
     pub(super) fn graded(text: impl Into<String>, grades: impl IntoIterator<Item = Grade>) -> Self {
         let grades = grades.into_iter().collect();
-        Self { text: text.into(), grades, possible: &[], is_certain: true, is_unlimited: false }
+        Self {
+            text: text.into(),
+            grades,
+            possible: &[],
+            is_certain: true,
+            is_unlimited: false,
+            is_of_references: false,
+        }
     }
 
     /// An effect that can have any grade.
@@ -74,6 +83,7 @@ impl Description {
             }
         };
         Some(Self {
+            is_of_references: all.iter().all(|one| one.is_of_references),
             is_certain: all.first()?.is_certain,
             text: listed(&texts, "; "),
             grades: all.iter().flat_map(|one| &one.grades).copied().collect(),

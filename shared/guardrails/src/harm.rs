@@ -18,7 +18,7 @@ use crate::finding::{Finding, Reason};
 use crate::harm::direction::Direction;
 use crate::harm::table::{Entries, Entry};
 use crate::policy::{AccessWidening, Policy};
-use crate::policy_documents::ResolvedPolicies;
+use crate::resolved_policies::ResolvedPolicies;
 use crate::sides::{Change, Masks, UNKNOWN, has_unseen, is_unseen};
 
 pub(super) use table::{TABLE, Tables};

@@ -22,6 +22,7 @@ pub mod policy_documents;
 pub mod providers;
 pub mod reassembly;
 pub mod record;
+mod resolved_policies;
 pub mod revisions;
 mod sides;
 pub mod test_case;
@@ -37,8 +38,8 @@ use plangate_plan::document::{DocumentError, PlanDocument};
 use plangate_plan::projection::{Projection, ProjectionView, plain_credentials};
 
 use crate::policy::Policy;
-use crate::policy_documents::ResolvedPolicies;
 use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};
+use crate::resolved_policies::ResolvedPolicies;
 
 pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;

@@ -4,7 +4,6 @@
 //! Everything here comes from the projection, so a hidden argument cannot show.
 
 mod render;
-mod resolved;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +16,6 @@ use plangate_plan::projection::{Attribute, Origin, ProjectionView, Proof, Resour
 use plangate_plan::value::Value;
 
 pub use render::render;
-pub(crate) use resolved::ResolvedPolicies;
 
 /// The type of the data source.
 pub(crate) const KIND: &str = "aws_iam_policy_document";

@@ -5,6 +5,7 @@
 
 mod listed;
 mod placement;
+mod settled;
 
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -17,6 +18,7 @@ use crate::value::Value;
 
 pub use listed::ListedReferences;
 pub use placement::Term;
+pub use settled::SettledValues;
 
 /// The instances that exist after the apply.
 struct Instances<'m, 'd>(BTreeMap<&'m str, &'m Row<'d>>);

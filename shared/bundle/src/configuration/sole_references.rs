@@ -9,7 +9,7 @@ use std::path::Path;
 
 use plangate_plan::address::steps_of_address;
 use plangate_plan::document::{PlanDocument, Reference, SoleReferences};
-use plangate_plan::references::{self, ListedReferences, Term};
+use plangate_plan::references::{self, ListedReferences, SettledValues, Term};
 
 use crate::configuration::config::Dialect;
 use crate::configuration::sole_references::modules::{Definition, names_of};
@@ -33,7 +33,10 @@ pub fn sole_references_in(folder: &Path, document: &PlanDocument<'_>) -> Option<
 /// The proofs for the unknown values of `document`.
 pub(crate) fn prove(modules: &Modules, document: &PlanDocument<'_>) -> SoleReferences {
     let listed = ListedReferences::of(document);
-    let mut search = Search { modules, listed: &listed, steadiness: Steadiness::of(modules), steps: 0, depth: 0 };
+    let settled = SettledValues::of(document);
+    let is_settled = |block: &str, attribute: Option<&str>| settled.is_settled(block, attribute);
+    let mut search =
+        Search { modules, listed: &listed, steadiness: Steadiness::of(modules, &is_settled), steps: 0, depth: 0 };
     references::prove(document, |address, name| {
         search.steps = 0;
         search.argument(address, name).unwrap_or(Term::Other)
@@ -197,6 +200,10 @@ impl<'m> Search<'m> {
             (Expression::Array(items), []) => {
                 Some(Term::List(items.iter().map(|item| self.term(item, scope, &[]).unwrap_or(Term::Other)).collect()))
             }
+            (Expression::Call(call), []) if call.name == "jsonencode" && !call.expands => {
+                let [only] = call.arguments.as_slice() else { return None };
+                Some(Term::Encoded(Box::new(self.term(only, scope, &[])?)))
+            }
             (Expression::Object(fields), _) => self.object(fields, scope, keys),
             (Expression::Traversal(start, own, _), _) => {
                 let Expression::Variable(root) = &**start else { return None };
@@ -259,7 +266,8 @@ impl<'m> Search<'m> {
         let block = format!("module.{call}");
         let caller = Scope::of_argument(callers.to_vec(), key.clone(), &block, name);
         let argument = self.definition(&caller, &block)?.body_with(name)?.value(name)?;
-        self.listed_term(argument, &caller, keys)
+        // The variable's type can drop fields of an object.
+        self.listed_term(argument, &caller, keys).filter(|term| !has_object(term))
     }
 
     /// An output of the module `call`.
@@ -277,6 +285,13 @@ impl<'m> Search<'m> {
         let (key, [Key::Name(attribute)]) = instance_key(self.definition(scope, block)?, keys)? else { return None };
         let prefix: String = scope.calls.iter().map(|(name, key)| format!("module.{name}{key}.")).collect();
         Some(Term::Reference(Reference { address: format!("{prefix}{block}{key}"), attribute: attribute.clone() }))
+    }
+}
+
+fn has_object(term: &Term) -> bool {
+    match term {
+        Term::List(terms) => terms.iter().any(has_object),
+        _ => matches!(term, Term::Object(_)),
     }
 }
 

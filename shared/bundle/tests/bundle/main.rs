@@ -11,6 +11,7 @@ mod placeholders;
 mod reads;
 mod repository;
 mod round_trip;
+mod sole_references;
 mod syntax;
 mod unit_inputs;
 mod units;

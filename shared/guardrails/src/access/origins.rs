@@ -73,14 +73,14 @@ impl<'v, 'a> Origins<'v, 'a> {
                 self.with_stand_ins(resource, change, name, &unknown)
             }
             None => self.attachment(change, &unknown),
-            Some(name) => match self.documents.read_for(resource, first) {
-                Some(read) => open_policy::describe(self, read, change, name),
-                None => self.memberships(resource, change, name, &unknown),
-            },
+            Some(name) if open_policy::is_policy(change.kind, name) => {
+                open_policy::describe(&self.documents, resource, first, change, self.account, self.budget)
+            }
+            Some(name) => self.memberships(resource, change, name, &unknown),
         };
-        specific.or_else(|| {
+        specific.map(|one| Description { is_of_references: true, ..one }).or_else(|| {
             let ordinary = describe(change, name, self.account, self.budget);
-            if ordinary.is_some_and(|one| one.is_certain) { None } else { only_names(&unknown) }
+            if ordinary == Some(Description::unseen("widen access")) { only_names(&unknown) } else { None }
         })
     }
 

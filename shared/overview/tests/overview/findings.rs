@@ -4,6 +4,7 @@ mod drift;
 mod grades;
 mod harm;
 mod no_new_access;
+mod references;
 mod unset;
 
 use plangate_guardrails::policy::Policy;

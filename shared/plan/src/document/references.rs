@@ -25,6 +25,13 @@ pub enum Referred {
     One(Reference),
     /// A list or set with the values of these attributes, in any order, and with nothing else.
     List(Vec<Reference>),
+    /// An IAM policy that `jsonencode` makes.
+    Policy {
+        /// Its JSON. Each constant is a string, a number is the position of a reference, and null is anything else.
+        json: String,
+        /// The references in it.
+        references: Vec<Reference>,
+    },
 }
 
 impl Referred {
@@ -33,7 +40,7 @@ impl Referred {
     pub fn all(&self) -> &[Reference] {
         match self {
             Self::One(reference) => std::slice::from_ref(reference),
-            Self::List(references) => references,
+            Self::List(references) | Self::Policy { references, .. } => references,
         }
     }
 }

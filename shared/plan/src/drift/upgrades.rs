@@ -109,7 +109,7 @@ impl<'m, 'd> Upgrades<'m, 'd> {
     fn looks_new(&self, row: &Row<'_>, name: &str, before: &Value<'_>, after: &Value<'_>) -> bool {
         let value = after.get(name);
         let is_word = |text: &str| text.bytes().all(|byte| byte.is_ascii_alphabetic() || byte == b'_');
-        let is_default = value.is_zero() || value.text().is_some_and(|text| is_word(text) || name == "region");
+        let is_default = value.is_zero() || value.text().is_some_and(|text| is_word(text) || name.ends_with("region"));
         if before.field(name) != Some(&Value::Null) || !is_default {
             return false;
         }

@@ -6,6 +6,7 @@ use std::cell::LazyCell;
 use crate::document::{PlanDocument, Reference, Referred, Row};
 use crate::projection::addresses::DisplayedAddresses;
 use crate::projection::changes::{Attribute, Origin, Proof, Shown};
+use crate::projection::credentials::credentials_in;
 use crate::projection::echo::Echoes;
 use crate::references::Unproven;
 use crate::value::Value;
@@ -39,6 +40,7 @@ impl<'m, 'd> Origins<'m, 'd> {
         let without_proof = if sole.is_none() && self.document.is_bare() { Proof::NotSought } else { Proof::Missing };
         for attribute in attributes.iter_mut().filter(|one| matches!(one.after, Some(Shown::Unknown))) {
             attribute.origin = match proven.and_then(|proven| proven.get(&attribute.path)) {
+                Some(referred @ Referred::Policy { .. }) => self.displayed(referred, Proof::Missing),
                 Some(referred) => self.displayed(referred, Proof::Alone),
                 None => unproven.get(&attribute.path).and_then(|referred| self.displayed(referred, without_proof)),
             };
@@ -54,8 +56,18 @@ impl<'m, 'd> Origins<'m, 'd> {
         let referred = match referred {
             Referred::One(one) => Referred::One(displayed(one)),
             Referred::List(all) => Referred::List(all.iter().map(displayed).collect()),
+            Referred::Policy { json, .. } if self.has_secret(json) => return None,
+            Referred::Policy { json, references } => {
+                Referred::Policy { json: json.clone(), references: references.iter().map(displayed).collect() }
+            }
         };
         Some(Box::new(Origin { referred, proof }))
+    }
+
+    /// Whether a policy with these constants would be hidden if it were known.
+    fn has_secret(&self, json: &str) -> bool {
+        let Some(policy) = Value::of_document(json) else { return true };
+        self.echoes.in_text(json) || self.echoes.in_value(&policy) || !credentials_in(json).is_empty()
     }
 }
 
@@ -66,6 +78,12 @@ pub(super) fn to_entry(path: &str, origin: &Origin) -> (String, Value<'static>) 
     let value = match &origin.referred {
         Referred::One(one) => text(one),
         Referred::List(all) => Value::Array(all.iter().map(text).collect()),
+        Referred::Policy { json, references } => {
+            let references = Value::Array(references.iter().map(text).collect());
+            Value::Object(
+                [("json".into(), Value::String(json.clone().into())), ("references".into(), references)].into(),
+            )
+        }
     };
     ([path, suffix].concat(), value)
 }
@@ -83,6 +101,10 @@ pub(super) fn referred_of(value: &Value<'_>) -> Option<Referred> {
     };
     match value {
         Value::Array(items) => items.iter().map(reference).collect::<Option<_>>().map(Referred::List),
+        Value::Object(_) => Some(Referred::Policy {
+            json: value.get("json").text()?.to_owned(),
+            references: value.get("references").elements().iter().map(reference).collect::<Option<_>>()?,
+        }),
         _ => reference(value).map(Referred::One),
     }
 }

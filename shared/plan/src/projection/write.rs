@@ -184,13 +184,17 @@ fn origin_for_rules(out: &mut Vec<u8>, origin: &Origin) {
         text(out, "attribute", Some(&reference.attribute));
         out.push(b'}');
     };
-    if let [only] = origin.referred.all() {
-        out.extend_from_slice(br#","reference":"#);
-        reference(out, only);
-    } else {
-        out.extend_from_slice(br#","references":["#);
-        write_list(out, origin.referred.all(), reference);
-        out.push(b']');
+    match origin.referred.all() {
+        [] => {}
+        [only] => {
+            out.extend_from_slice(br#","reference":"#);
+            reference(out, only);
+        }
+        several => {
+            out.extend_from_slice(br#","references":["#);
+            write_list(out, several, reference);
+            out.push(b']');
+        }
     }
 }
 

@@ -11,6 +11,8 @@ use crate::value::Value;
 
 /// The most blocks of one type that are paired, because each is compared with each.
 const MAX_BLOCKS: usize = 100;
+/// The longest policy of which the constants are kept, in bytes.
+const MAX_POLICY_BYTES: usize = 20 * 1024;
 
 /// An argument of a resource, as far as it matters for references. There is no debug output, because a constant may be a secret.
 #[derive(Clone, PartialEq, Eq)]
@@ -19,12 +21,14 @@ pub enum Term {
     Reference(Reference),
     /// Any expression with this reference and no other.
     MadeFrom(Reference),
-    /// A string, a number or a boolean, as text. It only serves to tell blocks apart.
+    /// A string, a number or a boolean, as text.
     Constant(String),
     /// A literal list, or the blocks of one type.
     List(Vec<Term>),
     /// A literal object, or a block.
     Object(BTreeMap<String, Term>),
+    /// `jsonencode` of this.
+    Encoded(Box<Term>),
     /// Anything else.
     Other,
 }
@@ -125,11 +129,39 @@ impl<'p, 'd> Placement<'p, 'd> {
         let referred = match term {
             Term::Reference(one) | Term::MadeFrom(one) => Referred::One(one.clone()),
             Term::List(terms) => Referred::List(terms.iter().map(element).collect::<Option<_>>()?),
+            Term::Encoded(policy) => return self.policy(policy),
             Term::Constant(_) | Term::Object(_) | Term::Other => return None,
         };
         let is_cause = referred.all().iter().any(|one| self.is_unknown(one));
         let has_names = referred.all().iter().all(|one| path::is_name(&one.attribute));
         if is_cause && has_names { Some(referred) } else { None }
+    }
+
+    /// What `jsonencode` makes of `term`, if that is an IAM policy. The constants of other documents stay in the configuration.
+    fn policy(&self, term: &Term) -> Option<Referred> {
+        let Term::Object(fields) = term else { return None };
+        let is_policy = fields.keys().all(|key| matches!(key.as_str(), "Id" | "Statement" | "Version"));
+        let mut references = Vec::new();
+        let json = self.encoded(term, &mut references).to_string();
+        if is_policy && json.len() <= MAX_POLICY_BYTES { Some(Referred::Policy { json, references }) } else { None }
+    }
+
+    fn encoded(&self, term: &Term, references: &mut Vec<Reference>) -> serde_json::Value {
+        match term {
+            Term::Constant(text) => text.as_str().into(),
+            Term::List(terms) => terms.iter().map(|term| self.encoded(term, references)).collect(),
+            Term::Object(terms) => terms.iter().map(|(key, term)| (key, self.encoded(term, references))).collect(),
+            Term::Reference(one)
+                if self.instances.contains_key(one.address.as_str()) && path::is_name(&one.attribute) =>
+            {
+                let known = references.iter().position(|known| known == one);
+                if known.is_none() {
+                    references.push(one.clone());
+                }
+                known.unwrap_or(references.len() - 1).into()
+            }
+            Term::Reference(_) | Term::MadeFrom(_) | Term::Encoded(_) | Term::Other => serde_json::Value::Null,
+        }
     }
 
     /// The positions of `items` with the terms from which they are certain to come.
@@ -139,7 +171,7 @@ impl<'p, 'd> Placement<'p, 'd> {
             Term::List(terms) => terms.as_slice(),
             // In JSON, one block needs no list.
             Term::Object(_) => std::slice::from_ref(term),
-            Term::Reference(_) | Term::Constant(_) | Term::Other => return Vec::new(),
+            Term::Reference(_) | Term::Constant(_) | Term::Encoded(_) | Term::Other => return Vec::new(),
         };
         if terms.len() != items.len() {
             return Vec::new();
@@ -199,7 +231,7 @@ impl<'p, 'd> Placement<'p, 'd> {
             Term::Object(terms) if matches!(value, Value::Object(_)) => {
                 terms.iter().all(|(name, term)| self.fits(term, value.get(name), unknown.field(name)))
             }
-            Term::Object(_) | Term::MadeFrom(_) | Term::Other => true,
+            Term::Object(_) | Term::MadeFrom(_) | Term::Encoded(_) | Term::Other => true,
         }
     }
 }

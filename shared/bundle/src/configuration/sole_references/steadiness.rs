@@ -22,18 +22,22 @@ const INSTANCES: &str = "instances of ";
 /// A thing: the key of its module, and its name there.
 type Thing = (String, String);
 
+/// Whether an attribute of the block with an address stays as it is planned. `None` means whole objects.
+type IsSettled<'m> = &'m dyn Fn(&str, Option<&str>) -> bool;
+
 /// The search, with the results so far.
 pub(super) struct Steadiness<'m> {
     modules: &'m Modules,
+    is_settled: IsSettled<'m>,
     known: BTreeMap<Thing, bool>,
 }
 
 impl<'m> Steadiness<'m> {
-    pub(super) const fn of(modules: &'m Modules) -> Self {
-        Self { modules, known: BTreeMap::new() }
+    pub(super) const fn of(modules: &'m Modules, is_settled: IsSettled<'m>) -> Self {
+        Self { modules, is_settled, known: BTreeMap::new() }
     }
 
-    /// Whether nothing that can reach the thing `name` of a module reads a file or the environment.
+    /// Whether nothing that can reach the thing `name` of a module reads a file, the environment or a value that the apply can change.
     pub(super) fn is_steady(&mut self, module: &str, name: &str) -> bool {
         let start = (module.to_owned(), name.to_owned());
         let mut open = vec![start.clone()];
@@ -71,7 +75,12 @@ impl<'m> Steadiness<'m> {
         }
         let Some(variable) = name.strip_prefix("var.") else {
             for body in &self.definition(module, name)?.0 {
-                body.visit(&mut |part, _| parts.push(part));
+                for attribute in body.attributes.iter().filter(|attribute| attribute.key != "depends_on") {
+                    attribute.value.visit(&mut |part| parts.push(part));
+                }
+                for block in &body.blocks {
+                    block.body.visit(&mut |part, _| parts.push(part));
+                }
             }
             return self.add_references(module, &parts, open);
         };
@@ -107,15 +116,23 @@ impl<'m> Steadiness<'m> {
             }
             match names_of(part).as_deref() {
                 Some([kind @ ("local" | "var"), name, ..]) => open.push((module.to_owned(), format!("{kind}.{name}"))),
-                Some(["data", kind, name, ..]) => open.push((module.to_owned(), format!("data.{kind}.{name}"))),
+                Some(["data", kind, name, ..]) => {
+                    let block = format!("data.{kind}.{name}");
+                    self.check_attribute(module, &block, part)?;
+                    open.push((module.to_owned(), block));
+                }
                 Some(["module", call, rest @ ..]) => self.add_outputs(module, call, rest, open)?,
                 Some(["terraform" | "tofu", "workspace", ..] | ["path", "module" | "root", ..]) => {}
-                Some(["data" | "ephemeral" | "local" | "module" | "path" | "terraform" | "tofu" | "var", ..]) => {
+                Some(
+                    [
+                        "data" | "ephemeral" | "local" | "module" | "path" | "resource" | "terraform" | "tofu" | "var",
+                        ..,
+                    ],
+                ) => {
                     return None;
                 }
-                Some(["resource", kind, name, ..] | [kind, name, ..])
-                    if self.definition(module, &format!("{kind}.{name}")).is_some() =>
-                {
+                Some([kind, name, ..]) if self.definition(module, &format!("{kind}.{name}")).is_some() => {
+                    self.check_attribute(module, &format!("{kind}.{name}"), part)?;
                     open.push((module.to_owned(), format!("{INSTANCES}{kind}.{name}")));
                 }
                 // A name of a loop. The collection of the loop is among the parts.
@@ -123,6 +140,16 @@ impl<'m> Steadiness<'m> {
             }
         }
         Some(())
+    }
+
+    /// Checks that `reference`, which begins with the name of `block`, reads an attribute that stays as it is planned.
+    fn check_attribute(&self, module: &str, block: &str, reference: &Expression) -> Option<()> {
+        let Expression::Traversal(_, keys, _) = reference else { return None };
+        let position = block.matches('.').count() + usize::from(self.definition(module, block)?.is_repeated());
+        let attribute = keys.get(position).and_then(|key| key.as_ref()?.as_str());
+        let prefix: String =
+            module.split('.').filter(|name| !name.is_empty()).map(|name| format!("module.{name}.")).collect();
+        (self.is_settled)(&format!("{prefix}{block}"), attribute).then_some(())
     }
 
     /// Adds the outputs of the module `call` that a reference with these further names can read.

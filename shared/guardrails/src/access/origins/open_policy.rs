@@ -1,48 +1,120 @@
-//! Describes a policy whose document has unknown resources, principals or values of conditions.
+//! Describes a policy from a document or from `jsonencode` that has unknown resources, principals or values of conditions.
 //!
 //! Each unknown part is replaced by the resource that it is proven to be, or by what permits most. The result is only used for words and
 //! grades: such a policy is always a finding.
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_plan::document::{Reference, Referred};
 use plangate_plan::projection::Attribute;
 use plangate_plan::value::Value;
 use serde_json::{Value as Json, json};
 
 use crate::access::describe::describe as describe_known;
 use crate::access::iam::{self, IamPolicy};
-use crate::access::origins::Origins;
-use crate::access::origins::stand_ins::{MARK, StandIns, is_list, name_of};
+use crate::access::origins::stand_ins::{MARK, StandIns, has_mark, is_list, name_of};
+use crate::access::step_budget::StepBudget;
+use crate::access::table::{self, AttributeRule};
 use crate::description::{Description, Grade, codes};
-use crate::policy_documents::{Resource, render};
+use crate::policy_documents::{PolicyDocuments, Resource, render};
 use crate::sides::Change;
 
 /// Stands for a resource that is unknown and has no proof. It contains [`MARK`].
 const ANY_RESOURCE: &str = "*plangate-stand-in-*";
 
-/// Describes the attribute `name`, which gets its policy from `read`.
-pub(super) fn describe<'a>(
-    origins: &Origins<'_, 'a>,
-    read: &Resource<'a>,
-    change: Change<'_>,
-    name: &str,
-) -> Option<Description> {
-    let known = origins.documents.arguments(read, 0, |_| Some(Value::Null))?;
-    let mut stand_ins = StandIns::new(origins.account, [change.before, &known])?;
-    let mut resources = BTreeSet::new();
-    let arguments = origins.documents.arguments(read, 0, |attribute| match name_of(&attribute.path) {
-        "resources" => {
-            let references = attribute.origin.iter().flat_map(|origin| origin.referred.all());
-            let own = stand_ins.arns(attribute);
-            if own.is_some() {
-                resources.extend(references.map(|one| one.address.clone()));
-            }
-            Some(own.unwrap_or_else(|| any_resource(attribute)))
+/// Whether the attribute `name` of this type has an IAM policy.
+pub(super) fn is_policy(kind: &str, name: &str) -> bool {
+    let rule = table::find(kind).map_or_else(|| table::common_rule(name), |entry| entry.rule(name));
+    matches!(rule, Some(AttributeRule::Document(_)))
+}
+
+/// A policy with stand-ins.
+struct OpenPolicy<'s> {
+    stand_ins: StandIns<'s>,
+    /// The addresses of those that are among its resources.
+    resources: BTreeSet<String>,
+}
+
+impl OpenPolicy<'_> {
+    /// The policy of the document `read`.
+    fn of_read<'a>(&mut self, documents: &PolicyDocuments<'_, 'a>, read: &Resource<'a>) -> Option<Json> {
+        if has_mark(&documents.arguments(read, 0, |_| Some(Value::Null))?) {
+            return None;
         }
-        "identifiers" | "values" => stand_ins.arns(attribute),
-        _ => None,
-    })?;
-    let policy: Json = serde_json::from_str(&render(&arguments)?).ok()?;
+        let arguments = documents.arguments(read, 0, |attribute| match name_of(&attribute.path) {
+            "resources" => {
+                let Some(own) = self.stand_ins.arns(attribute) else { return Some(any_resource(attribute)) };
+                let references = attribute.origin.iter().flat_map(|origin| origin.referred.all());
+                self.resources.extend(references.map(|one| one.address.clone()));
+                Some(own)
+            }
+            "identifiers" | "values" => self.stand_ins.arns(attribute),
+            _ => None,
+        })?;
+        serde_json::from_str(&render(&arguments)?).ok()
+    }
+
+    /// The policy that `jsonencode` makes, see [`Referred::Policy`].
+    fn of_json(&mut self, json: &str, references: &[Reference]) -> Option<Json> {
+        if json.contains(MARK) {
+            return None;
+        }
+        let mut policy: Json = serde_json::from_str(json).ok()?;
+        let statements = policy.get_mut("Statement")?;
+        if statements.is_object() {
+            *statements = json!([statements.take()]);
+        }
+        for statement in statements.as_array_mut()? {
+            let statement = statement.as_object_mut()?;
+            statement.remove("Sid");
+            for (element, value) in statement {
+                self.fill(element, value, references)?;
+            }
+        }
+        Some(policy)
+    }
+
+    /// Replaces what is not constant in an element of a statement.
+    fn fill(&mut self, element: &str, value: &mut Json, references: &[Reference]) -> Option<()> {
+        match value {
+            Json::String(_) => return Some(()),
+            Json::Array(items) => return items.iter_mut().try_for_each(|item| self.fill(element, item, references)),
+            Json::Object(fields) => {
+                return fields.values_mut().try_for_each(|field| self.fill(element, field, references));
+            }
+            Json::Null | Json::Bool(_) | Json::Number(_) => {}
+        }
+        let reference = value.as_u64().and_then(|at| references.get(usize::try_from(at).ok()?));
+        let own = reference.and_then(|reference| self.stand_ins.arn(reference));
+        *value = match (element, own) {
+            ("Resource", None) => ANY_RESOURCE.into(),
+            ("Resource", Some(own)) => {
+                self.resources.extend(reference.map(|one| one.address.clone()));
+                own.text()?.into()
+            }
+            ("Condition" | "Principal", Some(own)) => own.text()?.into(),
+            _ => return None,
+        };
+        Some(())
+    }
+}
+
+/// Describes an unknown `attribute` with a policy.
+pub(super) fn describe<'a>(
+    documents: &PolicyDocuments<'_, 'a>,
+    resource: &Resource<'a>,
+    attribute: &Attribute<Value<'a>>,
+    change: Change<'_>,
+    account: Option<&str>,
+    budget: &StepBudget,
+) -> Option<Description> {
+    let name = attribute.path.as_str();
+    let mut parts = OpenPolicy { stand_ins: StandIns::new(account, [change.before])?, resources: BTreeSet::new() };
+    let policy = match &attribute.origin.as_ref()?.referred {
+        Referred::Policy { json, references } => parts.of_json(json, references)?,
+        _ => parts.of_read(documents, documents.read_for(resource, attribute)?)?,
+    };
+    let OpenPolicy { stand_ins, resources } = parts;
     let is_open = |statement: &Json| statement.to_string().contains(MARK);
     let grants = |statement: &Json| statement.get("Effect").is_some_and(|effect| effect == "Allow");
 
@@ -53,11 +125,14 @@ pub(super) fn describe<'a>(
     let of_policy = |before: &Value<'_>, text: String| {
         let (before, after) =
             (with_field(change.before, name, before), with_field(change.after, name, &Value::String(text.into())));
-        describe_known(Change { before: &before, after: &after, ..change }, Some(name), origins.account, origins.budget)
+        describe_known(Change { before: &before, after: &after, ..change }, Some(name), account, budget)
     };
+    // The former policy of one object justifies nothing on another.
+    let is_target = |name: &&str| table::find(change.kind).is_some_and(|entry| entry.is_target(name));
+    let is_moved = change.actions.forgets() || change.before.differing(change.after).iter().any(is_target);
     let mut all = Vec::new();
     for (former, text) in [(&Value::Null, open.replace(ANY_RESOURCE, "*")), (change.before.get(name), closed)] {
-        if !permits_no_more(origins, former, &text) {
+        if is_moved && !former.is_empty() || !permits_no_more(former, &text, budget) {
             all.push(of_policy(former, text)?);
         }
     }
@@ -71,9 +146,9 @@ pub(super) fn describe<'a>(
 }
 
 /// Whether `policy` is certain to add nothing to `former`.
-fn permits_no_more(origins: &Origins<'_, '_>, former: &Value<'_>, policy: &str) -> bool {
+fn permits_no_more(former: &Value<'_>, policy: &str, budget: &StepBudget) -> bool {
     match (IamPolicy::of_attribute(former), IamPolicy::parse(policy)) {
-        (Some(former), Ok(policy)) => !iam::widens(&former, &policy, origins.budget),
+        (Some(former), Ok(policy)) => !iam::widens(&former, &policy, budget),
         _ => false,
     }
 }

@@ -25,7 +25,7 @@ pub(super) struct StandIns<'s> {
 impl<'s> StandIns<'s> {
     /// `None` if a text in `values` could be taken for a stand-in.
     pub(super) fn new<'v>(account: Option<&'s str>, values: impl IntoIterator<Item = &'v Value<'v>>) -> Option<Self> {
-        let is_ambiguous = values.into_iter().flat_map(Value::texts).any(|text| text.contains(MARK));
+        let is_ambiguous = values.into_iter().any(has_mark);
         if is_ambiguous { None } else { Some(Self { account, words: Vec::new(), has_unproven_group: false }) }
     }
 
@@ -51,14 +51,19 @@ impl<'s> StandIns<'s> {
     /// The ARNs in an attribute, if they are proven to be those of managed resources of the plan.
     pub(super) fn arns(&mut self, attribute: &Attribute<Value<'_>>) -> Option<Value<'static>> {
         let referred = &proven(attribute)?.referred;
-        if !referred.all().iter().all(is_own_arn) {
+        let mut arns: Vec<_> = referred.all().iter().map(|one| self.arn(one)).collect::<Option<_>>()?;
+        if matches!(referred, Referred::List(_)) { Some(Value::Array(arns.into())) } else { arns.pop() }
+    }
+
+    /// The value of a reference, if it is the ARN of a managed resource.
+    pub(super) fn arn(&mut self, reference: &Reference) -> Option<Value<'static>> {
+        if !is_own_arn(reference) {
             return None;
         }
         // If the account is not known, this one counts as another.
         let prefix =
             format!("arn:aws:iam::{}:role/", self.account.filter(|own| !own.is_empty()).unwrap_or("000000000000"));
-        let mut arns: Vec<_> = referred.all().iter().map(|one| self.add(&prefix, code(&one.address))).collect();
-        if matches!(referred, Referred::List(_)) { Some(Value::Array(arns.into())) } else { arns.pop() }
+        Some(self.add(&prefix, code(&reference.address)))
     }
 
     /// The description with addresses in place of the stand-ins.
@@ -71,6 +76,11 @@ impl<'s> StandIns<'s> {
         }
         description
     }
+}
+
+/// Whether a text in `value` could be taken for a stand-in.
+pub(super) fn has_mark(value: &Value<'_>) -> bool {
+    value.texts().any(|text| text.contains(MARK))
 }
 
 /// Whether `reference` is one of these `attributes` of a managed resource of this type.

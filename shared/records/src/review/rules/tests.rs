@@ -128,3 +128,29 @@ fn the_default_rules_accept_the_tags_that_the_guardrails_call_describing() {
     let keys: Vec<&str> = rest.split_once('}').unwrap().0.split('"').skip(1).step_by(2).collect();
     assert_eq!(keys, plangate_guardrails::DESCRIBING_TAGS);
 }
+
+#[test]
+fn a_document_that_gives_the_former_policy_is_no_change() {
+    let former = json!({ "Version": "2012-10-17", "Statement": { "Effect": "Allow", "Action": ["s3:B", "s3:A"], "Resource": "*" } });
+    let objections = |actions: &[&str], path: &str, is_proven: bool| {
+        let after = json!({ "statement": [{ "actions": actions, "resources": ["*"] }] });
+        let read = json!({ "actions": ["read"], "after": after, "after_unknown": { "json": true } });
+        let update = json!({ "actions": ["update"], "before": { path: former.to_string() }, "after": {}, "after_unknown": { path: true } });
+        let reference = json!({ "address": "data.aws_iam_policy_document.d", "attribute": "json" });
+        let document = json!({
+            "format_version": "1.2",
+            "plangate_references": if is_proven { json!({ "aws_iam_policy.p": { path: reference } }) } else { json!({}) },
+            "resource_changes": [
+                { "address": "data.aws_iam_policy_document.d", "type": "aws_iam_policy_document", "change": read },
+                { "address": "aws_iam_policy.p", "type": "aws_iam_policy", "change": update },
+            ],
+        });
+        let text = document.to_string();
+        let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+        judged(&Projection::of(&document, &Redactions::nothing()), &[]).findings().len()
+    };
+    assert_eq!(objections(&["s3:A", "s3:B"], "policy", true), 0);
+    assert_eq!(objections(&["s3:A"], "policy", true), 1, "a narrower policy is a change");
+    assert_eq!(objections(&["s3:A", "s3:B"], "description", true), 1, "the notation matters here");
+    assert_eq!(objections(&["s3:A", "s3:B"], "policy", false), 2);
+}
