@@ -257,7 +257,7 @@ fn the_configuration_beside_a_plan_or_in_a_named_folder_proves_its_references() 
             "address": "aws_iam_policy.p", "mode": "managed", "type": "aws_iam_policy",
             "expressions": {"policy": {"references": [format!("{read}.json"), read]}}}]}},
     });
-    let files = folder();
+    let files = tempfile::tempdir().unwrap();
     for (name, policy) in [("alone", format!("{read}.json")), ("wrapped", format!("lower({read}.json)"))] {
         let main = format!(
             "data \"aws_iam_policy_document\" \"d\" {{}}\nresource \"aws_iam_policy\" \"p\" {{ policy = {policy} }}\n"

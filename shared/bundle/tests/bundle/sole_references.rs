@@ -189,7 +189,8 @@ fn a_data_source_that_can_get_other_arguments_in_the_apply_has_no_proof() {
         ));
     }
     let files = folder(&[("main.tf", &main), ("m/main.tf", MODULE)]);
-    assert_eq!(places(&plan(&files, &folder(&[])).1), ["by_unknown", "by_variable", "constant"]);
+    let expected = ["data.terraform_remote_state.by_unknown defaults.a", "by_unknown", "by_variable", "constant"];
+    assert_eq!(places(&plan(&files, &folder(&[])).1), expected);
 }
 
 #[test]

@@ -228,7 +228,8 @@ fn other_changes<'r>(resource: &'r Resource<'_>, name: &str) -> Vec<&'r str> {
         };
         let part = name_of(&attribute.path);
         let is_covered = attribute.after == Some(Shown::Unknown) || PLACEMENT.contains(&part);
-        if !is_covered && !attribute.stays() && !(is_unset(&attribute.before) && is_unset(&attribute.after)) {
+        let stays_unset = is_unset(&attribute.before) && is_unset(&attribute.after);
+        if !is_covered && !attribute.stays() && !stays_unset {
             names.push(part);
         }
     }
