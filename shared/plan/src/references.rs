@@ -6,6 +6,7 @@
 mod listed;
 mod placement;
 mod unset;
+mod settled;
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +20,7 @@ use crate::value::Value;
 
 pub use listed::ListedReferences;
 pub use placement::Term;
+pub use settled::SettledValues;
 
 /// The instances that exist after the apply.
 struct Instances<'m, 'd>(BTreeMap<&'m str, &'m Row<'d>>);

@@ -73,14 +73,14 @@ impl<'v, 'a> Origins<'v, 'a> {
                 self.with_stand_ins(resource, change, name, &unknown)
             }
             None => self.attachment(change, &unknown),
-            Some(name) => match self.documents.read_for(resource, first) {
-                Some(read) => open_policy::describe(self, read, change, name),
-                None => self.memberships(resource, change, name, &unknown),
-            },
+            Some(name) if open_policy::is_policy(change.kind, name) => {
+                open_policy::describe(&self.documents, resource, first, change, self.account, self.budget)
+            }
+            Some(name) => self.memberships(resource, change, name, &unknown),
         };
-        specific.or_else(|| {
+        specific.map(|one| Description { is_of_references: true, ..one }).or_else(|| {
             let ordinary = describe(change, name, self.account, self.budget);
-            if ordinary.is_some_and(|one| one.is_certain) { None } else { only_names(&unknown) }
+            if ordinary == Some(Description::unseen("widen access")) { only_names(&unknown) } else { None }
         })
     }
 
@@ -228,7 +228,8 @@ fn other_changes<'r>(resource: &'r Resource<'_>, name: &str) -> Vec<&'r str> {
         };
         let part = name_of(&attribute.path);
         let is_covered = attribute.after == Some(Shown::Unknown) || PLACEMENT.contains(&part);
-        if !is_covered && !attribute.stays() && !(is_unset(&attribute.before) && is_unset(&attribute.after)) {
+        let stays_unset = is_unset(&attribute.before) && is_unset(&attribute.after);
+        if !is_covered && !attribute.stays() && !stays_unset {
             names.push(part);
         }
     }
