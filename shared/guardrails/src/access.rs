@@ -4,14 +4,20 @@
 //! If an unknown attribute or type seems to affect access, the change is reported as not understood. In both cases the
 //! run is not eligible.
 
+mod containers;
+pub(crate) mod contents;
 mod describe;
+mod destinations;
 mod diff;
 mod evaluate;
 mod iam;
 mod name_heuristics;
 mod network;
+mod outsiders;
 mod plan_role;
+mod pods;
 mod row_shape;
+mod sentences;
 mod step_budget;
 mod table;
 pub(crate) mod tags;
@@ -32,7 +38,7 @@ use crate::finding::{Finding, Reason};
 use crate::plangate_resources::GuardContext;
 use crate::policy::{AccessWidening, Policy};
 
-pub(super) use describe::describe;
+pub(super) use sentences::describe;
 pub(super) use step_budget::StepBudget;
 
 /// Whether the value at `path` of a resource of this type is a policy, a network rule, or otherwise grants or limits access.
@@ -55,7 +61,8 @@ pub fn is_about_access(kind: &str, path: &str) -> bool {
 /// All tables as lines of text, for the digest of the rule set.
 pub(super) fn digest_lines() -> Vec<String> {
     let words = name_heuristics::digest_lines().chain(unset::TABLE.lines()).chain(tags::DESCRIBING_TAGS);
-    table::digest_lines().into_iter().chain(words.map(str::to_owned)).collect()
+    let words = words.chain(sentences::digest_lines());
+    table::digest_lines().into_iter().chain(words.map(str::to_owned)).chain([contents::digest_line()]).collect()
 }
 
 /// Adds a finding for each change that widens access or may widen it, and for each right of the plan role.

@@ -51,7 +51,7 @@ pub fn describe<'f>(
         let (_, [before, after]) = &*last.get_or_insert_with(|| (address, sides::of_projection(resource)));
         let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
         let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
-        if reason.is_harm() { of_harm } else { of_harm.or_else(|| access::describe(change, path, account, &budget)) }
+        Some(of_harm.unwrap_or_else(|| access::describe(change, path, account, &budget)))
     };
     findings.iter().map(|finding| Described { finding, description: description(finding) }).collect()
 }

@@ -56,6 +56,11 @@ impl Description {
         Self { is_certain: false, ..Self::ungraded(format!("May {effect} by an unknown or hidden value")) }
     }
 
+    /// The same effect, which can also have these grades.
+    pub(super) fn possibly(self, grades: &'static [Grade]) -> Self {
+        Self { possible: both(self.possible, grades), ..self }
+    }
+
     /// Several effects at one place, the gravest first.
     pub(super) fn joined(mut all: Vec<Self>) -> Option<Self> {
         all.sort_by_key(|one| {
@@ -63,30 +68,28 @@ impl Description {
         });
         let mut seen = BTreeSet::new();
         let texts: Vec<String> = all.iter().filter(|one| seen.insert(&one.text)).map(|one| one.text.clone()).collect();
-        let possible = |all: &'static [Grade], one: &Self| match (all, one.possible) {
-            ([], only) | (only, []) => only,
-            (one, other) => {
-                if one == other {
-                    one
-                } else {
-                    Grade::ALL
-                }
-            }
-        };
         Some(Self {
             is_certain: all.first()?.is_certain,
             text: listed(&texts, "; "),
             grades: all.iter().flat_map(|one| &one.grades).copied().collect(),
-            possible: all.iter().fold(&[], possible),
+            possible: all.iter().map(|one| one.possible).fold(&[], both),
             is_unlimited: all.iter().any(|one| one.is_unlimited),
         })
     }
 
     /// Whether a rule of `approvals` for `grade` applies. Wider access must not need fewer people than a part of it.
-    pub(super) fn counts_as(&self, grade: Grade) -> bool {
+    #[must_use]
+    pub fn counts_as(&self, grade: Grade) -> bool {
         let has = |grade| self.grades.contains(&grade) || self.possible.contains(&grade);
         has(grade) || grade == Grade::FurtherActions || grade == Grade::OtherAccount && has(Grade::Public)
     }
+}
+
+/// A list with the grades of both.
+fn both(one: &'static [Grade], other: &'static [Grade]) -> &'static [Grade] {
+    let lists = [one, other, &[Grade::Administrative, Grade::OtherAccount]];
+    let has_both = |list: &&[Grade]| one.iter().chain(other).all(|grade| list.contains(grade));
+    lists.into_iter().find(has_both).unwrap_or(Grade::ALL)
 }
 
 /// A name from a plan, set off from the sentence around it.
@@ -100,7 +103,8 @@ pub(super) fn codes(names: impl IntoIterator<Item = impl AsRef<str>>) -> String 
     listed(&Vec::from_iter(names.into_iter().map(|name| code(name.as_ref()))), ", ")
 }
 
-fn listed(texts: &[String], separator: &str) -> String {
+/// The first of some texts, and the number of the others.
+pub(super) fn listed(texts: &[String], separator: &str) -> String {
     match texts.split_at_checked(LISTED.0) {
         Some((first, more @ [_, ..])) => format!("{}{separator}and {} more", first.join(separator), more.len()),
         _ => texts.join(separator),

@@ -3,28 +3,33 @@
 
 mod direction;
 mod expiry;
+mod images;
+mod quantity;
 mod table;
+mod tls;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::mask::CLEAR;
 use plangate_plan::value::Value;
 
 use crate::access::StepBudget;
 use crate::description::Description;
 use crate::finding::{Finding, Reason};
-use crate::harm::direction::Direction;
+use crate::harm::direction::{Direction, Owner};
 use crate::harm::table::{Entries, Entry};
 use crate::policy::{AccessWidening, Policy};
-use crate::sides::{Change, Masks, UNKNOWN, has_unseen, is_unseen};
+use crate::sides::{self, Change, UNKNOWN, has_unseen, is_unseen};
 
-pub(super) use table::{TABLE, Tables};
+pub(super) use table::{Tables, digest_lines};
 
 /// Fields that tell which block of a list becomes which.
-const NAMES: [&str; 9] =
-    ["name", "rule_name", "id", "device_name", "log_type", "path_pattern", "region_name", "origin_id", "rulePriority"];
+const NAMES: [&str; 8] =
+    ["name", "rule_name", "id", "device_name", "log_type", "path_pattern", "region_name", "origin_id"];
+/// Attributes with a JSON text that the tables look into.
+const DOCUMENTS: [&str; 4] = ["container_definitions", "container_properties", "ecs_properties", "node_properties"];
 
 /// Adds a finding for each attribute with a harmful change.
 pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut Vec<Finding>) {
@@ -33,23 +38,34 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
     };
     let (redactions, budget) = (policy.withhold().unwrap_or_default(), StepBudget::new());
     let mut tables = Tables::default();
+    let new_objects = LazyCell::new(|| new_objects(document));
     for row in document.planned().rows.iter().filter(|row| row.actions.counted().is_some() || row.actions.replaces()) {
         let entries = tables.of(&row.kind);
-        if entries.all.is_empty() || row.actions == Actions::Create && owners(entries).next().is_none() {
+        if row.actions == Actions::Create && owners(entries).next().is_none() {
             continue;
         }
-        let (change, withheld) = (row.difference(), redactions.paths_for(&row.kind));
-        let [before, after] = [
-            (&change.before, change.before_sensitive, &CLEAR),
-            (&change.after, change.after_sensitive, change.after_unknown),
-        ]
-        .map(|(side, sensitive, unknown)| {
-            Masks { sensitive, unknown, withheld: &withheld }.applied(side.as_ref().unwrap_or(&Value::Null), "")
-        });
+        let [before, after] = sides::of_row(&row.difference(), &redactions.paths_for(&row.kind));
+        let is_new = |owner: Owner| {
+            !owner.kind.is_empty() && new_objects.contains(&identity(owner.kind, owner.attribute, &after))
+        };
+        if row.actions == Actions::Create && owners(entries).any(is_new) {
+            continue;
+        }
         let change = Change { kind: &row.kind, actions: &row.actions, before: &before, after: &after };
         let denied = harms(change, entries, &budget).into_iter().filter(|harm| is_denied(harm.reason));
         findings.extend(denied.map(|harm| Finding { path: harm.attribute, ..Finding::at(harm.reason, &*row.address) }));
     }
+}
+
+/// The identities of the AWS resources that the plan creates.
+fn new_objects(document: &PlanDocument<'_>) -> BTreeSet<String> {
+    let created = document.planned().rows.iter().filter(|row| row.actions == Actions::Create);
+    created.filter_map(|row| Some(identity(row.kind.strip_prefix("aws_")?, "name", &row.change().after?))).collect()
+}
+
+/// Type, region and name of the object that `attribute` names.
+fn identity(kind: &str, attribute: &str, resource: &Value<'_>) -> String {
+    format!("{kind} {} {}", resource.get("region").to_json(), resource.get(attribute).to_json())
 }
 
 /// Says what happens to the attribute `path`, or to the whole resource.
@@ -82,8 +98,8 @@ struct Harm {
     text: Option<String>,
 }
 
-/// The attributes that name the object of which a type is only a setting.
-fn owners(entries: &Entries) -> impl Iterator<Item = &'static str> {
+/// The objects of which a type is only a setting.
+fn owners(entries: &Entries) -> impl Iterator<Item = Owner> {
     entries
         .all
         .iter()
@@ -100,7 +116,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     match actions {
         Actions::Delete => search.found.extend(whole(Direction::Deleted)),
         // A new object loses nothing, but a new setting of an existing object can do harm.
-        Actions::Create if owners(entries).all(|owner| *after.get(owner) == UNKNOWN) => {}
+        Actions::Create if owners(entries).all(|owner| *after.get(owner.attribute) == UNKNOWN) => {}
         _ => {
             search.found.extend(whole(Direction::Created).filter(|_| *actions != Actions::Update));
             search.fields(&[], before, after);
@@ -130,17 +146,31 @@ impl Search<'_> {
             let [old, new] = [before, after].map(|side| if is_unseen(side) { side } else { side.get(name) });
             // A block with a name and a value is a setting with this name.
             let setting = [before, after].into_iter().find_map(|side| side.get("name").text());
-            let name = setting.filter(|_| name == "value" && !path.is_empty()).unwrap_or(name);
-            self.value(&[path, &[name]].concat(), old, new);
+            let names = match setting {
+                // Helm's `persistence.enabled` is a path.
+                Some(setting)
+                    if name == "value" && self.change.kind == "helm_release" && !setting.starts_with('\0') =>
+                {
+                    setting.split('.').collect()
+                }
+                Some(setting) if name == "value" && !path.is_empty() => vec![setting],
+                _ => vec![name],
+            };
+            self.value(&[path, &names].concat(), old, new);
         }
     }
 
     fn value(&mut self, path: &[&str], before: &Value<'_>, after: &Value<'_>) {
-        // Whatever the provider computes is unknown in a new object.
-        if before.is_empty() && after.is_empty() || *after == UNKNOWN && *self.change.actions != Actions::Update {
+        if before.is_empty() && after.is_empty() {
             return;
         }
-        if let Some(entry) = self.entries.at(path).into_iter().find(|one| one.direction.reads(before, after)) {
+        let entry = self.entries.at(path).into_iter().find(|one| one.direction.reads(before, after));
+        // Whatever the provider computes is unknown in a new object. But a size that a schedule omits becomes zero.
+        let is_computed = *after == UNKNOWN && *self.change.actions != Actions::Update;
+        if is_computed && entry.is_none_or(|entry| entry.direction != Direction::SetZero) {
+            return;
+        }
+        if let Some(entry) = entry {
             let direction = &entry.direction;
             if *direction == Direction::Ignored {
                 return;
@@ -153,15 +183,23 @@ impl Search<'_> {
                 return self.found.push(entry.harm(path, Some(text)));
             }
         }
-        let has_rules = self.change.kind == "aws_ecr_lifecycle_policy";
-        match [before, after].map(|side| side.text().filter(|_| has_rules).and_then(Value::of_document)) {
-            [old, Some(new)] => self.fields(path, &old.unwrap_or(Value::Null), &new),
-            _ => pairs(before, after).into_iter().for_each(|(old, new)| self.fields(path, old, new)),
+        if matches!(path, [name] if DOCUMENTS.contains(name))
+            && let [Some(old), Some(new)] = [before, after].map(|side| side.text().and_then(Value::of_document))
+        {
+            return self.blocks(path, &old, &new);
+        }
+        self.blocks(path, before, after);
+    }
+
+    fn blocks(&mut self, path: &[&str], before: &Value<'_>, after: &Value<'_>) {
+        for (old, new) in pairs(before, after) {
+            self.fields(path, old, new);
         }
     }
 }
 
-/// The changed blocks of a list, each with its successor. A block that only joins or leaves others has no pair.
+/// The changed blocks of a list, each with its successor. A block that only joins or leaves others has no pair,
+/// unless it is a setting with a value.
 fn pairs<'v>(before: &'v Value<'v>, after: &'v Value<'v>) -> Vec<(&'v Value<'v>, &'v Value<'v>)> {
     let [old, new] =
         [before, after].map(|side| Vec::from_iter(side.as_list().iter().filter(|one| !one.fields().is_empty())));
@@ -185,6 +223,9 @@ fn pairs<'v>(before: &'v Value<'v>, after: &'v Value<'v>) -> Vec<(&'v Value<'v>,
         }
     }
     // A new name must not hide what else changes.
-    pairs.extend(gone.into_iter().zip(successors.into_values().flatten()));
+    let (settings, others): (Vec<_>, Vec<_>) =
+        successors.into_values().flatten().partition(|one| one.field("value").is_some());
+    pairs.extend(gone.into_iter().zip(others));
+    pairs.extend(settings.into_iter().map(|one| (&Value::Null, one)));
     pairs
 }

@@ -130,7 +130,7 @@ impl Guardrails {
         let reasons = Reason::ALL.iter().map(|reason| reason.code());
         let access = access::digest_lines();
         let programs = plan_rules::PROGRAM_TYPES.iter().copied();
-        for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(harm::TABLE.lines()) {
+        for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(harm::digest_lines()) {
             text.push_str(line);
             text.push('\n');
         }
@@ -171,6 +171,7 @@ impl Guardrails {
                 plan_rules::check(document, policy, &mut findings);
                 plangate_resources::check(document, policy, context, &mut findings);
                 access::check(document, policy, context, &mut findings);
+                access::contents::check(document, policy, context.account.as_deref(), &mut findings);
                 harm::check(document, policy, &mut findings);
                 let credentials = plain_credentials(document, &policy.withhold().unwrap_or_default()).into_iter();
                 findings.extend(

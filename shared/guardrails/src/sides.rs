@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 
 use plangate_base::pattern::Pattern;
 use plangate_plan::actions::Actions;
-use plangate_plan::mask::Mask;
+use plangate_plan::document::RowChange;
+use plangate_plan::mask::{CLEAR, Mask};
 use plangate_plan::path::{self, PathStep};
 use plangate_plan::projection::{Attribute, ResourceChange, Shown};
 use plangate_plan::value::Value;
@@ -22,6 +23,11 @@ fn hidden(identity: &str) -> Value<'static> {
 /// Whether a value is a placeholder.
 pub(super) fn is_unseen(value: &Value<'_>) -> bool {
     value.text().is_some_and(|text| text.starts_with('\0'))
+}
+
+/// Whether a value is the placeholder of a hidden one.
+pub(super) fn is_hidden(value: &Value<'_>) -> bool {
+    is_unseen(value) && *value != UNKNOWN
 }
 
 /// Whether a value contains a placeholder.
@@ -42,6 +48,14 @@ pub(super) fn of_projection<'a>(resource: &ResourceChange<'_, Value<'a>>) -> [Va
         let parts = resource.attributes.iter().filter_map(|one| Some((one.path.as_str(), side(one)?)));
         path::join(parts).unwrap_or_else(|| UNKNOWN.clone())
     })
+}
+
+/// A resource before and after its change, as a plan document has it. `withheld` are the paths that the policy hides.
+pub(super) fn of_row<'d>(change: &RowChange<'_, 'd>, withheld: &[&Pattern]) -> [Value<'d>; 2] {
+    let before = Masks { sensitive: change.before_sensitive, unknown: &CLEAR, withheld };
+    let after = Masks { sensitive: change.after_sensitive, unknown: change.after_unknown, withheld };
+    [(before, &change.before), (after, &change.after)]
+        .map(|(masks, side)| masks.applied(side.as_ref().unwrap_or(&Value::Null), ""))
 }
 
 /// The masks of one side of a plan document's value, and the paths that the policy withholds.

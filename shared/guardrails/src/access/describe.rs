@@ -1,4 +1,4 @@
-//! Says how a change widens access. Whatever has no description here counts as every grade.
+//! Says how a change widens access, by the rules of the access table. `sentences.rs` has the other descriptions.
 
 use std::collections::BTreeSet;
 
@@ -142,13 +142,6 @@ impl Subject<'_> {
                 && (kind.contains("public_access_block") || kind.contains("block_public_access")) =>
             {
                 Description::graded("Stops blocking public access", [Grade::Public])
-            }
-            _ if after.is_empty() => return None,
-            "aws_lb" | "aws_alb" | "aws_elb" if *after.get("internal") == Value::Bool(false) => {
-                Description::graded("Puts a load balancer on the internet", [Grade::Public])
-            }
-            "aws_iam_access_key" | "aws_iam_user_login_profile" => {
-                Description::ungraded("Creates credentials for a user")
             }
             _ => return None,
         };

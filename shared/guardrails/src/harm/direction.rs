@@ -6,7 +6,8 @@ use plangate_plan::value::Value;
 
 use crate::access::{self, StepBudget};
 use crate::description::{code, codes};
-use crate::harm::expiry;
+use crate::harm::quantity::{self, amount, number};
+use crate::harm::{expiry, images, tls};
 use crate::sides::{has_unseen, is_unseen};
 
 const ON: [&str; 12] =
@@ -33,20 +34,34 @@ pub(super) enum Direction {
     Ignored,
     Deleted,
     Created,
-    SettingOf(&'static str),
+    SettingOf(Owner),
     Off,
     OffByDefaultOn,
     On,
     Lower(&'static str),
     Sooner(&'static str),
     Zero,
+    SetZero,
+    Falls(u8),
+    Steep(u8),
     Emptied,
     Fewer,
     More,
     Down(Vec<&'static str>),
     Major,
     Expiry,
+    Images,
+    Tls,
     Lockout,
+}
+
+/// The object of which a type is only a setting.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Owner {
+    /// The attribute that names it.
+    pub(super) attribute: &'static str,
+    /// Its type without the prefix, if a plan has the name of a new one. Otherwise empty.
+    pub(super) kind: &'static str,
 }
 
 impl Direction {
@@ -56,19 +71,27 @@ impl Direction {
             "ignored" => Self::Ignored,
             "deleted" => Self::Deleted,
             "created" => Self::Created,
-            "setting-of" => Self::SettingOf(rest),
+            "setting-of" => {
+                let (attribute, kind) = rest.split_once(' ').unwrap_or((rest, ""));
+                Self::SettingOf(Owner { attribute, kind })
+            }
             "off" => Self::Off,
             "set-off" => Self::OffByDefaultOn,
             "on" => Self::On,
             "lower" => Self::Lower(rest),
             "sooner" => Self::Sooner(rest),
             "zero" => Self::Zero,
+            "set-zero" => Self::SetZero,
+            "falls" => Self::Falls(rest.parse().ok()?),
+            "steep" => Self::Steep(rest.parse().ok()?),
             "emptied" => Self::Emptied,
             "fewer" => Self::Fewer,
             "more" => Self::More,
             "down" => Self::Down(rest.split(' ').collect()),
             "major" => Self::Major,
             "expiry" => Self::Expiry,
+            "images" => Self::Images,
+            "tls" => Self::Tls,
             "lockout" => Self::Lockout,
             _ => return None,
         })
@@ -79,7 +102,9 @@ impl Direction {
         let mut seen = [before, after].into_iter().filter(|side| !side.is_empty() && !is_unseen(side));
         seen.all(|side| match self {
             Self::Off | Self::OffByDefaultOn | Self::On => switch(side).is_some(),
-            Self::Lower(_) | Self::Sooner(_) | Self::Zero => number(side).is_some(),
+            Self::Lower(_) | Self::Sooner(_) | Self::Zero | Self::SetZero | Self::Steep(_) => number(side).is_some(),
+            Self::Falls(_) => quantity::size(side).is_some(),
+            Self::Tls => tls::oldest_version(side).is_some(),
             Self::Emptied => !matches!(side, Value::Bool(_) | Value::Number(_)),
             Self::Fewer | Self::More => matches!(side, Value::Array(_)),
             Self::Down(words) => place(words, side).is_some(),
@@ -97,7 +122,8 @@ impl Direction {
             _ if has_unseen(before) => true,
             Self::On => switch(before) != Some(true),
             Self::OffByDefaultOn => switch(before) != Some(false),
-            Self::Sooner(_) | Self::More | Self::Expiry => true,
+            Self::SetZero => number(before) != Some(0.0),
+            Self::Sooner(_) | Self::More | Self::Expiry | Self::Images => true,
             _ => is_in_use(before),
         }
     }
@@ -127,22 +153,29 @@ impl Direction {
                     amount if amount < 0.0 || amount == 0.0 && matches!(self, Self::Sooner(_)) => f64::INFINITY,
                     amount => amount,
                 });
+                if [before, after].into_iter().any(quantity::is_duration) {
+                    return (new < old).then(as_written);
+                }
                 let named = ["days", "hours", "seconds", "years"]
                     .into_iter()
                     .find(|unit| path.last().is_some_and(|name| name.contains(unit)));
                 let unit = named.unwrap_or(unit);
                 (new < old).then(|| format!("{} → {}", amount(old, unit), amount(new, unit)))
             }
-            Self::Zero => {
-                let old = number(before).filter(|old| *old != 0.0 && number(after) == Some(0.0))?;
-                Some(format!("{} → 0", amount(if old < 0.0 { f64::INFINITY } else { old }, "")))
-            }
+            Self::Zero => quantity::to_zero(before, after),
+            Self::SetZero if before.is_empty() => (number(after)? == 0.0).then(|| "set to 0".to_owned()),
+            Self::SetZero => quantity::to_zero(before, after),
+            Self::Falls(factor) => quantity::fall(before, after, *factor),
+            Self::Steep(factor) => quantity::to_zero(before, after).or_else(|| quantity::fall(before, after, *factor)),
+            Self::Images => images::shortened(before, after, budget),
+            Self::Tls => (tls::oldest_version(after)? < tls::oldest_version(before)?)
+                .then(|| format!("older TLS versions are accepted, {}", as_written())),
             Self::Emptied => (is_in_use(before) && after.is_empty()).then(|| "removed".to_owned()),
             Self::Fewer => fewer(before, after).map(|lost| format!("{lost} removed")),
             Self::More => fewer(after, before).map(|new| format!("{new} added")),
             Self::Down(words) => (place(words, after)? > place(words, before)?).then(as_written),
             Self::Major => {
-                let major = |side: &Value<'_>| side.text()?.split('.').next()?.rsplit('_').next()?.parse::<u32>().ok();
+                let major = |side: &Value<'_>| quantity::numbers_in(side.text()?).first().copied();
                 (major(after)? > major(before)?).then(as_written)
             }
             Self::Expiry => {
@@ -165,19 +198,6 @@ fn switch(value: &Value<'_>) -> Option<bool> {
     let word = value.text()?.to_ascii_lowercase();
     let is_on = ON.contains(&word.as_str()) || word.starts_with("enabled_");
     (is_on || OFF.contains(&word.as_str())).then_some(is_on)
-}
-
-fn number(value: &Value<'_>) -> Option<f64> {
-    value.number().or_else(|| value.text()?.parse().ok())
-}
-
-fn amount(amount: f64, unit: &str) -> String {
-    match amount {
-        0.0 => "none".to_owned(),
-        f64::INFINITY => "unlimited".to_owned(),
-        1.0 => format!("1 {}", unit.trim_end_matches('s')).trim_end().to_owned(),
-        _ => format!("{amount} {unit}").trim_end().to_owned(),
-    }
 }
 
 /// The position of a value among `words`. A comma joins words of the same position, and `-` is the unset value.

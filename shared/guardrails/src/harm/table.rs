@@ -1,4 +1,4 @@
-//! Reads `aws.txt`, which explains its own notation.
+//! Reads the tables of harmful changes. `any.txt` explains their notation.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -9,8 +9,20 @@ use plangate_base::pattern::Pattern;
 use crate::finding::Reason;
 use crate::harm::direction::Direction;
 
-/// The table. Its lines are part of the digest of the rule set.
-pub(crate) const TABLE: &str = include_str!("aws.txt");
+/// The tables, by the prefix of their types.
+const TABLES: [(&str, &str); 6] = [
+    ("aws_", include_str!("aws.txt")),
+    ("azurerm_", include_str!("azurerm.txt")),
+    ("google_", include_str!("google.txt")),
+    ("helm_", include_str!("helm.txt")),
+    ("kubernetes_", include_str!("kubernetes.txt")),
+    ("", include_str!("any.txt")),
+];
+
+/// The tables as lines of text, for the digest of the rule set.
+pub(crate) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
+    TABLES.iter().flat_map(|(_, table)| table.lines())
+}
 
 /// A kind of attribute, and its harmful direction.
 pub(super) struct Entry {
@@ -18,6 +30,7 @@ pub(super) struct Entry {
     /// What people call it.
     pub(super) subject: &'static str,
     pub(super) direction: Direction,
+    prefix: &'static str,
     types: Vec<Pattern>,
     /// Whether a path begins at the top of the resource, and its names.
     paths: Vec<(bool, Vec<Pattern>)>,
@@ -45,9 +58,10 @@ pub(crate) struct Tables<'k>(BTreeMap<&'k str, Entries>);
 
 impl<'k> Tables<'k> {
     pub(crate) fn of(&mut self, kind: &'k str) -> &Entries {
-        static ENTRIES: LazyLock<Vec<Entry>> = LazyLock::new(|| parse().unwrap_or_default());
+        static ENTRIES: LazyLock<Vec<Entry>> =
+            LazyLock::new(|| TABLES.into_iter().filter_map(parse).flatten().collect());
         let applies = |entry: &&Entry| {
-            kind.strip_prefix("aws_").is_some_and(|kind| entry.types.iter().any(|one| one.matches(kind)))
+            kind.strip_prefix(entry.prefix).is_some_and(|kind| entry.types.iter().any(|one| one.matches(kind)))
         };
         self.0
             .entry(kind)
@@ -55,10 +69,10 @@ impl<'k> Tables<'k> {
     }
 }
 
-fn parse() -> Option<Vec<Entry>> {
+fn parse((prefix, table): (&'static str, &'static str)) -> Option<Vec<Entry>> {
     let patterns = |text: &str, separator| -> Vec<Pattern> { text.split(separator).flat_map(Pattern::new).collect() };
     let (mut entries, mut heading) = (Vec::new(), None);
-    for line in TABLE.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
+    for line in table.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let Some(line) = line.strip_prefix("  ") else {
             let (code, subject) = line.split_once(": ")?;
             heading = Some((Reason::of_code(code)?, subject));
@@ -67,7 +81,7 @@ fn parse() -> Option<Vec<Entry>> {
         let ((reason, subject), mut columns) = (heading?, line.split(" | "));
         let (direction, types) = (Direction::parse(columns.next()?)?, patterns(columns.next()?, ' '));
         let paths = columns.flat_map(|paths| paths.split(' ')).map(|path| (path.starts_with('.'), patterns(path, '.')));
-        entries.push(Entry { reason, subject, direction, types, paths: paths.collect() });
+        entries.push(Entry { reason, subject, direction, prefix, types, paths: paths.collect() });
     }
     Some(entries)
 }
@@ -79,5 +93,17 @@ impl Entry {
             (names.len() == path.len() || !from_top && names.len() < path.len())
                 && names.iter().rev().zip(path.iter().rev()).all(|(pattern, name)| pattern.matches(name))
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_table_can_be_read() {
+        for table in TABLES {
+            assert!(parse(table).is_some_and(|entries| !entries.is_empty()), "{}", table.0);
+        }
     }
 }

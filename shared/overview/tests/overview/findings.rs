@@ -1,9 +1,11 @@
 //! What the guardrails say about single changes. Each case that passes stands beside a similar one that must not.
 
+mod containers;
 mod drift;
 mod grades;
 mod harm;
 mod no_new_access;
+mod sentences;
 mod unset;
 
 use plangate_guardrails::policy::Policy;
@@ -15,7 +17,7 @@ use serde_json::{Value, json};
 
 const ACCOUNT: &str = "111122223333";
 
-/// An entry for `aws_KIND.x`. Its sides tell the action, and an attribute `"?"` is unknown.
+/// An entry for `aws_KIND.x`, or for `PROVIDER_KIND.x` if `kind` is `PROVIDER:KIND`. Its sides tell the action, and an attribute `"?"` is unknown.
 fn row(kind: &str, before: Value, mut after: Value) -> Value {
     let action = match (&before, &after) {
         (Value::Null, _) => "create",
@@ -29,7 +31,8 @@ fn row(kind: &str, before: Value, mut after: Value) -> Value {
         fields.retain(|_, value| value != "?");
     }
     let change = json!({ "actions": [action], "before": before, "after": after, "after_unknown": unknown });
-    json!({ "address": format!("aws_{kind}.x"), "type": format!("aws_{kind}"), "change": change })
+    let (provider, kind) = kind.split_once(':').unwrap_or(("aws", kind));
+    json!({ "address": format!("{provider}_{kind}.x"), "type": format!("{provider}_{kind}"), "change": change })
 }
 
 fn plan(rows: impl IntoIterator<Item = Value>) -> Value {

@@ -26,7 +26,7 @@ pub struct RowDetails<'a> {
     /// `action_reason`: why the engine chose the actions. New engines have new reasons.
     pub(crate) reason: Option<Cow<'a, str>>,
     /// `replace_paths`: the attributes that cause a replacement.
-    pub(crate) replaced_by: Vec<String>,
+    pub replaced_by: Vec<String>,
     /// Whether a field had an unexpected shape.
     pub(crate) not_understood: bool,
 }

@@ -37,7 +37,7 @@ impl AddressRange {
     }
 
     /// Whether it has all addresses of its family.
-    pub(super) const fn is_everything(&self) -> bool {
+    pub(in crate::access) const fn is_everything(&self) -> bool {
         self.prefix() == 0
     }
 
@@ -47,7 +47,7 @@ impl AddressRange {
     }
 
     /// Whether the internet does not route it.
-    pub(super) fn is_private(&self) -> bool {
+    pub(in crate::access) fn is_private(&self) -> bool {
         let private = ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"];
         private.into_iter().filter_map(Self::parse).any(|range| range.covers(self))
     }

@@ -20,7 +20,16 @@ const PUBLIC_BLOCK: &[(&str, AttributeRule)] = &[
 
 pub(super) const TYPES: &[AccessType] = &[
     // S3
-    general("aws_s3_bucket", &[("grant", Members), ("policy", Document(Nothing))]),
+    general(
+        "aws_s3_bucket",
+        &[
+            ("grant", Members),
+            ("logging", Grant),
+            ("policy", Document(Nothing)),
+            ("replication_configuration", Grant),
+            ("website", Grant),
+        ],
+    ),
     policy("aws_s3_bucket_policy", &["bucket"], POLICY, &[]),
     access_only(
         "aws_s3_bucket_acl",

@@ -1,0 +1,174 @@
+//! Compares what the containers of a task or job definition may do. A setting that is not known to be harmless counts.
+//!
+//! Names are compared in lower case and without underscores. So `hostPath` of a JSON text is `host_path` of a block.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::value::Value;
+
+use crate::description::{Description, Grade, code, codes};
+use crate::sides::{Change, has_unseen, is_unseen};
+
+/// The types, and their attributes that define containers.
+pub(super) const TYPES: [(&str, &str); 2] = [
+    ("aws_batch_job_definition", "container_properties ecs_properties eks_properties node_properties"),
+    ("aws_ecs_task_definition", "container_definitions ipc_mode network_mode pid_mode volume"),
+];
+/// Settings that give a container no rights.
+pub(super) const HARMLESS: &str = "args autoprovision command configureatlaunch cpu dependson disablenetworking dnspolicy \
+    dockerlabels driver emptydir entrypoint env environment ephemeralstorage essential fargateplatformconfiguration \
+    firelensconfiguration healthcheck hostname image imagepullpolicy initprocessenabled instancetype instancetypes \
+    interactive labels logdriver mainnode maxswap memory memoryreservation metadata name numnodes options platformversion \
+    portmappings pseudoterminal resourcerequirements resources restartpolicy runtimeplatform scope sharedmemorysize \
+    starttimeout stoptimeout swappiness targetnodes tmpfs ulimits vcpus versionconsistency workingdirectory";
+/// Settings that only contain others.
+const GROUPS: &str = "capabilities container containerdefinitions containerproperties containers \
+    dockervolumeconfiguration ecsproperties eksproperties initcontainers linuxparameters logconfiguration nodeproperties \
+    noderangeproperties podproperties securitycontext taskproperties volume volumes";
+
+pub(super) fn has_type(kind: &str) -> bool {
+    TYPES.iter().any(|(listed, _)| *listed == kind)
+}
+
+/// What the attribute `name` newly allows, and which confinements it loses.
+pub(super) fn privileges(change: Change<'_>, name: &str) -> Vec<Description> {
+    let is_listed = TYPES.iter().any(|(kind, names)| *kind == change.kind && names.split(' ').any(|one| one == name));
+    if !is_listed {
+        return Vec::new();
+    }
+    let [old, new] = [change.before, change.after].map(|side| {
+        let mut settings = Settings::default();
+        settings.read("", name, side.get(name));
+        settings
+    });
+    let mut all: Vec<Description> =
+        new.privileges.into_iter().filter(|(key, _)| !old.privileges.contains_key(key)).map(|(_, one)| one).collect();
+    // A new name must not hide a loss, so a new container succeeds all that are gone.
+    let gone = old.confinements.iter().filter(|(container, _)| !new.confinements.contains_key(*container));
+    let of_gone: BTreeSet<String> = gone.flat_map(|(_, losses)| losses).cloned().collect();
+    for (container, kept) in &new.confinements {
+        let mut lost = old.confinements.get(container).unwrap_or(&of_gone).iter().filter(|one| !kept.contains(*one));
+        all.extend(lost.next().map(|loss| graded(format!("{loss}{}", place(container)))));
+    }
+    all
+}
+
+#[derive(Default)]
+struct Settings {
+    /// By container, name and value.
+    privileges: BTreeMap<String, Description>,
+    /// By container, each as the sentence for its loss.
+    confinements: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Settings {
+    fn read(&mut self, container: &str, name: &str, value: &Value<'_>) {
+        let key = name.to_lowercase().replace('_', "");
+        let is_in = |words: &str| words.split(' ').any(|word| word == key);
+        if is_in(HARMLESS) || value.is_empty() || *value == Value::Bool(false) {
+            return;
+        }
+        if is_in(GROUPS) {
+            return self.group(container, name, value);
+        }
+        for one in value.as_list() {
+            let text = one.text().map_or_else(|| one.to_json(), str::to_owned);
+            let is_root = matches!(text.split(':').next(), Some("0" | "root"));
+            match key.as_str() {
+                _ if is_unseen(one) => self.allow(container, &key, one, unseen(name)),
+                "readonlyrootfilesystem" => self.confine(container, "Makes the root file system writable".to_owned()),
+                "drop" => self.confine(container, format!("Stops dropping the capability {}", code(&text))),
+                "runasnonroot" => self.confine(container, "Allows running as root".to_owned()),
+                "user" | "runasuser" if !is_root => {
+                    self.confine(container, "Stops setting a user other than root".to_owned())
+                }
+                "networkmode" | "pidmode" | "ipcmode" if ["awsvpc", "bridge", "none", "task"].contains(&&*text) => {}
+                _ => self.allow(container, &key, one, privilege(container, name, &key, one)),
+            }
+        }
+    }
+
+    fn group(&mut self, container: &str, name: &str, value: &Value<'_>) {
+        let document = value.text().and_then(Value::of_document);
+        for block in document.as_ref().unwrap_or(value).as_list() {
+            if !matches!(block, Value::Object(_)) {
+                self.allow(container, name, block, unseen(name));
+                continue;
+            }
+            let own_name = block.get("name").text().filter(|_| !is_unseen(block.get("name")));
+            let container = own_name.unwrap_or(container);
+            if block.fields().iter().any(|(name, _)| name.eq_ignore_ascii_case("image")) {
+                self.confinements.entry(container.to_owned()).or_default();
+            }
+            for (name, field) in block.fields() {
+                self.read(container, name, field);
+            }
+        }
+    }
+
+    fn allow(&mut self, container: &str, key: &str, value: &Value<'_>, description: Description) {
+        self.privileges.insert(format!("{container:?} {key} {}", without_defaults(value)), description);
+    }
+
+    fn confine(&mut self, container: &str, loss: String) {
+        self.confinements.entry(container.to_owned()).or_default().insert(loss);
+    }
+}
+
+/// A value as a text. A state has `""`, `0` and `false` where a plan has nothing.
+fn without_defaults(value: &Value<'_>) -> String {
+    match value {
+        Value::Array(items) => format!("{:?}", Vec::from_iter(items.iter().map(without_defaults))),
+        Value::Object(fields) => {
+            let set = fields.iter().filter(|(_, field)| !field.is_zero());
+            let fields: Vec<String> =
+                set.map(|(name, field)| format!("{name:?}:{}", without_defaults(field))).collect();
+            format!("{{{}}}", fields.join(","))
+        }
+        _ => value.to_json(),
+    }
+}
+
+fn privilege(container: &str, name: &str, key: &str, value: &Value<'_>) -> Description {
+    if has_unseen(value) {
+        return unseen(name);
+    }
+    let all = codes(value.texts());
+    let field = |name: &str| value.get(name).text().map_or_else(|| all.clone(), code);
+    let text = match key {
+        "privileged" => "Runs with all privileges of the host".to_owned(),
+        "user" | "runasuser" => "Runs as root".to_owned(),
+        "add" => format!("Adds the capability {all}"),
+        "secrets" | "secretoptions" => format!("Passes the secret {}", field("valueFrom")),
+        "repositorycredentials" => format!("Signs in to the registry with {all}"),
+        "environmentfiles" => format!("Reads variables from {}", field("value")),
+        "hostpath" | "host" => format!("Mounts the host's path {all}"),
+        "mountpoints" => format!("Mounts the volume {}", field("sourceVolume")),
+        "volumesfrom" => format!("Mounts the volumes of {all}"),
+        "efsvolumeconfiguration" => format!("Mounts the file system {}", field("file_system_id")),
+        "devices" => format!("Passes the host's device {}", field("hostPath")),
+        "networkmode" | "hostnetwork" => "Shares the network of the host".to_owned(),
+        "pidmode" => "Shares the processes of the host".to_owned(),
+        "ipcmode" => "Shares the memory of the host's processes".to_owned(),
+        "jobrolearn" | "taskrolearn" => format!("Runs with the role {all}"),
+        "executionrolearn" => format!("Fetches images and secrets with the role {all}"),
+        _ if all.is_empty() => format!("Sets {}", code(name)),
+        _ => format!("Sets {} to {all}", code(name)),
+    };
+    graded(text + &place(container))
+}
+
+fn place(container: &str) -> String {
+    if container.is_empty() { String::new() } else { format!(" for {}", code(container)) }
+}
+
+/// A host or a secret can have any rights.
+fn graded(text: String) -> Description {
+    Description::graded(text, [Grade::FurtherActions]).possibly(&[Grade::Administrative])
+}
+
+fn unseen(name: &str) -> Description {
+    let text =
+        format!("May give containers privileges, secrets or mounts, because {} is unknown or hidden", code(name));
+    Description { is_certain: false, ..Description::ungraded(text) }
+}

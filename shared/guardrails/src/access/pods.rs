@@ -1,0 +1,75 @@
+//! Finds what the pods of a Kubernetes resource may do on their node, in blocks and in manifests.
+
+use std::collections::BTreeSet;
+
+use plangate_plan::value::Value;
+
+use crate::description::{Description, Grade, code};
+use crate::sides::{is_hidden, is_unseen};
+
+const TYPES: [&str; 8] =
+    ["cron_job", "daemon_set", "daemonset", "deployment", "job", "pod", "replication_controller", "stateful_set"];
+
+/// Each change of a manifest is a finding anyway.
+pub(super) fn has_type(kind: &str) -> bool {
+    kind.strip_prefix("kubernetes_").is_some_and(|kind| TYPES.contains(&kind.trim_end_matches("_v1")))
+}
+
+pub(super) fn gains_privileges(before: &Value<'_>, after: &Value<'_>) -> bool {
+    let old: BTreeSet<String> = privileges(before).into_iter().map(|one| one.text).collect();
+    let is_user_hidden = !hidden_users(after).is_subset(&hidden_users(before));
+    is_user_hidden || privileges(after).iter().any(|one| !old.contains(&one.text))
+}
+
+/// The placeholders of hidden users. Each can be root.
+fn hidden_users<'v>(value: &'v Value<'v>) -> BTreeSet<&'v str> {
+    let mut all = BTreeSet::new();
+    for (name, field) in value.as_list().iter().flat_map(Value::fields) {
+        if name == "run_as_user" && is_hidden(field) {
+            all.extend(field.text());
+        }
+        all.extend(hidden_users(field));
+    }
+    all
+}
+
+pub(super) fn privileges(value: &Value<'_>) -> Vec<Description> {
+    let mut all = Vec::new();
+    search(value, "the pod", &mut all);
+    all
+}
+
+fn search(value: &Value<'_>, subject: &str, all: &mut Vec<Description>) {
+    for block in value.as_list() {
+        let name = block.get("name").text().filter(|_| !is_unseen(block.get("name")));
+        let subject = name.map_or(subject.to_owned(), code);
+        for (name, field) in block.fields() {
+            let visible = || field.leaves().into_iter().filter(|leaf| !is_unseen(leaf) && !leaf.is_empty());
+            let is_on = *field == Value::Bool(true);
+            let of_node = |text: String| Description::graded(text, [Grade::Administrative]).possibly(Grade::ALL);
+            match name.to_lowercase().replace('_', "").as_str() {
+                "privileged" if is_on => all.push(of_node(format!("Runs {subject} with all privileges of the node"))),
+                "hostnetwork" if is_on => all.push(of_node("Lets pods share the network of the node".to_owned())),
+                "hostpid" if is_on => all.push(of_node("Lets pods share the processes of the node".to_owned())),
+                "hostipc" if is_on => {
+                    all.push(of_node("Lets pods share the memory of the node's processes".to_owned()))
+                }
+                "hostpath" => {
+                    let paths = visible().filter_map(Value::text).filter(|text| text.starts_with('/'));
+                    all.extend(paths.map(|path| of_node(format!("Mounts the node's path {}", code(path)))));
+                }
+                "add" => {
+                    let added = visible().filter_map(Value::text).map(code);
+                    all.extend(added.map(|one| Description::ungraded(format!("Gives {subject} the capability {one}"))));
+                }
+                "runasuser" if field.text() == Some("0") || field.number() == Some(0.0) => {
+                    all.push(Description::ungraded(format!("Runs {subject} as root")));
+                }
+                "hostport" if field.number().is_some_and(|port| port > 0.0) => {
+                    all.push(Description::ungraded(format!("Opens port {} of the node", field.to_json())));
+                }
+                _ => search(field, &subject, all),
+            }
+        }
+    }
+}

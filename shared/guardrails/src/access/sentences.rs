@@ -1,0 +1,111 @@
+//! Chooses the sentence for a finding about access. Each finding gets one: if no special sentence exists, a general one has
+//! the values that change.
+
+mod azure;
+mod general;
+mod google;
+mod kubernetes;
+mod sources;
+mod templates;
+mod wording;
+
+use std::collections::BTreeSet;
+
+use plangate_plan::actions::Actions;
+use plangate_plan::value::Value;
+
+use crate::access::outsiders::{self, Outsider};
+use crate::access::step_budget::StepBudget;
+use crate::access::{containers, describe as by_rules, destinations, table};
+use crate::description::{Description, Grade};
+use crate::sides::{Change, is_unseen};
+
+/// Describes the finding about the attribute `path`, or about the whole resource.
+pub(crate) fn describe(
+    change: Change<'_>,
+    path: Option<&str>,
+    account: Option<&str>,
+    budget: &StepBudget,
+) -> Description {
+    if is_unseen(change.before) || is_unseen(change.after) {
+        return Description::unseen("widen access");
+    }
+    let description = of_containers(change, path)
+        .or_else(|| of_grants(change, path))
+        .or_else(|| templates::describe(change, path))
+        .or_else(|| destinations::describe(change, path?, account))
+        .or_else(|| by_rules::describe(change, path, account, budget))
+        .unwrap_or_else(|| general::describe(change, path));
+    with_outsiders(description, change, path, account)
+}
+
+/// The attributes that a finding is about.
+fn attributes<'v>(change: Change<'v>, path: Option<&'v str>) -> Vec<&'v str> {
+    let changed = || change.before.differing(change.after).into_iter().filter(|name| !table::is_harmless(name));
+    path.map_or_else(|| changed().collect(), |name| vec![name])
+}
+
+fn of_containers(change: Change<'_>, path: Option<&str>) -> Option<Description> {
+    Description::joined(containers::privileges(change, path?))
+}
+
+/// What a resource grants after the change, and did not before.
+fn of_grants(change: Change<'_>, path: Option<&str>) -> Option<Description> {
+    let names = attributes(change, path);
+    let grants = |resource: &Value<'_>| {
+        let mut all = match change.kind.split_once('_') {
+            Some(("azurerm", kind)) => azure::grants(kind, resource),
+            Some(("google", kind)) => google::grants(kind, resource),
+            Some(("kubernetes", kind)) => kubernetes::grants(kind, resource),
+            _ => Vec::new(),
+        };
+        if all.is_empty() {
+            all.extend(names.iter().flat_map(|name| sources::admitted(name, resource.get(name))));
+        }
+        all
+    };
+    let old: BTreeSet<String> = grants(change.before).into_iter().map(|one| one.text).collect();
+    let new = Description::joined(grants(change.after).into_iter().filter(|one| !old.contains(&one.text)).collect())?;
+    // Only of a new resource are the grants all that happens. A rule can also get another priority, for example.
+    let is_complete = *change.actions == Actions::Create && path.is_none();
+    Some(if is_complete { new } else { new.possibly(Grade::ALL) })
+}
+
+/// Adds the other accounts and outside addresses that the values newly name.
+fn with_outsiders(
+    mut description: Description,
+    change: Change<'_>,
+    path: Option<&str>,
+    account: Option<&str>,
+) -> Description {
+    let mut new: BTreeSet<Outsider> = BTreeSet::new();
+    let mut is_outside = false;
+    for name in attributes(change, path).into_iter().filter(|name| !table::is_harmless(name) || *name == "arn") {
+        let found = outsiders::new_in(change, name, account);
+        // If the own account is not known, most ARNs still have it. Only a destination then counts as another one.
+        let counts = |one: &Outsider| {
+            matches!(one, Outsider::Address(_))
+                || account.is_some()
+                || destinations::sent_by(change.kind, name).is_some()
+        };
+        is_outside |= found.iter().any(counts);
+        new.extend(found);
+    }
+    if is_outside && !description.grades.contains(&Grade::Public) {
+        description.grades.remove(&Grade::FurtherActions);
+        description.grades.insert(Grade::OtherAccount);
+    }
+    if !new.is_empty() {
+        description = description.possibly(&[Grade::OtherAccount]);
+    }
+    new.retain(|one| !description.text.contains(one.name()));
+    if !new.is_empty() {
+        description.text = format!("{}; involves {}", description.text, outsiders::in_words(&new));
+    }
+    description
+}
+
+/// The tables of sentences as lines of text, for the digest of the rule set. Their grades decide who must approve.
+pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
+    templates::TABLES.iter().flat_map(|(_, table)| table.lines())
+}

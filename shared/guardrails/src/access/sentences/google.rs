@@ -1,0 +1,113 @@
+//! What resources of Google grant: roles, and traffic through firewalls.
+
+use plangate_plan::value::Value;
+
+use crate::access::sentences::sources;
+use crate::access::sentences::wording::{at, in_words, named, quoted, visible};
+use crate::description::{Description, Grade, code};
+use crate::sides::is_unseen;
+
+const EVERYBODY: [(&str, &str); 2] = [
+    ("allUsers", "everybody (`allUsers`)"),
+    ("allAuthenticatedUsers", "every Google account (`allAuthenticatedUsers`)"),
+];
+/// Attributes that name the object of a grant, the most specific first.
+const OBJECTS: &str = "bucket secret_id table_id dataset_id service_account_id crypto_key_id key_ring_id topic \
+    subscription service cloud_function repository name folder org_id";
+/// Parts of the names of roles with which a member may do everything in a service, or act as another one.
+const ADMINISTRATIVE: [&str; 5] =
+    ["admin", "owner", "roles/editor", "serviceaccounttokencreator", "serviceaccountuser"];
+
+/// `kind` is the type without its prefix.
+pub(super) fn grants(kind: &str, resource: &Value<'_>) -> Vec<Description> {
+    match kind.rsplit_once("_iam_") {
+        Some((object, "member" | "binding")) => binding(object, resource, resource),
+        Some((object, "policy")) => {
+            let policy = visible(resource.get("policy_data")).and_then(Value::of_document).unwrap_or(Value::Null);
+            policy.get("bindings").elements().iter().flat_map(|one| binding(object, resource, one)).collect()
+        }
+        _ if kind == "compute_firewall" => firewall(resource).unwrap_or_default(),
+        // Access lists have several forms, such as `READER:allUsers`.
+        _ => {
+            let entries = resource.leaves().into_iter().filter_map(visible);
+            let public = entries.filter_map(|entry| everybody(entry.rsplit(':').next()?));
+            let grant = |whom| Description::graded(format!("Gives access to {whom}"), [Grade::Public]);
+            public.map(|whom| grant(whom).possibly(Grade::ALL)).collect()
+        }
+    }
+}
+
+fn everybody(member: &str) -> Option<&'static str> {
+    EVERYBODY.iter().find(|(name, _)| *name == member).map(|(_, words)| *words)
+}
+
+fn binding(object: &str, resource: &Value<'_>, binding: &Value<'_>) -> Vec<Description> {
+    let project = visible(resource.get("project"));
+    let name =
+        if object == "project" { project } else { OBJECTS.split(' ').find_map(|name| visible(resource.get(name))) };
+    let name = name.map_or(String::new(), |name| format!(" {}", quoted(name)));
+    let object = in_words(object);
+    let role = binding.get("role");
+    let members = binding.get("member").as_list().iter().chain(binding.get("members").as_list());
+    let grant = |member: &Value<'_>| {
+        let whom = match visible(member) {
+            Some(member) => everybody(member).map_or_else(|| code(member), str::to_owned),
+            None => named(member, "member"),
+        };
+        let text = format!("Gives {} on the {object}{name} to {whom}", named(role, "role"));
+        with_role(with_member(text, visible(member), project), visible(role))
+    };
+    members.map(grant).collect()
+}
+
+/// A plan does not have the domain of the organization, so every person counts as outside of it.
+fn with_member(text: String, member: Option<&str>, project: Option<&str>) -> Description {
+    match member.and_then(|member| member.split_once(':')) {
+        _ if member.and_then(everybody).is_some() => Description::graded(text, [Grade::Public]),
+        Some(("user" | "group" | "domain", _)) => Description::graded(text, [Grade::OtherAccount]),
+        Some(("serviceAccount", address)) => {
+            let home = address.strip_suffix(".iam.gserviceaccount.com").and_then(|rest| rest.rsplit('@').next());
+            match home.zip(project) {
+                Some((home, project)) if home == project => Description::graded(text, []),
+                Some((home, _)) if !home.starts_with("gcp-sa-") => Description::graded(text, [Grade::OtherAccount]),
+                _ => Description::graded(text, []).possibly(&[Grade::OtherAccount]),
+            }
+        }
+        _ => Description::ungraded(text),
+    }
+}
+
+fn with_role(mut description: Description, role: Option<&str>) -> Description {
+    // A custom role can have any name and any permissions.
+    let predefined = role.filter(|role| role.starts_with("roles/")).unwrap_or_default().to_lowercase();
+    if ADMINISTRATIVE.iter().any(|part| predefined.contains(part)) {
+        description.grades.insert(Grade::Administrative);
+        description.is_unlimited = predefined == "roles/owner";
+        return description;
+    }
+    let is_narrow = ["viewer", "reader", "invoker"].iter().any(|end| predefined.ends_with(end));
+    if is_narrow { description } else { description.possibly(&[Grade::Administrative]) }
+}
+
+fn firewall(rule: &Value<'_>) -> Option<Vec<Description>> {
+    let allowed = rule.get("allow");
+    if is_unseen(allowed) || *rule.get("disabled") == Value::Bool(true) {
+        return None;
+    }
+    let mut ports = Vec::new();
+    for block in allowed.elements() {
+        let listed = block.get("ports").as_list();
+        let listed = if listed.is_empty() { &[Value::Null] } else { listed };
+        ports.extend(listed.iter().map(|port| sources::ports(block.get("protocol"), port)));
+    }
+    if visible(rule.get("direction")) == Some("EGRESS") {
+        let outgoing =
+            |ports| Description::graded(format!("Allows outgoing traffic on {ports}"), [Grade::FurtherActions]);
+        return Some(ports.into_iter().map(outgoing).collect());
+    }
+    let names = ["source_ranges", "source_tags", "source_service_accounts"];
+    let sources: Vec<&Value<'_>> = names.into_iter().flat_map(|name| at(rule, name)).collect();
+    // Without a source, a rule is for all.
+    let any = Value::String("*".into());
+    sources::all_opened(&ports, &if sources.is_empty() { vec![&any] } else { sources })
+}

@@ -1,0 +1,55 @@
+//! Values of a projection as parts of a sentence.
+
+use plangate_plan::value::Value;
+
+use crate::access::outsiders::host_of;
+use crate::description::{code, listed};
+use crate::sides::is_unseen;
+
+/// The values at a path such as `origin.domain_name`, in all blocks. Empty ones are left out.
+pub(super) fn at<'v>(resource: &'v Value<'v>, path: &str) -> Vec<&'v Value<'v>> {
+    let mut values = vec![resource];
+    for name in path.split('.') {
+        let field = |block: &'v Value<'v>| if is_unseen(block) { block } else { block.get(name) };
+        values = values.into_iter().map(field).flat_map(Value::as_list).filter(|one| !one.is_empty()).collect();
+    }
+    values
+}
+
+/// The text of a value that is set and can be seen.
+pub(super) fn visible<'v>(value: &'v Value<'v>) -> Option<&'v str> {
+    match value {
+        Value::Bool(true) => Some("true"),
+        Value::Bool(false) => Some("false"),
+        Value::Number(number) => Some(number),
+        _ if is_unseen(value) || value.is_empty() => None,
+        _ => value.text(),
+    }
+}
+
+/// A text, set off from the sentence. Of a URL only the host remains, because its other parts can be credentials.
+pub(super) fn quoted(text: &str) -> String {
+    let shortened = |word: &str| match word.split_once("://") {
+        Some((scheme, _)) if scheme.bytes().all(|byte| byte.is_ascii_alphanumeric()) => {
+            format!("{scheme}://{}", host_of(word).unwrap_or("…"))
+        }
+        Some(_) => "…".to_owned(),
+        None => word.to_owned(),
+    };
+    code(&Vec::from_iter(text.split_whitespace().map(shortened)).join(" "))
+}
+
+/// The first of some texts, and the number of the others.
+pub(super) fn all_quoted<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
+    listed(&Vec::from_iter(texts.into_iter().map(quoted)), ", ")
+}
+
+/// A value, or `noun` if it cannot be seen: "an unknown or hidden role".
+pub(super) fn named(value: &Value<'_>, noun: &str) -> String {
+    visible(value).map_or_else(|| format!("an unknown or hidden {noun}"), quoted)
+}
+
+/// The name of a type without its prefix: "storage bucket".
+pub(super) fn in_words(kind: &str) -> String {
+    kind.chars().take(80).map(|c| if c.is_ascii_alphanumeric() { c } else { ' ' }).collect()
+}
