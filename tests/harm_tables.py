@@ -22,8 +22,9 @@ SOURCE = pathlib.Path(__file__).resolve().parents[1] / "shared/guardrails/src"
 # Their names are inside a value, so no schema has them.
 FREE_FORM = {"kubernetes_manifest", "helm_release"}
 FREE_NAMES = {
-    "cloudsql.enable_pgaudit", "containerInsights", "dockerLabels", "environment", "hard.*", "log_connections", "log_disconnections", "log_statement", "logConfiguration",
-    "options", "parameter.tls", "require_secure_transport", "require_ssl", "resource_type_opt_in_preference.*", "secretOptions", "secrets", "*force_ssl"}
+    "*force_ssl", "cloudsql.enable_pgaudit", "containerInsights", "dockerLabels", "environment", "hard.*", "limits.memory", "logConfiguration",
+    "log_connections", "log_disconnections", "log_statement", "max_connections", "metadata.enable-oslogin", "options", "parameter.tls",
+    "pod-security*/enforce", "require_secure_transport", "require_ssl", "resource_type_opt_in_preference.*", "secretOptions", "secrets"}
 # Earlier versions of the providers have these.
 FORMER_NAMES = {"*audit*.enabled", "snapshot_copy"}
 

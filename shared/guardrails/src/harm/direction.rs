@@ -32,6 +32,7 @@ const OFF: [&str; 13] = [
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Direction {
     Ignored,
+    Searched,
     Deleted,
     Created,
     SettingOf(Owner),
@@ -69,6 +70,7 @@ impl Direction {
         let (word, rest) = text.split_once(' ').unwrap_or((text, ""));
         Some(match word {
             "ignored" => Self::Ignored,
+            "searched" => Self::Searched,
             "deleted" => Self::Deleted,
             "created" => Self::Created,
             "setting-of" => {
@@ -117,6 +119,7 @@ impl Direction {
         match self {
             // The access rules report such policies.
             Self::Lockout => false,
+            Self::Searched => false,
             // A reference to a new object is unknown, and hardly ever empty.
             Self::Emptied => after.is_empty(),
             _ if has_unseen(before) => true,
@@ -186,7 +189,7 @@ impl Direction {
             Self::Lockout => {
                 access::locked_out(before, after, budget).map(|actions| format!("everybody is denied {actions}"))
             }
-            Self::Ignored | Self::Deleted | Self::Created | Self::SettingOf(_) => None,
+            Self::Ignored | Self::Searched | Self::Deleted | Self::Created | Self::SettingOf(_) => None,
         }
     }
 }

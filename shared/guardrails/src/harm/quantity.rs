@@ -38,10 +38,15 @@ fn sum(mut text: &str, units: &[(char, f64)]) -> Option<f64> {
     text.is_empty().then_some(total)
 }
 
-/// A number, or the size of an instance type such as `db.r6g.4xlarge` by AWS's normalization factors.
+/// A number, bytes such as `512Mi`, or the size of an instance type such as `db.r6g.4xlarge` by AWS's normalization factors.
 pub(super) fn size(value: &Value<'_>) -> Option<f64> {
     if let Some(number) = number(value) {
         return Some(number);
+    }
+    for (unit, bytes) in [("Ki", 1 << 10), ("Mi", 1 << 20), ("Gi", 1 << 30)] {
+        if let Some(count) = value.text()?.strip_suffix(unit) {
+            return Some(count.parse::<f64>().ok()? * f64::from(bytes));
+        }
     }
     Some(match value.text()?.trim_end_matches(".search").rsplit_once('.')?.1 {
         "nano" => 0.25,

@@ -26,7 +26,7 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Description {
             match path {
                 _ if !changes.is_empty() => listed(&changes, "; "),
                 Some(name) if after.get(name).is_empty() => format!("Leaves {} to its default", code(name)),
-                Some(name) => format!("Changes the order, the grouping or the empty blocks of {}", code(name)),
+                Some(name) => format!("Changes the order or the grouping of the values in {}", code(name)),
                 None => format!("Creates or changes the {what}{}", deciding(after)),
             }
         }
@@ -104,5 +104,13 @@ fn collect(value: &Value<'_>, path: &str, all: &mut Values) {
         all.entry(path.to_owned()).or_default().insert(text.to_owned());
     }
     value.elements().iter().for_each(|element| collect(element, path, all));
-    value.fields().iter().for_each(|(name, field)| collect(field, &format!("{path}.{name}"), all));
+    for (name, field) in value.fields() {
+        // A block without values is a choice, as in `action { count {} }`.
+        let is_choice = matches!(field.elements(), [block @ Value::Object(_)] if block.fields().iter().all(|(_, one)| one.is_empty()));
+        if is_choice {
+            all.entry(path.to_owned()).or_default().insert(name.to_string());
+        } else {
+            collect(field, &format!("{path}.{name}"), all);
+        }
+    }
 }
