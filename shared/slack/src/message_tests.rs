@@ -147,7 +147,7 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         "everything, below (2 created)",
         "+ terraform_data.x will be created\n      + input = \"one\"",
         "+ terraform_data.y will be created\n      + input = \"two\"",
-        "The change widens access: terraform_data.x (input) (policy: access_widening)",
+        "Sets `input` to `one`, in terraform_data.x (input) (policy: access_widening)",
         "Expires: ",
         &digest,
     ] {
