@@ -218,6 +218,13 @@ Parameters:
     MaxValue: 604800
     Description: Age up to which a plan can be approved and applied, whatever its workspace allows. A change does not affect existing plans.
       A workspace document with a longer `plan_expiry_seconds` is refused. New plans of an existing workspace get this limit.
+  AutomaticApprovalsPerDay:
+    Type: Number
+    Default: 0
+    MinValue: 0
+    MaxValue: 1000000
+    Description: The most automatic approvals in a day (UTC), in all workspaces together; 0 is no limit. Further runs wait for a person, so a change of
+      a shared module cannot pass everywhere (docs/guides/reviewer.md). `make install` sets 20.
   ApiConcurrency:
     Type: Number
     Default: 0
@@ -1427,6 +1434,7 @@ Resources:
           PLANGATE_AUDIT_TABLE: !Ref AuditTable
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
+          PLANGATE_AUTOMATIC_APPROVALS: !Ref AutomaticApprovalsPerDay
 
   # request-approval: records the task token of a run that waits for approval, and resumes the run if it was decided meanwhile.
   RequestApprovalRole:

@@ -5,8 +5,8 @@
 
 mod listed;
 mod placement;
-mod unset;
 mod settled;
+mod unset;
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
