@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
-use plangate_plan::projection::{Attribute, ProjectionView, Shown};
+use plangate_plan::projection::{Attribute, ProjectionView, Proof, Shown};
 use plangate_plan::value::Value;
 
 use crate::access::describe::describe;
@@ -168,7 +168,7 @@ impl<'v, 'a> Origins<'v, 'a> {
                 ..further(format!("Joins {}", codes(groups.iter().map(|group| &group.address))))
             },
             None => Description {
-                possible: &[Grade::OtherAccount],
+                possible: without_proof(attribute, &[Grade::OtherAccount]),
                 ..further(format!("Joins a security group {}", made_from(attribute)))
             },
         }
@@ -180,7 +180,7 @@ impl<'v, 'a> Origins<'v, 'a> {
             (_, "iam_instance_profile" | "role" | "task_role_arn") => "Runs as",
             _ => "Acts as",
         };
-        let possible: &[Grade] = &[Grade::Administrative, Grade::OtherAccount];
+        let possible = without_proof(attribute, &[Grade::Administrative, Grade::OtherAccount]);
         let role = self.referred(attribute, "aws_iam_role", &["arn", "id", "name"]);
         match (role, self.referred(attribute, "aws_iam_instance_profile", &["arn", "id", "name"])) {
             // The rights of a new role have findings of their own, and so has the role of a new profile.
@@ -235,6 +235,13 @@ fn other_changes<'r>(resource: &'r Resource<'_>, name: &str) -> Vec<&'r str> {
     }
     names.dedup();
     names
+}
+
+/// The grades of a group or role that may be any existing one. A known one counts as every grade, so in a run an unknown one must not
+/// count as fewer. A plan without its configuration has the `likely` ones.
+fn without_proof(attribute: Unknown<'_, '_>, likely: &'static [Grade]) -> &'static [Grade] {
+    let is_trial = attribute.origin.as_ref().is_some_and(|origin| origin.proof == Proof::NotSought);
+    if is_trial { likely } else { Grade::ALL }
 }
 
 /// A sentence that only names the resources from which the values come.
