@@ -168,7 +168,7 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         );
         effects.push((EffectKind::LongerPlans, text));
     }
-    let added = added_sets(reviewer, &after.reviewer);
+    let added = added_sets(reviewer, after);
     if !added.is_empty() {
         effects.push((EffectKind::AutomaticApproval, format!("its reviewer gets the rule sets {}", in_code(&added))));
     }
@@ -218,10 +218,12 @@ fn keeps_budget(before: Option<&ApprovalBudget>, after: Option<&ApprovalBudget>)
 }
 
 /// The rule sets that only the reviewer `after` has. A change from a model to the default rules adds none.
-fn added_sets(before: &ReviewerBinding, after: &ReviewerBinding) -> Vec<&'static str> {
-    let Some(after) = after.rules() else { return Vec::new() };
+fn added_sets(before: &ReviewerBinding, after: &WorkspaceSpec) -> Vec<&'static str> {
+    let Some(rules) = after.reviewer.rules() else { return Vec::new() };
     let before = before.rules().unwrap_or_default();
-    after.sets_beyond(&before).map(NamedSet::code).collect()
+    // `basic` is the default, so it counts only where it approves.
+    let counts = |set: &NamedSet| *set != NamedSet::Basic || after.automatic_approval;
+    rules.sets_beyond(&before).filter(counts).map(NamedSet::code).collect()
 }
 
 /// Whether the reviewer is the same apart from its sets, or has only lost its own modules.
