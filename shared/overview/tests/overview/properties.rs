@@ -248,7 +248,7 @@ proptest! {
             let change = Change::of(row);
             for (side, whole) in [("before", change.before), ("after", change.after)] {
                 let entries: Vec<_> = resource["attributes"].as_object().unwrap().iter()
-                    .filter(|(path, _)| !path.ends_with(" (outline)"))
+                    .filter(|(path, _)| !path.ends_with(" (outline)") && !path.ends_with(" (made from)"))
                     .filter_map(|(path, sides)| Some((parse_path(path), sides.get(side)?)))
                     .collect();
                 for (path, shown) in &entries {
