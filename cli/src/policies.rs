@@ -2,7 +2,6 @@
 
 pub(crate) mod conformance;
 pub(crate) mod guard;
-mod own_account;
 pub(crate) mod policy;
 pub(crate) mod project;
 pub(crate) mod reviewer;

@@ -207,7 +207,7 @@ def test_make_onboard_creates_the_default_policy_if_it_is_missing(
     settings = Settings("eu-central-1", STACK, {}, {}, {}, {"shop": {"engine": {"name": "opentofu", "version": "1.11.6"}, "policy": named}})
     deploy.onboard.onboard(account(cloudformation), settings, release, "shop", "plangate")
     assert [each["id"] for each in written["policy"]] == created
-    assert [each["spec"] for each in written["policy"]] == [{"schema": "plangate.policy.v1"}] * len(created)
+    assert [each["spec"] for each in written["policy"]] == [{"schema": "plangate.policy.v1", "allow_revisions": True}] * len(created)
     assert [each["spec"]["policy"] for each in written["workspace"]] == [named]
     assert ("created the policy `default`" in capsys.readouterr().out) == bool(created)
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
-use plangate_records::review::sets::NamedSet;
+use plangate_records::rule_sets::NamedSet;
 
 /// Commands for reviewers.
 #[derive(Debug, Subcommand)]

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use http::Method;
+use plangate_plan::own_account;
 use plangate_plan::projection::{Projection, Redactions};
 use plangate_records::review::Cause;
 use plangate_records::review::rules::{self, Circumstances};
-use plangate_records::review::sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_rules::{Explanation, Sandbox};
 use plangate_wire::ReviewerTest;
 use serde_json::json;
@@ -23,7 +24,7 @@ use crate::files::text_file::invalid;
 use crate::format::{inert, remark};
 use crate::output::console::Console;
 use crate::output::style::Tone;
-use crate::policies::own_account;
+
 use crate::runs::{projection, run_view};
 
 /// Has the control plane ask the reviewer of a workspace about a made-up plan.

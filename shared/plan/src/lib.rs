@@ -11,6 +11,7 @@ pub mod document;
 pub mod drift;
 pub mod json;
 pub mod mask;
+pub mod own_account;
 pub mod path;
 pub mod projection;
 pub mod provider_target;

@@ -8,5 +8,6 @@ pub mod failure;
 pub mod protocol;
 pub mod pull_request;
 pub mod review;
+pub mod rule_sets;
 pub mod run;
 pub mod state;

@@ -6,7 +6,6 @@
 pub mod advice;
 pub mod rules;
 pub mod sample;
-pub mod sets;
 pub mod verdict;
 
 use plangate_base::coded_enum;

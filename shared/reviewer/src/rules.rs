@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use plangate_guardrails::Eligible;
 use plangate_records::review::Cause;
 use plangate_records::review::rules::{AcceptanceEngine, Circumstances, review};
-use plangate_records::review::sets::ReviewRules;
+use plangate_records::rule_sets::ReviewRules;
 
 use crate::{Report, Reviewer, Submission};
 

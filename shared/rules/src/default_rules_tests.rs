@@ -10,8 +10,8 @@ use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{Projection, ProjectionView, Redactions};
 use plangate_records::review::rules::{Circumstances, input, verdict};
 use plangate_records::review::sample::sample;
-use plangate_records::review::sets::ReviewRules;
 use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
+use plangate_records::rule_sets::ReviewRules;
 use serde_json::{Map, Value, json};
 
 use crate::evaluate::Rules;

@@ -6,8 +6,8 @@ use plangate_guardrails::policy::CustomRules;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{Projection, Redactions};
 use plangate_records::review::rules::{Acceptance, AcceptanceEngine, Circumstances, review};
-use plangate_records::review::sets::NamedSet::{self, Basic, Everyday, Releases};
-use plangate_records::review::sets::{ReviewRules, as_one_module};
+use plangate_records::rule_sets::NamedSet::{self, Basic, Everyday, Releases};
+use plangate_records::rule_sets::{ReviewRules, as_one_module};
 use serde_json::{Value, json};
 
 use crate::evaluate::Rules;
@@ -193,13 +193,43 @@ fn everyday_accepts_bounded_increases_and_tuning() {
         ("aws_db_instance", "backup_retention_period", json!(0), json!(7)),
         ("aws_db_instance", "deletion_protection", json!(true), json!(false)),
         ("aws_cloudwatch_metric_alarm", "threshold", json!(99.9), json!(90)),
+        ("aws_cloudwatch_metric_alarm", "threshold", json!(1), json!(1.5)),
         ("aws_cloudwatch_metric_alarm", "alarm_actions", json!([OWN_TOPIC]), json!([])),
     ] {
         assert!(!passes(ALL, &[Change::updated(kind, name, before, after)]), "{kind} {name}");
     }
     let scales = json!(["arn:aws:autoscaling:eu-central-1:111122223333:scalingPolicy:1"]);
     let threshold = Change::updated("aws_cloudwatch_metric_alarm", "threshold", json!(80), json!(60));
-    assert!(!passes(ALL, &[threshold.beside("alarm_actions", scales)]));
+    assert!(!passes(ALL, &[threshold.clone().beside("alarm_actions", scales)]));
+    let comparing = |operator: &str| [threshold.clone().beside("comparison_operator", json!(operator))];
+    assert!(passes(ALL, &comparing("GreaterThanThreshold")) && !passes(ALL, &comparing("LessThanThreshold")));
+    let periods = Change::updated("aws_cloudwatch_metric_alarm", "evaluation_periods", json!(2), json!(4));
+    let periods = periods.beside("period", json!(300));
+    assert!(passes(ALL, std::slice::from_ref(&periods)) && !passes(ALL, &[periods.with("period", json!(600))]));
+}
+
+#[test]
+fn no_alarm_or_dashboard_calls_a_function_or_leads_elsewhere() {
+    let alarm = |expression: &str| {
+        [Change::created("aws_cloudwatch_metric_alarm", json!({ "metric_query": [{ "expression": expression }] }))]
+    };
+    assert!(passes(ALL, &alarm("100 * FILL(errors, 0) / calls")));
+    assert!(!passes(ALL, &alarm("SUM(LAMBDA\n('purge'))")));
+    let unknown = Change::created("aws_cloudwatch_metric_alarm", json!({})).referring("metric_query", &["local.query"]);
+    assert!(!passes(ALL, &[unknown]));
+
+    let dashboard =
+        |body: Value| [Change::created("aws_cloudwatch_dashboard", json!({ "dashboard_body": body.to_string() }))];
+    let widget = |kind: &str, properties: Value| json!({ "widgets": [{ "type": kind, "properties": properties }] });
+    assert!(passes(ALL, &dashboard(widget("metric", json!({ "metrics": [["AWS/Lambda", "Errors"]] })))));
+    assert!(passes(ALL, &dashboard(widget("text", json!({ "markdown": "# Shop" })))));
+    for other in [
+        widget("metric", json!({ "metrics": [[{ "expression": "LAMBDA('purge')" }]] })),
+        widget("text", json!({ "markdown": "[button:Sign in](https://example.org)" })),
+        json!({ "widgets": [], "variables": [{ "type": "pattern", "pattern": "SUM" }] }),
+    ] {
+        assert!(!passes(ALL, &dashboard(other.clone())), "{other}");
+    }
 }
 
 #[test]
@@ -372,11 +402,34 @@ fn a_service_only_follows_the_task_definition_that_it_runs() {
 }
 
 #[test]
+fn an_output_follows_a_release_only_to_its_image() {
+    let with_output = |before: &str, after: Option<&str>| {
+        let mut plan = plan(&[release()]);
+        let change =
+            json!({ "actions": ["update"], "before": before, "after": after, "after_unknown": after.is_none() });
+        plan["output_changes"] = json!({ "running": change });
+        approves(&ReviewRules::new(ALL, &BTreeMap::new()), &plan, "")
+    };
+    assert!(with_output(&format!("{IMAGE}:1.0"), Some(&format!("{IMAGE}:1.1"))));
+    assert!(!with_output("secret/db:readonly", Some("secret/db:admin")));
+    assert!(!with_output(REVISION, None), "any expression can be behind an unknown value");
+}
+
+#[test]
 fn the_parts_of_one_revision_can_come_from_several_sets() {
     let both = [release().with("memory", json!("1024")), service(REVISION)];
     assert!(passes(ALL, &both));
     assert!(!passes(&[Releases], &both) && !passes(&[Everyday], &both));
     assert!(passes(&[Everyday], &[revision().with("memory", json!("1024")), service(REVISION)]));
+    let container =
+        |tag: &str, memory: u32| json!(json!([{ "image": format!("{IMAGE}:{tag}"), "memory": memory }]).to_string());
+    let larger = |memory| {
+        [revision()
+            .beside("container_definitions", container("1", 256))
+            .with("container_definitions", container("2", memory))]
+    };
+    assert!(passes(ALL, &larger(512)) && !passes(ALL, &larger(4096)));
+    assert!(!passes(&[Releases], &larger(512)) && !passes(&[Everyday], &larger(512)));
     let mut tainted = plan(&[revision(), service(REVISION)]);
     tainted["resource_changes"][0]["action_reason"] = "replace_because_tainted".into();
     assert!(!approves(&ReviewRules::new(ALL, &BTreeMap::new()), &tainted, ""));

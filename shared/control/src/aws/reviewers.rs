@@ -7,7 +7,7 @@ use plangate_aws::Service;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::rules::AcceptanceEngine;
-use plangate_records::review::sets::ReviewRules;
+use plangate_records::rule_sets::ReviewRules;
 use plangate_reviewer::{AlwaysEscalate, Live, Modelled, Reviewer, Rules};
 
 use crate::aws::bedrock::Bedrock;

@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::config::{SpecError, require};
-use crate::review::sets::{NamedSet, ReviewRules};
+use crate::rule_sets::{NamedSet, ReviewRules};
 
 /// The maximum cost of one review, over all attempts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

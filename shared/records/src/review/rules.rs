@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::review::Cause;
-use crate::review::sets::{RELEASE_RULES, ReviewRules};
 use crate::review::verdict::{Judgement, LONGEST_NOTE, MOST_FINDINGS, Remark, Severity};
+use crate::rule_sets::{RELEASE_RULES, ReviewRules};
 
 /// How many attributes a finding names.
 const NAMED_ATTRIBUTES: usize = 5;

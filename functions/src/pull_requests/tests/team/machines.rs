@@ -30,7 +30,7 @@ use plangate_records::protocol::receipt::{
 };
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
-use plangate_records::review::sets::ReviewRules;
+use plangate_records::rule_sets::ReviewRules;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run, failure};
 use plangate_records::state::StateIdentity;

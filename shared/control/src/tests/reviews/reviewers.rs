@@ -7,8 +7,8 @@ use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::review::Cause;
 use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
 use plangate_records::review::sample::largest_sample;
-use plangate_records::review::sets::ReviewRules;
 use plangate_records::review::verdict::Judgement;
+use plangate_records::rule_sets::ReviewRules;
 use plangate_reviewer::{AlwaysEscalate, Reviewer, Rules};
 use plangate_wire::{Reason, ReviewerTest};
 

@@ -126,7 +126,7 @@ fn a_blank_for_null_is_no_change_only_in_a_block_of_aws() {
 
 #[test]
 fn the_default_rules_accept_the_tags_that_the_guardrails_call_describing() {
-    let (_, rest) = include_str!("../sets/basic.rego").split_once("describing_tags := {").unwrap();
+    let (_, rest) = include_str!("../../rule_sets/basic.rego").split_once("describing_tags := {").unwrap();
     let keys: Vec<&str> = rest.split_once('}').unwrap().0.split('"').skip(1).step_by(2).collect();
     assert_eq!(keys, plangate_guardrails::DESCRIBING_TAGS);
 }

@@ -22,17 +22,17 @@ coded_enum! {
 }
 
 /// The rules of `releases`, which accept something that they cannot read.
-pub(super) const RELEASE_RULES: [&str; 2] = ["release-code", "release-image"];
+pub(crate) const RELEASE_RULES: [&str; 2] = ["release-code", "release-image"];
 
 /// A Rego module, with its file name.
 type Module = (&'static str, &'static str);
 
 // Release 0.3 prints this name in `reviewer rules --json`.
-const BASIC: Module = ("default.rego", include_str!("sets/basic.rego"));
-const CREATIONS: Module = ("everyday_creations.rego", include_str!("sets/everyday_creations.rego"));
-const UPDATES: Module = ("everyday_updates.rego", include_str!("sets/everyday_updates.rego"));
-const RELEASES: Module = ("releases.rego", include_str!("sets/releases.rego"));
-const REVISIONS: Module = ("revisions.rego", include_str!("sets/revisions.rego"));
+const BASIC: Module = ("default.rego", include_str!("rule_sets/basic.rego"));
+const CREATIONS: Module = ("everyday_creations.rego", include_str!("rule_sets/everyday_creations.rego"));
+const UPDATES: Module = ("everyday_updates.rego", include_str!("rule_sets/everyday_updates.rego"));
+const RELEASES: Module = ("releases.rego", include_str!("rule_sets/releases.rego"));
+const REVISIONS: Module = ("revisions.rego", include_str!("rule_sets/revisions.rego"));
 
 impl NamedSet {
     const fn modules(self) -> &'static [Module] {

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{ProjectionView, Shown, block_of_address};
-use plangate_plan::provider_target::account_of;
-use serde_json::Value;
+use crate::address::block_of_address;
+use crate::document::PlanDocument;
+use crate::projection::{ProjectionView, Shown};
+use crate::provider_target::account_of;
+use crate::value::Value;
 
 /// The account in the ARNs of the workspace's resources, if there is exactly one.
-pub(super) fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<String> {
+#[must_use]
+pub fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<String> {
     if let Some(account) = document.account() {
         return Some(account);
     }
@@ -16,11 +18,11 @@ pub(super) fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Opti
     let arguments = document.sources().arguments();
     let mut accounts = BTreeSet::new();
     for resource in &view.resources {
-        let Some(text) = arguments.get(&block_of_address(&resource.address)) else { continue };
-        let expressions: Value = serde_json::from_str(text).unwrap_or_default();
+        let source = arguments.get(&block_of_address(&resource.address));
+        let Some(expressions) = source.and_then(|source| Value::of_document(source)) else { continue };
         for attribute in &resource.attributes {
             if let Some(Shown::Known(value)) = &attribute.after
-                && expressions.get(&attribute.path).is_some_and(refers_only_to_resources)
+                && refers_only_to_resources(expressions.get(&attribute.path))
             {
                 accounts.extend(value.texts().filter_map(account_of));
             }
@@ -33,7 +35,7 @@ pub(super) fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Opti
 }
 
 /// True for `aws_sns_topic.alarms.arn`. False for a constant, a variable or a data source.
-fn refers_only_to_resources(expression: &Value) -> bool {
-    let Some(references) = expression.get("references").and_then(Value::as_array) else { return false };
-    references.iter().all(|reference| reference.as_str().is_some_and(|text| text.starts_with("aws_")))
+fn refers_only_to_resources(expression: &Value<'_>) -> bool {
+    let Some(references) = expression.field("references") else { return false };
+    references.texts().all(|reference| reference.starts_with("aws_"))
 }

@@ -101,30 +101,6 @@ free := {"free": true}
 
 safeguard := {"safeguard": true}
 
-# The values that differ: the attribute itself, or the fields of a block.
-edits_of(path, before, after) := [{"name": path, "before": before, "after": after}] if {
-	not is_array(before)
-	not is_array(after)
-}
-
-edits_of(path, before, after) := edits if {
-	is_one_block(before)
-	is_one_block(after)
-	edits := [{"name": concat(".", [path, field]), "before": old, "after": new} |
-		some field in (object.keys(before[0]) | object.keys(after[0]))
-		old := object.get(before[0], field, null)
-		new := object.get(after[0], field, null)
-		old != new
-		{old, new} != {null, ""}
-	]
-}
-
-is_one_block(value) if {
-	is_array(value)
-	count(value) == 1
-	is_object(value[0])
-}
-
 # Zero and -1 mean "none" or "no limit", so an increase begins at one.
 rule_for(type, edit) := "sizes" if {
 	is_increase(edit, settings[type][edit.name].size)
@@ -175,19 +151,9 @@ number_in(value) := to_number(value) if {
 }
 
 # The containers of a task get more memory or processor time.
-accept contains {"rule": "sizes", "address": resource.address, "path": "container_definitions"} if {
-	some resource in input.projection.resources
-	resource.type == "aws_ecs_task_definition"
-	before := documents_in(resource.attributes.container_definitions.before)
-	after := documents_in(resource.attributes.container_definitions.after)
-	count(before) == count(after)
-	every at, container in after {
-		edits := edits_of("container", [before[at]], [container])
-		every edit in edits {
-			is_increase(edit, container_sizes[edit.name])
-			edit.after <= 2 * edit.before
-		}
-	}
+container_rule(edit) := "sizes" if {
+	is_increase(edit, container_sizes[edit.name])
+	edit.after <= 2 * edit.before
 }
 
 container_sizes := {"container.cpu": 2048, "container.memory": 8192, "container.memoryReservation": 8192}
@@ -242,6 +208,24 @@ accept contains {"rule": "alarms", "address": resource.address, "path": path} if
 	is_number(change.before.known)
 	is_number(change.after.known)
 	is_alarm_tuning(path, change.before.known, change.after.known)
+	is_near(window_of(resource, "before"), window_of(resource, "after"), 2)
+	not lowers_a_share(resource)
+}
+
+# The seconds that an alarm looks at. One with a query has no `period`.
+window_of(alarm, side) := factor_of(alarm, "period", side) * factor_of(alarm, "evaluation_periods", side)
+
+factor_of(alarm, path, side) := value if {
+	value := alarm.attributes[path][side].known
+	is_number(value)
+	value > 0
+} else := 1
+
+# An alarm below 90 % of successes that moves to 60 % would miss an outage.
+lowers_a_share(alarm) if {
+	startswith(alarm.attributes.comparison_operator.after.known, "Less")
+	alarm.attributes.threshold.before.known <= 100
+	alarm.attributes.threshold.after.known < alarm.attributes.threshold.before.known
 }
 
 only_notifies(alarm) if {
@@ -272,8 +256,9 @@ may_be_whole(low, high) if {
 	high > 95
 }
 
+# A metric that is 0 or 1 never reaches 1.5.
 may_be_whole(low, high) if {
-	low < 1
+	low <= 1
 	high > 0.95
 }
 

@@ -65,17 +65,47 @@ former_names(source, attribute) := {name, regex.replace(name, `^arn:.*:task-defi
 	is_string(name)
 }
 
-# An output that names the revision.
-accept contains {"rule": "revisions", "output": output.name} if {
-	some output in input.projection.outputs
-	output.after.unknown
-	output.before.known in replaced_names
+# The same containers, with edits that the sets accept. Each set adds its own to `container_rule`.
+accept contains {"rule": rule, "address": resource.address, "path": path} if {
+	some resource in input.projection.resources
+	path := containers_as_text[resource.type]
+	before := documents_in(resource.attributes[path].before)
+	after := documents_in(resource.attributes[path].after)
+	count(before) == count(after)
+	edits := [edit | some at, container in after; some edit in edits_of("container", [before[at]], [container])]
+	every container in array.concat(before, after) {
+		is_object(container)
+	}
+	every edit in edits {
+		container_rule(edit)
+	}
+	rule := min({container_rule(edit) | some edit in edits} | {"sizes"})
 }
 
-replaced_names contains resource.attributes[path].before.known if {
-	some resource in input.projection.resources
-	some path in assigned[resource.type]
-	resource.attributes[path].after.unknown
+containers_as_text := {"aws_batch_job_definition": "container_properties", "aws_ecs_task_definition": "container_definitions"}
+
+# The values that differ: the attribute itself, or the fields of a block.
+edits_of(path, before, after) := [{"name": path, "before": before, "after": after}] if {
+	not is_array(before)
+	not is_array(after)
+}
+
+edits_of(path, before, after) := edits if {
+	is_one_block(before)
+	is_one_block(after)
+	edits := [{"name": concat(".", [path, field]), "before": old, "after": new} |
+		some field in (object.keys(before[0]) | object.keys(after[0]))
+		old := object.get(before[0], field, null)
+		new := object.get(after[0], field, null)
+		old != new
+		{old, new} != {null, ""}
+	]
+}
+
+is_one_block(value) if {
+	is_array(value)
+	count(value) == 1
+	is_object(value[0])
 }
 
 # The objects in a JSON text: the containers of a task definition, or the one of a job.

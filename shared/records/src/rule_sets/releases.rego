@@ -2,20 +2,10 @@
 # this set trusts everybody who can push it.
 package main
 
-accept contains {"rule": "release-image", "address": resource.address, "path": path} if {
-	some resource in input.projection.resources
-	path := containers_as_text[resource.type]
-	change := resource.attributes[path]
-	before := documents_in(change.before)
-	after := documents_in(change.after)
-	count(before) == count(after)
-	every at, container in after {
-		object.remove(container, ["image"]) == object.remove(before[at], ["image"])
-		repository(container.image) == repository(before[at].image)
-	}
+container_rule(edit) := "release-image" if {
+	edit.name == "container.image"
+	repository(edit.before) == repository(edit.after)
 }
-
-containers_as_text := {"aws_batch_job_definition": "container_properties", "aws_ecs_task_definition": "container_definitions"}
 
 accept contains {"rule": "release-image", "address": resource.address, "path": path} if {
 	some resource in input.projection.resources
@@ -40,12 +30,19 @@ accept contains {"rule": "release-image", "address": resource.address, "path": "
 	repository(change.before.known) == repository(change.after.known)
 }
 
-# An output that names the image.
+# An output that names the new image of a resource. Other workspaces read outputs, so an unknown one asks a person.
 accept contains {"rule": "release-image", "output": output.name} if {
 	some output in input.projection.outputs
 	repository(output.before.known) == repository(output.after.known)
-	contains(repository(output.after.known), "/")
+	output.after.known in new_images
 }
+
+new_images contains container.image if {
+	some resource in input.projection.resources
+	some container in documents_in(resource.attributes[containers_as_text[resource.type]].after)
+}
+
+new_images contains resource.attributes.image_uri.after.known if some resource in input.projection.resources
 
 # `registry:5000/shop/web:1.2@sha256:...` is in the repository `registry:5000/shop/web`.
 repository(image) := regex.replace(image, concat("", ["^", image_pattern, "$"]), "$1") if is_string(image)

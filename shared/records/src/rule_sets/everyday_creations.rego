@@ -38,9 +38,10 @@ new_types := {
 	"aws_cloudwatch_metric_alarm": {
 		"any": {
 			"actions_enabled", "alarm_description", "alarm_name", "comparison_operator", "datapoints_to_alarm", "dimensions",
-			"evaluate_low_sample_count_percentiles", "evaluation_periods", "extended_statistic", "metric_name", "metric_query",
+			"evaluate_low_sample_count_percentiles", "evaluation_periods", "extended_statistic", "metric_name",
 			"namespace", "period", "statistic", "threshold", "threshold_metric_id", "treat_missing_data", "unit",
 		},
+		"queries": {"metric_query"},
 		"topics": alarm_actions,
 	},
 	"aws_cloudwatch_query_definition": {"any": {"log_group_names", "name", "query_definition_id", "query_string"}},
@@ -49,7 +50,8 @@ new_types := {
 			"attribute", "deletion_protection_enabled", "hash_key", "local_secondary_index", "name", "point_in_time_recovery",
 			"range_key", "stream_arn", "stream_enabled", "stream_label", "stream_view_type", "table_class", "ttl",
 		},
-		"unset": {"global_secondary_index", "global_table_witness", "read_capacity", "server_side_encryption", "warm_throughput", "write_capacity"},
+		"unset": {"global_secondary_index", "global_table_witness", "read_capacity", "warm_throughput", "write_capacity"},
+		"keys": {"server_side_encryption"},
 		"exactly": {"billing_mode": "PAY_PER_REQUEST"},
 	},
 	"aws_ecr_repository": {
@@ -205,7 +207,8 @@ is_new(reference, type) if {
 	source.actions == ["create"]
 }
 
-# `dashboards`: a custom widget calls a function with the rights of the person who looks at it, and a text can load a picture from any address.
+# `dashboards`: a custom widget calls a function with the rights of the person who looks at it, a text can lead to any address, and a
+# variable can put any text into an expression.
 is_harmless_in(type, path, change) if {
 	path in new_types[type].dashboards
 	is_plain_dashboard(change.after.known)
@@ -214,11 +217,29 @@ is_harmless_in(type, path, change) if {
 is_plain_dashboard(body) if {
 	is_string(body)
 	json.is_valid(body)
-	every widget in json.unmarshal(body).widgets {
+	dashboard := json.unmarshal(body)
+	not dashboard.variables
+	every widget in dashboard.widgets {
 		widget.type in {"alarm", "explorer", "log", "metric", "text"}
-		not contains(json.marshal(widget), "![")
 	}
+	not regex.match(`\]\(|//`, json.marshal(dashboard))
+	not calls_function(dashboard)
 }
+
+# `queries`: the expression `LAMBDA('name')` calls a function. Only what a metric is about may be unknown.
+is_harmless_in(type, path, change) if {
+	attribute_of(path) in new_types[type].queries
+	query := change.after.known
+	not calls_function(query)
+}
+
+is_harmless_in(type, path, change) if {
+	attribute_of(path) in new_types[type].queries
+	change.after.unknown
+	regex.match(`^\w+\[\d+\]\.metric\b`, path)
+}
+
+calls_function(value) if regex.match(`(?i)lambda(\s|\\\w+)*\(`, json.marshal(value))
 
 # `single_metrics`: with dimensions, each value in the logs becomes a metric that costs money.
 is_harmless_in(type, path, change) if {
