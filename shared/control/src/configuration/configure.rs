@@ -6,6 +6,7 @@ mod in_use;
 mod related;
 mod reservations;
 pub(crate) mod retirement;
+mod shared_roles;
 mod spec;
 mod transfer;
 mod warnings;

@@ -101,6 +101,20 @@ fn is_role_arn(arn: &str) -> bool {
     is_role(arn) && arn.split(':').nth(1).is_some_and(is_partition) && !arn.ends_with(":role/")
 }
 
+/// The roles that the entries name for one phase, each as `ACCOUNT/name`. The name of a role is unique in its account, whatever its path and its
+/// letter case are.
+#[must_use]
+pub fn roles_of_phase(roles: &[AwsRole], phase: Phase) -> BTreeSet<String> {
+    let identity = |arn: &String| {
+        let (account, name) = (arn.split(':').nth(4).unwrap_or_default(), arn.rsplit('/').next().unwrap_or_default());
+        format!("{account}/{}", name.to_ascii_lowercase())
+    };
+    let arns = roles
+        .iter()
+        .filter_map(|one| if phase == Phase::Plan { one.plan_role.as_ref() } else { one.apply_role.as_ref() });
+    arns.map(identity).collect()
+}
+
 /// Checks the entries of the workspace `id`.
 ///
 /// # Errors
@@ -113,14 +127,7 @@ pub(crate) fn validate(roles: &[AwsRole], id: &WorkspaceId) -> Result<(), SpecEr
         let name = entry.profile.as_deref().or(entry.role.as_deref()).unwrap_or_default();
         require("aws_roles", seen.insert(name), format!("has `{name}` twice"))?;
     }
-    // The name of a role is unique in its account, whatever its path and its letter case are.
-    let identity = |arn: &str| {
-        let (account, name) = (arn.split(':').nth(4).unwrap_or_default(), arn.rsplit('/').next().unwrap_or_default());
-        format!("{account}/{}", name.to_ascii_lowercase())
-    };
-    let writing: BTreeSet<String> = roles.iter().filter_map(|one| one.apply_role.as_deref()).map(identity).collect();
-    let only_reads =
-        roles.iter().filter_map(|one| one.plan_role.as_deref()).all(|arn| !writing.contains(&identity(arn)));
+    let only_reads = roles_of_phase(roles, Phase::Plan).is_disjoint(&roles_of_phase(roles, Phase::Apply));
     let expected = "cannot be the `apply_role` of any entry: leave `apply_role` out for a role that only reads";
     require("aws_roles.plan_role", only_reads, expected)
 }

@@ -298,6 +298,8 @@ fn looser_workspaces() -> Vec<(Value, Value, EffectKind)> {
         (automatic.clone(), with(json!({"automatic_approval_budget": {"runs": 2}})), AutomaticApproval),
         (automatic, json!({"automatic_approval": true, "reviewer": rules}), AutomaticApproval),
         (json!({"manages_gate": true}), json!({}), WeakerWorkspace),
+        (json!({}), json!({"apply_ahead_minutes": 5}), WeakerWorkspace),
+        (json!({"apply_ahead_minutes": 5}), json!({"apply_ahead_minutes": 15}), WeakerWorkspace),
         (json!({}), json!({"distinct_approver": false}), NoSecondPerson),
         (json!({"known_proposer": true}), json!({}), WeakerWorkspace),
         (json!({"confirm_applies": true}), json!({}), WeakerWorkspace),

@@ -16,7 +16,7 @@ use serde_json::Value;
 use crate::access;
 use crate::configuration::configure::change::Change;
 use crate::configuration::configure::spec::{Spec, parsed};
-use crate::configuration::configure::{in_use, reservations, retirement};
+use crate::configuration::configure::{in_use, reservations, retirement, shared_roles};
 use crate::documents::{list_workspace, parse_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
@@ -28,6 +28,7 @@ pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -
     match spec {
         Spec::Workspace(new) => {
             let old: Option<WorkspaceSpec> = parsed(before);
+            shared_roles::check(store, id, old.as_ref().map_or(&[], |old| &old.aws_roles), new).await?;
             let mut writes = vec![exists(store, DocumentKind::Policy, new.policy.as_str()).await?];
             writes.extend(list_workspace(store, id).await?);
             writes.extend(reservations::writes(store, id, old.as_ref(), Some(new)).await?);

@@ -10,7 +10,7 @@ use crate::config::loosening::{in_code, listed};
 use crate::config::pull_requests::{ApplyTime, PullRequestRules};
 use crate::config::reviewer::ReviewerBinding;
 use crate::config::workspace::WorkspaceSpec;
-use crate::review::sets::NamedSet;
+use crate::rule_sets::NamedSet;
 
 /// A live workspace, and what its document refers to.
 #[derive(Debug, Clone, Copy)]
@@ -102,6 +102,7 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         distinct_approver,
         known_proposer,
         confirm_applies,
+        apply_ahead_minutes,
         pull_requests,
         // Compared with its content.
         policy: _,
@@ -115,7 +116,6 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         engine: _,
         plan_minutes: _,
         apply_minutes: _,
-        apply_ahead_minutes: _,
         task_size: _,
         shadow_review: _,
         slack: _,
@@ -167,6 +167,10 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
             after.plan_expiry_seconds
         );
         effects.push((EffectKind::LongerPlans, text));
+    }
+    if let Some(minutes) = after.apply_ahead_minutes.filter(|minutes| Some(*minutes) > *apply_ahead_minutes) {
+        let text = format!("a task with the apply role waits for up to {minutes} minutes before an approval");
+        effects.push((EffectKind::WeakerWorkspace, text));
     }
     let added = added_sets(reviewer, after);
     if !added.is_empty() {
