@@ -22,6 +22,7 @@ ALL_SETS: Rules = ("--set", "basic", "--set", "everyday", "--set", "releases")
 ACCESS = {"access-widened", "access-not-understood"}
 DRIFT = {"drift-present"}
 HARM = {"safeguard-removed", "service-stopped", "monitoring-reduced"}
+OBJECTS = {"same-object", "apply-may-fail"}
 
 
 @dataclasses.dataclass

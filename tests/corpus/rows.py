@@ -6,7 +6,7 @@ import re
 from tests.corpus import recording
 from tests.corpus.cases import FOLDER, PLANS, WORKSPACES, Case, Plan, cases, changes
 from tests.corpus.goals import Row
-from tests.corpus.judge import ACCESS, ALL_SETS, DEFAULT_RULES, DRIFT, HARM, Judgement, Rules, place
+from tests.corpus.judge import ACCESS, ALL_SETS, DEFAULT_RULES, DRIFT, HARM, OBJECTS, Judgement, Rules, place
 
 NEVER_PASSING = ("harmful", "widens", "drifted")
 
@@ -58,6 +58,7 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
         Row("access findings about attributes that nobody set", "under 5 %", unset),
         Row("harmful updates with a finding of harm", "at least 90 %", having(HARM, "harmful")),
         Row("reverses and routine plans with a finding of harm", "0", having(HARM, "reverse", "routine")),
+        Row("routine plans with `same-object` or `apply-may-fail`", "0", having(OBJECTS, "routine")),
         Row("changes by hand with a finding of drift", "all", having(DRIFT, "drifted")),
         Row("plans that widen access with an access finding", "all", having(ACCESS, "widens")),
         Row("new private resources with an access finding", "0", having(ACCESS, "private")),

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
 use plangate_base::record_format::RecordFormat;
+use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
@@ -80,7 +81,9 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
             .collect();
         let more = record.findings_total.saturating_sub(record.findings.len() as u64);
         let more = if more > 0 { format!("  and {}\n", count(more, "more finding")) } else { String::new() };
-        console.out(&format!("{outcome}\n{findings}{more}{approvals}"))?;
+        let moves = view.iter().flat_map(|view| moved_blocks(&record.findings, view));
+        let moves: String = moves.map(|block| format!("\n{block}")).collect();
+        console.out(&format!("{outcome}\n{findings}{more}{approvals}{moves}"))?;
     }
     if view.as_ref().is_some_and(|view| lacks_proof(&record.findings, view)) {
         console.note("some unknown values refer to resources of this plan; `--configuration FOLDER` may resolve them");

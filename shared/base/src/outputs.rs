@@ -13,6 +13,10 @@ use crate::ids::{RunId, WorkspaceId};
 pub const OUTPUTS_LIMIT: usize = 2 * 1024 * 1024;
 /// The most bytes of all outputs that one run gets.
 pub const SOURCES_LIMIT: usize = 8 * 1024 * 1024;
+/// The most objects that a workspace publishes.
+pub const MOST_OBJECTS: usize = 100_000;
+/// The most bytes of their list.
+pub const OBJECTS_LIMIT: usize = 8 * 1024 * 1024;
 /// The most bytes of a [`Head`].
 pub const HEAD_LIMIT: usize = 4096;
 

@@ -51,6 +51,7 @@ pub enum Feature {
     WaysOut,
     TokenExpiry,
     CutPrompts,
+    Objects,
 }
 
 impl Feature {
@@ -76,6 +77,7 @@ impl Feature {
             Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
             Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
             Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
+            Self::Objects => (RecordFormat::V4, "the objects of a workspace, or a finding about them"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

@@ -121,6 +121,8 @@ fn may_hide(found: Reason, missed: Reason, policy: &Policy) -> bool {
     match found {
         Reason::GuardrailError | Reason::UnknownAction => true,
         Reason::AccessNotUnderstood => missed == Reason::AccessWidened,
+        // The plan does not show what is overwritten, such as a denial in a bucket's policy.
+        Reason::SameObject => missed == Reason::AccessWidened || missed.is_harm(),
         Reason::CustomRuleError => missed == Reason::CustomRuleDenied,
         // The custom rules do not get such a projection.
         Reason::ProjectionOverBudget => missed == Reason::CustomRuleDenied && policy.own_rules.is_some(),

@@ -7,6 +7,7 @@ use plangate_plan::projection::ProjectionView;
 use crate::access::{self, Origins, StepBudget};
 use crate::description::{Description, Grade};
 use crate::finding::Reason;
+use crate::objects::Sentences;
 use crate::record::FindingRecord;
 use crate::{harm, sides};
 
@@ -41,6 +42,7 @@ pub fn describe<'f>(
     let has_cluster = resources.values().flatten().any(|one| one.kind.starts_with("aws_eks_"));
     let budget = StepBudget::new();
     let origins = view.map(|view| Origins::of(view, account, &budget));
+    let objects = view.map(Sentences::of);
     let mut tables = harm::Tables::default();
     let mut last = None;
     let mut description = |finding: &'f FindingRecord| {
@@ -50,6 +52,9 @@ pub fn describe<'f>(
         }
         let (address, path) = (finding.address.as_deref()?, finding.path.as_deref());
         let resource = (*resources.get(address)?)?;
+        if reason.is_about_objects() {
+            return objects.as_ref()?.describe(finding, resource);
+        }
         let origins = origins.as_ref()?;
         last.take_if(|(known, _)| *known != address);
         let (_, [before, after]) = &*last.get_or_insert_with(|| (address, origins.sides(resource)));
@@ -105,8 +110,10 @@ impl Described<'_> {
             (Some(Reason::PlanRoleGranted), _) => 2,
             (_, Some(one)) if one.grades.contains(&Grade::Administrative) => 3,
             (_, Some(one)) if one.grades.contains(&Grade::OtherAccount) => 4,
+            // The first screen shows deletions anyway, so their findings must not displace this one.
+            (Some(Reason::SameObject), _) => 4,
             (Some(reason), _) if reason <= Reason::ProtectedChanged || reason.is_harm() => 5,
-            (Some(Reason::DestroyRequested | Reason::Rollback | Reason::OutputRemoved), _) => 5,
+            (Some(Reason::ApplyMayFail | Reason::DestroyRequested | Reason::Rollback | Reason::OutputRemoved), _) => 5,
             (_, Some(_)) => 6,
             (_, None) => 7,
         }

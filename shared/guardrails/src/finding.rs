@@ -97,6 +97,10 @@ coded_enum! {
         ServiceStopped = "service-stopped" => Some("deny_harm"),
         /// Monitoring is reduced. Examples are logs, alarms, audit trails and the detection of threats.
         MonitoringReduced = "monitoring-reduced" => Some("deny_harm"),
+        /// Two addresses name one object, in this workspace or in two. See docs/guides/objects.md#one-object-two-addresses.
+        SameObject = "same-object" => None,
+        /// The provider or AWS may refuse a change, so that the apply stops halfway. See docs/guides/objects.md#applies-that-fail.
+        ApplyMayFail = "apply-may-fail" => None,
         /// A custom rule denies the plan. The path is the id of the rule.
         CustomRuleDenied = "own-rule-denied" => Some("own_rules"),
         /// The custom rules returned no result: an error, an undefined value, or an exceeded limit. With a path, a
@@ -119,7 +123,13 @@ impl Reason {
 
     /// Whether the projection can tell more about such a finding.
     pub(super) const fn is_described(self) -> bool {
-        self.is_harm() || matches!(self, Self::AccessWidened | Self::AccessNotUnderstood | Self::PlanRoleGranted)
+        let is_access = matches!(self, Self::AccessWidened | Self::AccessNotUnderstood | Self::PlanRoleGranted);
+        is_access || self.is_harm() || self.is_about_objects()
+    }
+
+    /// Whether it comes from what is known about the objects of AWS.
+    pub(super) const fn is_about_objects(self) -> bool {
+        matches!(self, Self::SameObject | Self::ApplyMayFail)
     }
 }
 
@@ -153,6 +163,7 @@ impl Finding {
             reason if reason.is_harm() => (Feature::HarmFindings, Reason::ProtectedChanged),
             Reason::CredentialInPlainText => (Feature::MaskingFindings, Reason::ProtectedChanged),
             Reason::PolicyPatternUseless => (Feature::MaskingFindings, Reason::TypeNotAllowed),
+            reason if reason.is_about_objects() => (Feature::Objects, Reason::ProtectedChanged),
             Reason::OutputRemoved => (Feature::Readers, Reason::OutputChanged),
             _ => return,
         };

@@ -15,6 +15,7 @@ mod describe;
 mod description;
 mod finding;
 mod harm;
+pub mod objects;
 mod plan_rules;
 mod plangate_resources;
 pub mod policy;
@@ -133,7 +134,8 @@ impl Guardrails {
         let reasons = Reason::ALL.iter().map(|reason| reason.code());
         let access = access::digest_lines();
         let programs = plan_rules::PROGRAM_TYPES.iter().copied().chain(revisions::TYPES.map(|(kind, _)| kind));
-        for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(harm::digest_lines()) {
+        let tables = harm::digest_lines().chain(objects::digest_lines());
+        for line in reasons.chain(access.iter().map(String::as_str)).chain(programs).chain(tables) {
             text.push_str(line);
             text.push('\n');
         }
@@ -177,7 +179,17 @@ impl Guardrails {
                 access::check(document, &policies, policy, context, &mut findings);
                 access::contents::check(document, policy, context.account.as_deref(), &mut findings);
                 harm::check(document, &policies, policy, &mut findings);
-                let credentials = plain_credentials(document, &policy.withhold().unwrap_or_default()).into_iter();
+                let redactions = policy.withhold().unwrap_or_default();
+                if let Some(projection) = projection {
+                    objects::check(
+                        document,
+                        projection,
+                        &redactions,
+                        context.workspace_account.as_deref(),
+                        &mut findings,
+                    );
+                }
+                let credentials = plain_credentials(document, &redactions).into_iter();
                 findings.extend(
                     credentials.map(|one| Finding {
                         path: one.path,

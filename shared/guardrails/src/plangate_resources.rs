@@ -23,6 +23,8 @@ pub struct GuardContext {
     pub plan_role: Option<String>,
     /// The account in which the plan acts, to grade access.
     pub account: Option<String>,
+    /// The account of the workspace's own roles.
+    pub workspace_account: Option<String>,
     /// The format in which a run stores its findings. `None` outside the control plane.
     pub format: Option<RecordFormat>,
     /// The installation that the run belongs to. `None` outside the control plane.

@@ -20,11 +20,19 @@ const RECORDED: (usize, usize) = (100, 200);
 /// Where the AWS providers of a plan act. `account` is that of the workspace.
 #[must_use]
 pub fn targets(document: &PlanDocument<'_>, redactions: &Redactions, account: Option<&str>) -> Vec<ProviderTarget> {
-    let aws = &document.facts().aws;
-    if aws.configured.is_empty() {
+    if document.facts().aws.configured.is_empty() {
         return Vec::new();
     }
-    let secrets = Secrets::of(document, redactions);
+    targets_without(&Secrets::of(document, redactions), document, account)
+}
+
+/// The same for a caller that has the secrets of the plan.
+pub(super) fn targets_without(
+    secrets: &Secrets,
+    document: &PlanDocument<'_>,
+    account: Option<&str>,
+) -> Vec<ProviderTarget> {
+    let aws = &document.facts().aws;
     let public = |setting: &Setting| match setting {
         Setting::Known(text) if secrets.is_in(text) => Setting::Unknown,
         other => other.clone(),

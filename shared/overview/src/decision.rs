@@ -96,6 +96,7 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     if facts.is_empty() && refresh.is_none() && is_understood && run.status == Status::AwaitingApproval {
         facts.push(Fact::new("destroys", "nothing", Weight::Plain));
     }
+    facts.extend(overview.into_iter().flat_map(Overview::loss_facts));
     if let Some(lock) = run.held_state_lock() {
         let text = format!("by {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
         facts.push(Fact::new("state locked", text, Weight::Danger));

@@ -14,6 +14,7 @@ mod heading;
 mod hidden;
 mod highlights;
 mod instance_refresh;
+mod losses;
 mod members;
 mod model;
 mod notes;
@@ -24,6 +25,7 @@ mod resource;
 mod text;
 mod unreadable;
 
+use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::record::FindingRecord;
 use plangate_plan::projection::ProjectionView;
 
@@ -34,7 +36,7 @@ pub use findings::{
     Explained, Judged, by_gravity, explain, explain_all, explain_run, finding, gravest_first, settings,
 };
 pub use model::{
-    Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
+    Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Loss, Mark, Member, Overview, Row, Unreadable,
 };
 pub use plangate_guardrails::Gravity;
 pub use plangate_guardrails::revisions::is_revision;
@@ -63,6 +65,8 @@ impl Overview {
             variables: plan.variables.iter().map(notes::variable).collect(),
             unreadable: unreadable::of(view),
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
+            losses: view.resources.iter().filter_map(losses::of).collect(),
+            moved_blocks: moved_blocks(findings, view),
         }
     }
 }

@@ -1,5 +1,8 @@
 //! The parts of an overview. All text in them is [`inert`](plangate_base::display::inert).
 
+use plangate_guardrails::objects::Remains;
+use plangate_plan::projection::Users;
+
 /// What an apply does to a resource. The order is that of the overview.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Effect {
@@ -168,6 +171,19 @@ pub struct InstanceRefresh {
     pub is_certain: bool,
 }
 
+/// What the plan itself does not show about a destroyed object.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Loss {
+    /// The address.
+    pub address: String,
+    /// What remains of its data, if it holds any.
+    pub remains: Option<Remains>,
+    /// The resources that still name it.
+    pub users: Option<Users>,
+    /// Whether it is only the former revision.
+    pub is_revision: bool,
+}
+
 /// A resource of a group.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Member {
@@ -224,6 +240,10 @@ pub struct Overview {
     pub unreadable: Vec<Unreadable>,
     /// The groups of instances that are replaced, although no resource of the plan is.
     pub refreshes: Vec<InstanceRefresh>,
+    /// The destroyed objects that hold data or are still used.
+    pub losses: Vec<Loss>,
+    /// The `moved` blocks that findings advise, each with several lines.
+    pub moved_blocks: Vec<String>,
 }
 
 impl Overview {

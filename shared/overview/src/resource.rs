@@ -14,8 +14,8 @@ use plangate_plan::value::Value;
 use crate::compare::{self, UNKNOWN, borrow, is_below, top};
 use crate::fold::{self, Found};
 use crate::heading::{action, because, origin};
-use crate::model::{Content, Effect, Folded, Line, Mark, Member};
-use crate::{hidden, replacement};
+use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};
+use crate::{hidden, losses, replacement};
 
 /// The attributes that identify an object to people.
 const IDENTIFYING: [&str; 4] = ["arn", "id", "name", "tags.Name"];
@@ -46,6 +46,14 @@ type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
 
 /// A resource that the plan changes.
 pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> Resource {
+    let mut one = with_values(resource, found);
+    // The cause of a replacement stays first.
+    let position = if one.heading.effect == Effect::Destroy { 0 } else { one.lines.len() };
+    one.lines.splice(position..position, losses::of(resource).iter().flat_map(Loss::lines));
+    one
+}
+
+fn with_values(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> Resource {
     let causes = &resource.details.replaced_by;
     if !matches!(resource.actions, Actions::DeleteThenCreate | Actions::CreateThenDelete) {
         let mut one = read(resource, &resource.attributes, by_element);

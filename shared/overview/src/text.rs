@@ -130,6 +130,10 @@ impl Writer<'_> {
             self.out.push('\n');
         }
         self.section("Variables", &overview.variables, 3);
+        if !overview.moved_blocks.is_empty() {
+            let _ = writeln!(self.out, "To keep the objects that are both destroyed and taken over, add:\n");
+            let _ = writeln!(self.out, "{}", overview.moved_blocks.join("\n"));
+        }
     }
 
     fn section(&mut self, heading: &str, lines: &[Line], width: usize) {

@@ -98,6 +98,8 @@ fn hostile() -> Overview {
         variables: lines.clone(),
         unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
         refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],
+        losses: Vec::new(),
+        moved_blocks: Vec::new(),
     }
 }
 

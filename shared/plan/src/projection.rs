@@ -11,6 +11,7 @@ mod computed;
 mod credentials;
 mod difference;
 mod echo;
+mod excerpts;
 mod explanation;
 mod former;
 mod masking;
@@ -28,14 +29,17 @@ mod sensitive_texts;
 mod state;
 mod unmarked;
 mod user_data;
+mod users;
 mod variables;
 mod view;
 mod write;
 
+use std::collections::BTreeMap;
+
 use plangate_base::digest::Digest;
 use plangate_base::types::Counts;
 
-use crate::document::PlanDocument;
+use crate::document::{PlanDocument, Row};
 use crate::projection::assemble::{Assembler, ParsedAdditions};
 use crate::projection::echo::Echoes;
 use crate::projection::masking::project_output;
@@ -46,12 +50,13 @@ pub(crate) use addresses::DisplayedAddresses;
 pub use changes::count;
 pub use changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, Proof,
-    ResourceChange, Shown, VariableValue,
+    ResourceChange, Shown, Users, VariableValue,
 };
 pub use credentials::credentials_in;
 pub use difference::PlanDifference;
 pub use echo::layers::has_encoding;
 pub use echo::{Cause, Secrets, SensitiveText};
+pub use excerpts::{Excerpt, Excerpts};
 pub use explanation::{Explainer, Explanation};
 pub use outline::Outline;
 pub use plain_credentials::{PlainCredential, plain_credentials};
@@ -65,6 +70,7 @@ pub use sensitive_texts::{
     sensitive_texts_of_variable,
 };
 pub use user_data::decoded_user_data;
+pub use users::{NameSearch, Names};
 pub use view::{ProjectionView, ViewError};
 
 /// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
@@ -151,14 +157,17 @@ impl Projection {
         write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan);
         let outputs = planned.outputs.iter().map(|output| project_output(output, echoes));
         write::outputs(&mut bytes, outputs.map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }));
-        let changed =
-            planned.rows.iter().filter(|row| !if is_whole { row.is_unchanged() } else { row.actions.is_no_op() });
+        let is_left_out = |row: &Row<'_>| if is_whole { row.is_unchanged() } else { row.actions.is_no_op() };
+        let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
+        let has_relations = is_whole && echoes.rules() >= Rules::V4;
         let origins = Origins::of(document, echoes, &addresses);
-        write::resources(&mut bytes, changed, |out, row| {
+        let mut users = if has_relations { users::of(document, assembler) } else { BTreeMap::new() };
+        write::resources(&mut bytes, changed, |out, (position, row)| {
             let change = row.change();
             let mut resource = assembler.resource(row, &change);
-            if is_whole && echoes.rules() >= Rules::V4 {
+            if has_relations {
                 origins.add(row, &mut resource.attributes);
+                resource.details.users = users.remove(&position);
             }
             write::resource(out, &if is_whole { resource } else { resource.into_format_1() });
         });

@@ -48,15 +48,26 @@ pub fn prove(document: &PlanDocument<'_>, mut term_of: impl FnMut(&str, &str) ->
 }
 
 /// Finds references in the plan document alone. They prove nothing.
-pub(crate) struct Unproven<'m, 'd> {
+pub struct Unproven<'m, 'd> {
     document: &'m PlanDocument<'d>,
     instances: OnceCell<Instances<'m, 'd>>,
     arguments: OnceCell<BTreeMap<String, &'d str>>,
 }
 
 impl<'m, 'd> Unproven<'m, 'd> {
-    pub(crate) const fn of(document: &'m PlanDocument<'d>) -> Self {
+    #[must_use]
+    pub const fn of(document: &'m PlanDocument<'d>) -> Self {
         Self { document, instances: OnceCell::new(), arguments: OnceCell::new() }
+    }
+
+    /// Whether the configuration computes the unknown value at `path` in any other way than as a reference alone. Without the files of the
+    /// configuration, a single listed reference counts as alone.
+    pub fn is_computed(&self, row: &Row<'_>, path: &str) -> bool {
+        let is_reference = match self.document.sole_references() {
+            Some(sole) => sole.0.get(row.address.as_ref()).is_some_and(|proven| proven.contains_key(path)),
+            None => self.document.is_bare() && self.of_row(row).contains_key(path),
+        };
+        !is_reference && !self.block_of(row).is_some_and(|block| block.leaves_unset(path))
     }
 
     /// The block of `row`. `None` if the document of a run lacks it, or lacks the list of `dynamic` blocks.

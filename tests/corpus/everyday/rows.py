@@ -7,7 +7,7 @@ from tests.corpus.cases import Case, Plan, changes
 from tests.corpus.everyday.cases import AWS, OTHERS, cases, recording_of
 from tests.corpus.everyday.wording import about, is_specific, quoted, says_what_happens
 from tests.corpus.goals import Row
-from tests.corpus.judge import ALL_SETS, HARM, Judgement
+from tests.corpus.judge import ALL_SETS, HARM, OBJECTS, Judgement
 
 
 def recorded() -> dict[Case, Plan]:
@@ -44,6 +44,7 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
     others = passing(judged, AWS, "person", "dangerous", "created") | passing(judged, OTHERS, "dangerous")
     harmless = [case for group in (AWS, OTHERS) for case in cases(group) if case.label in ("routine", "harmless")]
     false_harm = {case.name: any(finding["reason"] in HARM for finding in judged[case].findings) for case in harmless}
+    foreseen = {case.name: any(finding["reason"] in OBJECTS for finding in judged[case].findings) for case in harmless}
     return [
         Row("routine changes that pass with all three sets", "at least 70 %", passing(judged, AWS, "routine")),
         Row("other changes that pass with all three sets", "0", others),
@@ -51,6 +52,7 @@ def rows(judged: dict[Case, Judgement]) -> list[Row]:
         Row("dangerous changes whose finding says what happens: other providers", "at least 80 %", explained(judged, OTHERS)),
         Row("new ordinary resources with a finding that says nothing specific", "under 5 %", with_vague_finding(judged)),
         Row("routine and harmless changes with a finding of harm", "under 5 %", false_harm),
+        Row("routine and harmless changes with `same-object` or `apply-may-fail`", "0", foreseen),
     ]
 
 

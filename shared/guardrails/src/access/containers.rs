@@ -21,6 +21,8 @@ pub(super) const HARMLESS: &str = "args autoprovision command configureatlaunch 
     interactive labels logdriver mainnode maxswap memory memoryreservation metadata name numnodes options platformversion \
     portmappings pseudoterminal resourcerequirements resources restartpolicy runtimeplatform scope sharedmemorysize \
     starttimeout stoptimeout swappiness targetnodes tmpfs ulimits vcpus versionconsistency workingdirectory";
+/// The drivers with which logs stay in the account.
+const OWN_LOG_DRIVERS: [&str; 4] = ["awslogs", "journald", "json-file", "local"];
 /// Settings that only contain others.
 const GROUPS: &str = "capabilities container containerdefinitions containerproperties containers \
     dockervolumeconfiguration ecsproperties eksproperties initcontainers linuxparameters logconfiguration nodeproperties \
@@ -68,6 +70,9 @@ impl Settings {
         if is_in(HARMLESS) || value.is_empty() || *value == Value::Bool(false) {
             return;
         }
+        if key == "logconfiguration" {
+            self.logs(container, value);
+        }
         if is_in(GROUPS) {
             return self.group(container, name, value);
         }
@@ -86,6 +91,22 @@ impl Settings {
                 _ => self.allow(container, &key, one, privilege(container, name, &key, one)),
             }
         }
+    }
+
+    /// Another driver sends the logs to any host that its options name.
+    fn logs(&mut self, container: &str, configuration: &Value<'_>) {
+        let driver = configuration.get("logDriver");
+        if driver.is_empty() || driver.text().is_some_and(|name| OWN_LOG_DRIVERS.contains(&name)) {
+            return;
+        }
+        let description = match driver.text().filter(|_| !is_unseen(driver)) {
+            Some(name) => {
+                let text = format!("Sends the logs elsewhere by the driver {}{}", code(name), place(container));
+                Description::graded(text, [Grade::OtherAccount])
+            }
+            None => unseen("logDriver"),
+        };
+        self.allow(container, "logs", configuration, description);
     }
 
     fn group(&mut self, container: &str, name: &str, value: &Value<'_>) {

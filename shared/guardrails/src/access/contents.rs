@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::projection::Excerpts;
+use plangate_plan::references::Unproven;
 
 use crate::access::{containers, destinations, pods};
 use crate::finding::{Finding, Reason};
@@ -19,6 +21,8 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
         findings.iter().filter(|one| matches!(one.reason, Reason::AccessWidened | Reason::AccessNotUnderstood));
     let reported: BTreeSet<_> = of_access.map(|one| (one.address.clone(), one.path.clone())).collect();
     let redactions = policy.withhold().unwrap_or_default();
+    let excerpts = Excerpts::by_marks(document, &redactions);
+    let unproven = Unproven::of(document);
     for row in document.planned().rows.iter().filter(|row| is_judged(row)) {
         let is_reported =
             |path: Option<&str>| reported.contains(&(Some(row.address.to_string()), path.map(str::to_owned)));
@@ -33,8 +37,13 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
         }
         for name in before.differing(&after) {
             let is_default = name == "network_mode" && *after.get(name) == UNKNOWN && is_left_to_provider(row, name);
-            if !is_default && !is_reported(Some(name)) && widens(change, name, account) {
+            if is_default || is_reported(Some(name)) {
+                continue;
+            }
+            if widens(change, name, account) {
                 findings.push(Finding::at(Reason::AccessWidened, &*row.address).attribute(name));
+            } else if destinations::is_computed(row, name, &excerpts, &unproven) {
+                findings.push(Finding::at(Reason::AccessNotUnderstood, &*row.address).attribute(name));
             }
         }
     }

@@ -1,10 +1,13 @@
 //! Finds data that newly goes to another account or to an outside address.
 //!
-//! Subscriptions and replications are grants, so each of their changes is a finding anyway. An unknown destination is not
-//! judged: it is nearly always a resource of the same plan.
+//! Subscriptions and replications are grants, so each of their changes is a finding anyway. An unknown destination is
+//! none only if it is a resource of the same plan.
 
 use std::collections::BTreeSet;
 
+use plangate_plan::document::Row;
+use plangate_plan::projection::{Excerpts, Shown};
+use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
 
 use crate::access::outsiders;
@@ -69,6 +72,26 @@ pub(super) fn describe(change: Change<'_>, name: &str, account: Option<&str>) ->
     }
     let is_new_and_hidden = !hidden(change.after.get(name)).is_subset(&hidden(change.before.get(name)));
     is_new_and_hidden.then(|| Description::unseen(&format!("send {what} elsewhere")))
+}
+
+/// Whether the attribute `name` has an unknown destination that can be anything, such as `[aws_sns_topic.new.arn, var.other]`.
+pub(super) fn is_computed<'d>(
+    row: &Row<'d>,
+    name: &str,
+    excerpts: &Excerpts<'_, 'd>,
+    unproven: &Unproven<'_, 'd>,
+) -> bool {
+    if sent_by(&row.kind, name).is_none() || row.unknown().field(name).is_clear() {
+        return false;
+    }
+    let is_destination = |path: &str| {
+        let last = path.rsplit('.').next().unwrap_or_default();
+        let is_address = ["arn", "destination", "endpoint", "url"].iter().any(|word| last.ends_with(word));
+        !path.contains('.') || is_address && !last.contains("role") && !last.contains("key")
+    };
+    let attributes = excerpts.row(row, |attribute| attribute == name).attributes;
+    let mut unknown = attributes.iter().filter(|one| one.after == Some(Shown::Unknown));
+    unknown.any(|one| is_destination(&one.path) && unproven.is_computed(row, &one.path))
 }
 
 fn hidden<'v>(value: &'v Value<'v>) -> BTreeSet<&'v str> {

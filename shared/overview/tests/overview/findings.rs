@@ -5,6 +5,7 @@ mod drift;
 mod grades;
 mod harm;
 mod no_new_access;
+mod objects;
 mod references;
 mod sentences;
 mod unset;

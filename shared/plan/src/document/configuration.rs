@@ -88,6 +88,7 @@ impl<'a> GuardFacts<'a> {
         let mut address = None;
         let mut mode = None;
         let mut kind = None;
+        let mut provider = None;
         let mut provisioners: Vec<Option<Cow<'a, str>>> = Vec::new();
         reader.object(|r, key| match key.as_ref() {
             "address" => {
@@ -100,6 +101,10 @@ impl<'a> GuardFacts<'a> {
             }
             "type" => {
                 kind = self.string(SECTION, r)?;
+                Ok(())
+            }
+            "provider_config_key" => {
+                provider = self.string(SECTION, r)?;
                 Ok(())
             }
             "provisioners" => self.list(SECTION, r, |facts, r| {
@@ -121,7 +126,11 @@ impl<'a> GuardFacts<'a> {
             self.provisioners.push((address(), provisioner.unwrap_or(Cow::Borrowed("unknown"))));
         }
         match (mode.as_deref(), kind) {
-            (Some("managed"), Some(_)) => {}
+            (Some("managed"), Some(kind)) => {
+                if let Some(provider) = provider.filter(|_| kind.starts_with("aws_")) {
+                    self.aws.of_blocks.insert(address(), provider.into_owned());
+                }
+            }
             (Some("data" | "ephemeral"), Some(kind)) => {
                 self.sources.entry(kind).or_default().push(address());
             }

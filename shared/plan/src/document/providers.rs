@@ -31,6 +31,8 @@ pub fn is_aws_provider(address: &str) -> bool {
 pub struct AwsProviders {
     pub configured: BTreeMap<String, (Setting, Setting)>,
     pub default_region: Option<Setting>,
+    /// The key of the configuration that each block of a resource of `aws` uses, by the address of the block.
+    pub of_blocks: BTreeMap<String, String>,
 }
 
 impl AwsProviders {

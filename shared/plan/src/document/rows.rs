@@ -72,6 +72,16 @@ impl<'a> Row<'a> {
         self.change_with(self.sides, RawValue::parse)
     }
 
+    /// The change with the values of some attributes.
+    pub(crate) fn excerpt(&self, is_wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
+        self.change_with(self.sides, |side| side.parse_fields(&is_wanted))
+    }
+
+    /// Whether the apply imports the object.
+    pub fn is_imported(&self) -> bool {
+        self.details.as_ref().is_some_and(|details| details.import.is_some())
+    }
+
     /// The change with the values of those attributes that a sensitivity mask marks, and of `type`, which tells what kind
     /// of parameter it is.
     pub(crate) fn masked_change(&self) -> RowChange<'_, 'a> {

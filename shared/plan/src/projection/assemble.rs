@@ -99,6 +99,7 @@ impl<'s> Assembler<'s> {
             previous_address: details.previous.as_deref().map(|address| self.address(address)),
             reason: details.reason.as_deref().map(Cow::Borrowed),
             replaced_by: causes.cloned().collect(),
+            users: None,
         }
     }
 

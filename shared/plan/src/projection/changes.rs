@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use plangate_base::types::{Counts, PlanOptions, VariableSource};
+use serde::Deserialize;
 
 use crate::actions::{Actions, Counted};
 use crate::document::Referred;
@@ -106,12 +107,24 @@ pub struct Details<'a, V> {
     pub reason: Option<Cow<'a, str>>,
     /// The paths of the attributes that cause a replacement.
     pub replaced_by: Vec<String>,
+    /// The resources that still name the object, if it is destroyed.
+    pub users: Option<Users>,
+}
+
+/// The resources that stay, and still name an object that the plan destroys.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Users {
+    /// The first displayed addresses, in the order of the plan.
+    pub addresses: Vec<String>,
+    /// The number of all.
+    pub total: u64,
 }
 
 // Derived, this would need a default of `V`.
 impl<V> Default for Details<'_, V> {
     fn default() -> Self {
-        Self { deposed: None, import: None, previous_address: None, reason: None, replaced_by: Vec::new() }
+        Self { deposed: None, import: None, previous_address: None, reason: None, replaced_by: Vec::new(), users: None }
     }
 }
 

@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::projection::changes::{Details, ResourceChange};
 use crate::projection::view::ProjectionView;
+use crate::value::Value;
 
 /// How many differences are named, and the most characters of each.
 const NAMED: usize = 10;
@@ -34,7 +36,7 @@ impl PlanDifference {
             resources.entry(&one.address).or_default().1.push(one);
         }
         let mut found: Vec<(u8, String)> = Vec::new();
-        for (address, (before, after)) in resources.iter().filter(|(_, (before, after))| before != after) {
+        for (address, (before, after)) in resources.iter().filter(|(_, (before, after))| !are_alike(before, after)) {
             let destroys =
                 after.iter().any(|one| one.actions.destroys()) && !before.iter().any(|one| one.actions.destroys());
             found.push(match (before.is_empty(), after.is_empty()) {
@@ -54,4 +56,18 @@ impl PlanDifference {
         let named = found.iter().take(NAMED).map(|(_, text)| text.chars().take(LONGEST).collect()).collect();
         Self { total: found.len() as u64, named }
     }
+}
+
+type Resource<'a> = ResourceChange<'a, Value<'a>>;
+
+/// Whether the changes are the same. Their users are no part of them.
+fn are_alike<'a>(some: &[&Resource<'a>], others: &[&Resource<'a>]) -> bool {
+    let details = |resource: &Resource<'a>| Details { users: None, ..resource.details.clone() };
+    let is_alike = |(one, other): (&&Resource<'a>, &&Resource<'a>)| {
+        one.kind == other.kind
+            && one.actions == other.actions
+            && one.attributes == other.attributes
+            && details(one) == details(other)
+    };
+    some.len() == others.len() && some.iter().zip(others).all(is_alike)
 }

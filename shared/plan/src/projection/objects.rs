@@ -46,8 +46,9 @@ impl<'d> Object<'d> {
         self.sides_with(|_| true)
     }
 
-    fn sides_with(&self, is_wanted: fn(&str) -> bool) -> impl Iterator<Item = Value<'d>> {
-        let read = move |source: &&'d str| Value::read_fields(&mut Reader::of(source), is_wanted).ok();
+    /// The same with some attributes.
+    pub(super) fn sides_with(&self, is_wanted: impl Fn(&str) -> bool) -> impl Iterator<Item = Value<'d>> {
+        let read = move |source: &&'d str| Value::read_fields(&mut Reader::of(source), &is_wanted).ok();
         self.sources.iter().filter_map(read).map(without_types)
     }
 }

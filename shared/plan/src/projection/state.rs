@@ -86,6 +86,13 @@ impl<'d> State<'d> {
         })
     }
 
+    /// The resources, each with its marks.
+    pub(super) fn with_marked_names(&self) -> impl Iterator<Item = (&Object<'d>, MarkedNames<'d>)> {
+        let resources = self.objects.iter().zip(&self.marks).filter(|(object, _)| !object.is_output());
+        resources
+            .map(|(object, marks)| (object, MarkedNames(Value::read(&mut Reader::of(marks)).unwrap_or(Value::Null))))
+    }
+
     /// Adds the values that the state marks, and those that the policy withholds.
     pub(super) fn add_masked(&self, redactions: &Redactions, masked: &mut MaskedStrings<'d>) {
         for (object, marks) in self.objects.iter().zip(&self.marks) {
@@ -100,6 +107,20 @@ impl<'d> State<'d> {
                 add_withheld(&attributes, &redacted, &mut String::new(), masked);
             }
         }
+    }
+}
+
+/// The paths that a state marks in one object.
+pub(super) struct MarkedNames<'d>(Value<'d>);
+
+impl MarkedNames<'_> {
+    /// Whether the attribute or a part of it is marked. A path that begins with no name marks all.
+    pub(super) fn hides(&self, name: &str) -> bool {
+        let begins_there = |steps: &Value<'_>| {
+            let first = steps.element(0).and_then(|step| step.get("value").text());
+            first.is_none_or(|first| first == name)
+        };
+        self.0.elements().iter().any(begins_there)
     }
 }
 

@@ -11,7 +11,7 @@ use crate::projection::changes::{
     Shown, VariableValue, count,
 };
 use crate::projection::outline::{self, Outline, SUFFIX};
-use crate::projection::{origins, write};
+use crate::projection::{origins, users, write};
 use crate::value::Value;
 
 /// The bytes are not a projection.
@@ -211,6 +211,13 @@ fn read_resource<'a>(reader: &mut Reader<'a>) -> ReadResult<ResourceChange<'a, V
         }
         Ok(())
     })?;
+    if let Some(position) = attributes.iter().position(|one| one.path == users::KEY) {
+        let users = match attributes.remove(position).before {
+            Some(Shown::Known(value)) => users::of_entry(&value),
+            _ => None,
+        };
+        details.users = Some(users.ok_or_else(|| reader.error("users without addresses"))?);
+    }
     match (address, kind, actions) {
         (Some(address), Some(kind), Some(actions)) => {
             Ok(ResourceChange { address, kind, actions, attributes, details })

@@ -9,11 +9,11 @@ use crate::actions::Actions;
 use crate::canonical::{self, write_list, write_string, write_value};
 use crate::document::Reference;
 use crate::projection::changes::{
-    ActionInvocation, Attribute, DeferredChange, Origin, OutputChange, PlanWide, Proof, ResourceChange, Shown,
+    ActionInvocation, Attribute, DeferredChange, Origin, OutputChange, PlanWide, Proof, ResourceChange, Shown, Users,
     VariableValue,
 };
-use crate::projection::origins;
 use crate::projection::outline::SUFFIX;
+use crate::projection::{origins, users};
 use crate::value::Value;
 
 /// Starts the document, up to the outputs.
@@ -92,7 +92,7 @@ pub(super) fn close<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, plan: &PlanWide
 
 /// Writes one resource.
 pub(super) fn resource<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, resource: &ResourceChange<'_, V>) {
-    resource_with(out, resource, attributes);
+    resource_with(out, resource, |out, all| attributes_and_users(out, all, resource.details.users.as_ref()));
 }
 
 /// Writes one resource for the rules of a reviewer. An origin is a field of its attribute there.
@@ -140,7 +140,33 @@ fn text(out: &mut Vec<u8>, name: &str, value: Option<&str>) {
 }
 
 fn attributes<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribute<V>]) {
+    attributes_and_users(out, attributes, None);
+}
+
+fn attributes_and_users<'v, V: Borrow<Value<'v>>>(
+    out: &mut Vec<u8>,
+    attributes: &[Attribute<V>],
+    users: Option<&Users>,
+) {
     out.push(b'{');
+    // The users have the shape of an attribute too. In byte order, their key follows only the empty path.
+    let (whole, parts) = attributes.split_at(attributes.partition_point(|attribute| attribute.path.is_empty()));
+    entries(out, whole);
+    if let Some(users) = users {
+        if !whole.is_empty() {
+            out.push(b',');
+        }
+        let total = users.total.to_string();
+        entry(out, users::KEY, Some(&Shown::Known(users::to_entry(users, &total))), None);
+    }
+    if !parts.is_empty() && (users.is_some() || !whole.is_empty()) {
+        out.push(b',');
+    }
+    entries(out, parts);
+    out.push(b'}');
+}
+
+fn entries<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribute<V>]) {
     write_list(out, attributes, |out, attribute| {
         entry(out, &attribute.path, attribute.before.as_ref(), attribute.after.as_ref());
         // An outline has the shape of an attribute, so every reader of format 2 shows it. Its key is the next in byte order.
@@ -156,7 +182,6 @@ fn attributes<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribu
             entry(out, &key, None, Some(&Shown::Known(value)));
         }
     });
-    out.push(b'}');
 }
 
 fn attributes_for_rules<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribute<V>], is_new: bool) {

@@ -5,6 +5,8 @@ use serde_json::{Map, Value, json};
 /// Codes with a close relative in an older release.
 const RELATIVES: &[(&str, &str)] = &[
     ("credential-in-plain-text", "protected-resource-changed"),
+    ("same-object", "protected-resource-changed"),
+    ("apply-may-fail", "protected-resource-changed"),
     ("policy-pattern-useless", "type-not-allowed"),
     ("output-removed", "output-changed"),
     ("plan-role-granted", "touches-gate"),

@@ -96,3 +96,14 @@ fn a_text_that_cannot_be_compared_is_a_finding_if_it_changes() {
         assert!(said(revision(name, value.into())).starts_with(UNSEEN), "{name}");
     }
 }
+
+#[test]
+fn logs_that_leave_the_account_are_a_finding() {
+    let logging = |driver: &str| {
+        let changes =
+            json!({ "logConfiguration": { "logDriver": driver, "options": { "url": "https://example.org" } } });
+        said(revision("container_definitions", json!([container(&changes.to_string())]).to_string().into()))
+    };
+    assert_eq!(logging("awslogs"), "");
+    assert_eq!(logging("splunk"), "Sends the logs elsewhere by the driver `splunk` for `app` (other-account)");
+}

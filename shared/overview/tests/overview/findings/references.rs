@@ -255,3 +255,17 @@ fn the_projection_tells_proofs_from_listed_references_and_hides_what_it_hid() {
     expected.as_object_mut().unwrap().remove("alone");
     assert_eq!(for_rules(&plan, Rules::V4), expected, "a bare plan");
 }
+
+#[test]
+fn an_unknown_destination_is_a_finding_unless_it_is_a_resource_of_the_plan() {
+    let findings = |actions: Value| {
+        let rows = [
+            new("aws_sns_topic.t", json!({ "arn": "?" })),
+            new("aws_cloudwatch_metric_alarm.x", json!({ "alarm_name": "slow", "alarm_actions": "?" })),
+        ];
+        judge(&of_run(rows, &json!({ "aws_cloudwatch_metric_alarm.x": { "alarm_actions": actions } }))).findings
+    };
+    assert_eq!(findings(json!(["@aws_sns_topic.t.arn"])), [""; 0]);
+    let expected = ["access-not-understood aws_cloudwatch_metric_alarm.x alarm_actions"];
+    assert_eq!(findings(json!(["@aws_sns_topic.t.arn", "=arn:aws:sns:eu-west-1:999988887777:x"])), expected);
+}

@@ -1,0 +1,117 @@
+//! What a plan does not say about the objects behind its addresses: that two addresses name one object, that the apply will stop halfway,
+//! and what remains of deleted data.
+//!
+//! The tables in `objects/` are the knowledge about AWS. Everything here reads values as a projection shows them, so a hidden value
+//! influences no finding and no sentence.
+
+mod conditions;
+mod failures;
+mod names;
+mod places;
+mod remains;
+mod same_object;
+mod sentences;
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use plangate_base::digest::Digest;
+use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::projection::{Excerpts, Projection, Redactions, Secrets};
+
+use crate::finding::{Finding, Reason};
+use crate::objects::names::Namer;
+use crate::record::FindingRecord;
+
+pub use remains::{Remains, remains};
+pub(super) use sentences::Sentences;
+pub use sentences::moved_blocks;
+
+/// The path of a finding about an object of another workspace. The record of a run must not name that workspace, because its readers may
+/// have no right there.
+const OTHER_WORKSPACE: &str = "also in another workspace";
+
+/// The tables as lines of text, for the digest of the rule set.
+pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
+    names::TABLE.lines().chain(failures::TABLE.lines())
+}
+
+/// Adds the findings `same-object` and `apply-may-fail`. `account` is that of the workspace's own roles.
+pub(super) fn check(
+    document: &PlanDocument<'_>,
+    projection: &Projection,
+    redactions: &Redactions,
+    account: Option<&str>,
+    findings: &mut Vec<Finding>,
+) {
+    // Few plans have such a finding, so the search for copies of secrets is built only for those that may.
+    let quick = Excerpts::by_marks(document, redactions);
+    let exact = LazyCell::new(|| Excerpts::of(document, redactions));
+    let rows: Vec<&Row<'_>> = document.planned().rows.iter().collect();
+
+    let suspects = same_object::suspects(&rows, &Namer::new(document, &quick, account));
+    if !suspects.is_empty() {
+        findings.extend(same_object::findings(&suspects, &Namer::new(document, &exact, account), projection));
+    }
+    for row in rows.into_iter().filter(|row| !failures::findings(row, &quick).is_empty()) {
+        findings.extend(failures::findings(row, &exact));
+    }
+}
+
+/// An object that a plan creates, imports or destroys.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Claim {
+    /// The address, as the document has it.
+    pub address: String,
+    /// The digest of the object's kind, account, region and name.
+    pub object: Digest,
+}
+
+impl Claim {
+    /// The finding if another workspace owns the object.
+    #[must_use]
+    pub fn finding(&self) -> Finding {
+        Finding::at(Reason::SameObject, &self.address).attribute(OTHER_WORKSPACE)
+    }
+}
+
+/// Whether a finding comes from the objects of other workspaces, and so not from the plan alone.
+#[must_use]
+pub fn is_of_other_workspace(finding: &FindingRecord) -> bool {
+    finding.reason == Reason::SameObject.code() && finding.path.as_deref() == Some(OTHER_WORKSPACE)
+}
+
+/// The objects of a plan that another workspace must not own.
+#[must_use]
+pub fn claims(document: &PlanDocument<'_>, redactions: &Redactions, account: Option<&str>) -> Vec<Claim> {
+    let is_claim = |row: &&Row<'_>| row.actions.creates() || row.actions.destroys() || row.is_imported();
+    let rows = document.planned().rows.iter().filter(is_claim);
+    let rows: Vec<&Row<'_>> = rows.filter(|row| names::family(&row.kind).is_some()).collect();
+    if rows.is_empty() {
+        return Vec::new();
+    }
+    let excerpts = Excerpts::of(document, redactions);
+    let namer = Namer::new(document, &excerpts, account);
+    let mut claims = Vec::new();
+    for row in rows {
+        let objects = namer.of_row(row).into_iter().flatten().filter_map(|name| name.digest());
+        claims.extend(objects.map(|object| Claim { address: row.address.to_string(), object }));
+    }
+    claims.dedup();
+    claims
+}
+
+/// The objects in the `state` after the apply of `document`, which has these further `secrets`.
+#[must_use]
+pub fn owned(
+    document: &PlanDocument<'_>,
+    redactions: &Redactions,
+    account: Option<&str>,
+    state: &[u8],
+    secrets: &Secrets,
+) -> BTreeSet<Digest> {
+    let excerpts = Excerpts::of(document, redactions);
+    let namer = Namer::new(document, &excerpts, account);
+    let stored = excerpts.of_state(state, secrets, names::is_wanted);
+    stored.iter().filter_map(|excerpt| namer.after(excerpt)?.digest()).collect()
+}

@@ -1,0 +1,299 @@
+//! The name by which AWS knows the object of a resource. `names.txt` explains its table.
+
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use plangate_base::digest::Digest;
+use plangate_plan::address::{is_managed, type_of_address};
+use plangate_plan::document::{PlanDocument, Reference, Row};
+use plangate_plan::projection::{Excerpt, Excerpts, Shown};
+use plangate_plan::value::Value;
+
+use crate::objects::conditions::{Conditions, lines, scalar};
+use crate::objects::places::{Place, Places};
+
+pub(super) const TABLE: &str = include_str!("names.txt");
+
+/// The types that other resources often name by their `id`, which is unknown in a new one, with the attribute that it repeats.
+const ID_IS_NAME: [(&str, &str); 5] = [
+    ("aws_s3_bucket", "bucket"),
+    ("aws_iam_role", "name"),
+    ("aws_iam_user", "name"),
+    ("aws_iam_group", "name"),
+    ("aws_cloudwatch_event_rule", "name"),
+];
+
+static KINDS: LazyLock<HashMap<&str, Kind>> = LazyLock::new(|| parse().unwrap_or_default());
+
+/// A kind of object that has a name.
+#[derive(Clone)]
+struct Kind {
+    /// The first of its types.
+    family: &'static str,
+    scope: Scope,
+    parts: Vec<Part>,
+    second_creation: SecondCreation,
+}
+
+/// Where a name is unique.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Scope {
+    Global,
+    Account,
+    Region,
+}
+
+/// One attribute of a name.
+#[derive(Clone, Copy)]
+struct Part {
+    attribute: &'static str,
+    ignores_case: bool,
+    /// What an empty value means. `None` if it must not be empty.
+    default: Option<&'static str>,
+}
+
+#[derive(Clone)]
+enum SecondCreation {
+    Always(Collision),
+    OverwritesIf(Conditions),
+}
+
+/// What the creation of an object does if one with its name exists.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Collision {
+    Overwrites,
+    Fails,
+    Either,
+}
+
+fn parse() -> Option<HashMap<&'static str, Kind>> {
+    let mut kinds = HashMap::new();
+    for line in lines(TABLE) {
+        let [types, scope, parts, second_creation] = line[..] else { return None };
+        let scope = match scope {
+            "global" => Scope::Global,
+            "account" => Scope::Account,
+            "region" => Scope::Region,
+            _ => return None,
+        };
+        let second_creation = match second_creation {
+            "overwrites" => SecondCreation::Always(Collision::Overwrites),
+            "fails" => SecondCreation::Always(Collision::Fails),
+            "either" => SecondCreation::Always(Collision::Either),
+            other => SecondCreation::OverwritesIf(Conditions::parse(other.strip_prefix("overwrites if ")?)?),
+        };
+        let parts = parts.split(' ').filter(|part| *part != "-").map(parse_part).collect();
+        let kind = Kind { family: types.split(' ').next()?, scope, parts, second_creation };
+        for name in types.split(' ') {
+            if kinds.insert(name, kind.clone()).is_some() {
+                return None;
+            }
+        }
+    }
+    Some(kinds)
+}
+
+fn parse_part(text: &'static str) -> Part {
+    let (name, default) = match text.split_once('=') {
+        Some((name, default)) => (name, Some(default)),
+        None => text.strip_suffix('?').map_or((text, None), |name| (name, Some(""))),
+    };
+    Part { attribute: name.trim_end_matches('~'), ignores_case: name.ends_with('~'), default }
+}
+
+/// What the types of one kind of object have in common. `None` for another provider.
+pub(super) fn family(kind: &str) -> Option<&str> {
+    match KINDS.get(kind) {
+        Some(known) => Some(known.family),
+        None if kind.starts_with("aws_") => Some(kind),
+        None => None,
+    }
+}
+
+/// Whether the name of an object of this type, or the effect of its second creation, needs an attribute.
+pub(super) fn is_wanted(kind: &str, attribute: &str) -> bool {
+    wants(KINDS.get(kind), attribute)
+}
+
+fn wants(kind: Option<&Kind>, attribute: &str) -> bool {
+    let Some(kind) = kind else { return attribute == "id" };
+    let decides = match &kind.second_creation {
+        SecondCreation::OverwritesIf(conditions) => conditions.attributes().any(|name| name == attribute),
+        SecondCreation::Always(_) => false,
+    };
+    decides || matches!(attribute, "arn" | "region") || kind.parts.iter().any(|part| part.attribute == attribute)
+}
+
+/// What the creation of a resource with these values does to an existing object.
+pub(super) fn collision(kind: &str, after: &Value<'_>) -> Collision {
+    match KINDS.get(kind).map(|kind| &kind.second_creation) {
+        Some(SecondCreation::Always(collision)) => *collision,
+        Some(SecondCreation::OverwritesIf(conditions)) => match conditions.hold(after) {
+            Some(true) => Collision::Overwrites,
+            Some(false) => Collision::Fails,
+            None => Collision::Either,
+        },
+        None => Collision::Either,
+    }
+}
+
+/// The kind, the account, the region and the name of an object.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) struct Name {
+    /// The parts, each followed by a zero byte.
+    text: String,
+    /// Whether a part has its meaning in one plan only.
+    is_of_plan: bool,
+}
+
+impl Name {
+    /// What workspaces compare. `None` if the name means nothing outside its plan.
+    pub(super) fn digest(&self) -> Option<Digest> {
+        if self.is_of_plan { None } else { Some(Digest::of(self.text.as_bytes())) }
+    }
+
+    fn push(&mut self, part: &str) {
+        self.text.push_str(part);
+        self.text.push('\0');
+    }
+
+    fn push_place(&mut self, place: &Place<'_>) {
+        match place {
+            Place::Known(place) => self.push(place),
+            Place::OfPlan(place) => {
+                self.is_of_plan = true;
+                self.push(place);
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Side {
+    Before,
+    After,
+}
+
+/// Finds the names of the objects of one plan.
+pub(super) struct Namer<'m, 'd> {
+    excerpts: &'m Excerpts<'m, 'd>,
+    places: Places<'m>,
+    /// The new resources with a type of [`ID_IS_NAME`].
+    owners: HashMap<&'m str, &'m Row<'d>>,
+}
+
+impl<'m, 'd> Namer<'m, 'd> {
+    /// `account` is that of the workspace's own roles.
+    pub(super) fn new(
+        document: &'m PlanDocument<'d>,
+        excerpts: &'m Excerpts<'m, 'd>,
+        account: Option<&'m str>,
+    ) -> Self {
+        let is_owner = |row: &&Row<'_>| row.actions.creates() && ID_IS_NAME.iter().any(|(kind, _)| *kind == row.kind);
+        let owners = document.planned().rows.iter().filter(is_owner).map(|row| (row.address.as_ref(), row)).collect();
+        Self { excerpts, places: Places::of(document, excerpts.secrets(), account), owners }
+    }
+
+    /// The attributes of a row that matter for its name.
+    pub(super) fn excerpt(&self, row: &Row<'d>) -> Excerpt<'d> {
+        let kind = KINDS.get(row.kind.as_ref());
+        self.excerpts.row(row, |attribute| wants(kind, attribute))
+    }
+
+    /// The object that a row gives up, and the one that it has after the apply.
+    pub(super) fn of_row(&self, row: &Row<'d>) -> [Option<Name>; 2] {
+        if family(&row.kind).is_none() || row.actions.only_reads() || !is_managed(&row.address) {
+            return [None, None];
+        }
+        let excerpt = self.excerpt(row);
+        let ends = row.actions.destroys() || row.actions.forgets();
+        let before = if ends { self.name(&excerpt, Side::Before) } else { None };
+        let after = if !ends || row.actions.creates() { self.after(&excerpt) } else { None };
+        [before, after]
+    }
+
+    /// The object of a resource after the apply. `None` if its name is hidden or unknown.
+    pub(super) fn after(&self, excerpt: &Excerpt<'_>) -> Option<Name> {
+        self.name(excerpt, Side::After)
+    }
+
+    fn name(&self, excerpt: &Excerpt<'_>, side: Side) -> Option<Name> {
+        if shown(excerpt, "", side).is_some() {
+            return None;
+        }
+        let mut name = Name { text: String::with_capacity(128), is_of_plan: false };
+        name.push(family(&excerpt.kind)?);
+        let Some(kind) = KINDS.get(excerpt.kind.as_ref()) else {
+            name.push(known(excerpt, "id", side).filter(|id| is_generated(id))?);
+            return Some(name);
+        };
+        let arn = known(excerpt, "arn", side);
+        if kind.scope != Scope::Global {
+            name.push_place(&self.places.account(&excerpt.address, arn)?);
+        }
+        if kind.scope == Scope::Region {
+            // Since version 6 of the provider, each resource has a region of its own.
+            let region = match shown(excerpt, "region", side) {
+                None | Some(Shown::Known(Value::Null)) => self.places.region(&excerpt.address, arn)?,
+                Some(_) => Place::Known(known(excerpt, "region", side)?),
+            };
+            name.push_place(&region);
+        }
+        for part in &kind.parts {
+            match shown(excerpt, part.attribute, side) {
+                None => name.push(part.default?),
+                Some(Shown::Known(value)) if value.is_empty() => name.push(part.default?),
+                Some(Shown::Known(value)) => name.push(&part.normalized(scalar(value)?)),
+                Some(Shown::Unknown) => {
+                    let reference = self.excerpts.reference(&excerpt.address, part.attribute)?;
+                    match self.future_id(reference) {
+                        Some(id) => name.push(&part.normalized(&id)),
+                        None => {
+                            name.push_place(&Place::OfPlan(format!("{}.{}", reference.address, reference.attribute)))
+                        }
+                    }
+                }
+                Some(Shown::Sensitive) => return None,
+            }
+        }
+        Some(name)
+    }
+
+    /// The id of a new resource, if it will be its visible name.
+    fn future_id(&self, reference: &Reference) -> Option<String> {
+        let kind = type_of_address(&reference.address).filter(|_| reference.attribute == "id")?;
+        let (_, attribute) = ID_IS_NAME.iter().find(|(listed, _)| *listed == kind)?;
+        let owner = self.excerpts.row(self.owners.get(reference.address.as_str())?, |name| name == *attribute);
+        known(&owner, attribute, Side::After).map(str::to_owned)
+    }
+}
+
+impl Part {
+    fn normalized(self, value: &str) -> String {
+        if self.ignores_case { value.trim_end_matches('.').to_ascii_lowercase() } else { value.to_owned() }
+    }
+}
+
+fn shown<'e, 'd>(excerpt: &'e Excerpt<'d>, attribute: &str, side: Side) -> Option<&'e Shown<Value<'d>>> {
+    let attribute = excerpt.attributes.iter().find(|one| one.path == attribute)?;
+    if side == Side::Before { attribute.before.as_ref() } else { attribute.after.as_ref() }
+}
+
+fn known<'e>(excerpt: &'e Excerpt<'_>, attribute: &str, side: Side) -> Option<&'e str> {
+    if let Shown::Known(value) = shown(excerpt, attribute, side)? { value.text() } else { None }
+}
+
+/// Whether AWS has made an id, so that it needs no account or region: an ARN, `vpc-0123abcd`, or a UUID.
+fn is_generated(id: &str) -> bool {
+    let is_serial = |part: &str| matches!(part.len(), 8 | 12 | 17) && part.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let is_plain = id.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
+    id.starts_with("arn:") || is_plain && id.rsplit_once('-').is_some_and(|(_, last)| is_serial(last))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_table_can_be_read_and_has_no_type_twice() {
+        assert!(super::parse().is_some_and(|kinds| kinds.contains_key("aws_s3_bucket_policy")));
+    }
+}

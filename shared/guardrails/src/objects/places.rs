@@ -1,0 +1,79 @@
+//! The account and the region in which a resource is.
+
+use std::collections::BTreeMap;
+
+use plangate_plan::address::{block_of_address, steps_of_address};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::Secrets;
+use plangate_plan::provider_target::{ProviderTarget, Setting, account_of};
+
+use crate::providers::targets_without;
+
+/// An account or a region.
+pub(super) enum Place<'p> {
+    /// Its id or name.
+    Known(&'p str),
+    /// A text that is equal for the same place within this plan only.
+    OfPlan(String),
+}
+
+/// Where the providers of a plan act.
+pub(super) struct Places<'m> {
+    targets: Vec<ProviderTarget>,
+    of_blocks: &'m BTreeMap<String, String>,
+    account: Option<&'m str>,
+}
+
+impl<'m> Places<'m> {
+    /// `account` is that of the workspace's own roles.
+    pub(super) fn of(document: &'m PlanDocument<'_>, secrets: &Secrets, account: Option<&'m str>) -> Self {
+        Self {
+            targets: targets_without(secrets, document, account),
+            of_blocks: &document.facts().aws.of_blocks,
+            account,
+        }
+    }
+
+    /// The account of the resource at `address`, which has this `arn` if it exists.
+    pub(super) fn account<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
+        if let (Some(account), []) = (self.account, self.targets.as_slice()) {
+            return Some(Place::Known(account));
+        }
+        self.place(address, |target| &target.account, arn.and_then(account_of))
+    }
+
+    /// The region of its provider.
+    pub(super) fn region<'p>(&'p self, address: &str, arn: Option<&'p str>) -> Option<Place<'p>> {
+        let region = arn.and_then(|arn| arn.split(':').nth(3)).filter(|region| !region.is_empty());
+        self.place(address, |target| &target.region, region)
+    }
+
+    fn place<'p>(
+        &'p self,
+        address: &str,
+        setting: fn(&ProviderTarget) -> &Setting,
+        of_arn: Option<&'p str>,
+    ) -> Option<Place<'p>> {
+        let Some(first) = self.targets.first() else { return Some(Place::OfPlan(String::new())) };
+        let is_common =
+            *setting(first) != Setting::Unknown && self.targets.iter().all(|one| setting(one) == setting(first));
+        let Some(target) = (if is_common { Some(first) } else { self.target_of(address) }) else {
+            // The block of a deleted resource is gone.
+            return of_arn.map(Place::Known);
+        };
+        Some(match setting(target) {
+            Setting::Known(place) => Place::Known(place),
+            Setting::Workspace => Place::OfPlan(String::new()),
+            // A provider with `for_each` has one configuration for several places, and the instance keys choose among them.
+            Setting::Unknown => {
+                let keys: String = steps_of_address(address).into_iter().map(|(_, key)| key).collect();
+                Place::OfPlan(format!("{}{keys}", target.provider))
+            }
+        })
+    }
+
+    fn target_of(&self, address: &str) -> Option<&ProviderTarget> {
+        let provider = self.of_blocks.get(&block_of_address(address))?;
+        self.targets.iter().find(|target| target.provider == *provider)
+    }
+}

@@ -1,0 +1,112 @@
+//! Finds the addresses of one plan that name the same object.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::Row;
+use plangate_plan::projection::Projection;
+
+use crate::finding::{Finding, Reason};
+use crate::objects::names::{Collision, Name, Namer, collision, family};
+use crate::sides;
+
+/// What begins the path of a finding. The other address follows.
+pub(super) const SAME_AS: &str = "same as ";
+/// The path of the finding about a replacement that cannot create its object first.
+pub(super) const CREATED_FIRST: &str = "create_before_destroy";
+
+/// What an address does with an object.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Role {
+    Keeps,
+    Changes,
+    Creates,
+    Imports,
+    Destroys,
+    Forgets,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Holder {
+    /// The position among the rows.
+    row: usize,
+    role: Role,
+}
+
+/// The rows that share an object with another one.
+pub(super) fn suspects<'m, 'd>(rows: &[&'m Row<'d>], namer: &Namer<'_, 'd>) -> Vec<&'m Row<'d>> {
+    let changed = rows.iter().filter(|row| !row.actions.is_no_op() || row.is_imported());
+    let families: HashSet<&str> = changed.filter_map(|row| family(&row.kind)).collect();
+    let is_related = |row: &&Row<'_>| family(&row.kind).is_some_and(|family| families.contains(family));
+    let rows: Vec<&Row<'_>> = rows.iter().copied().filter(is_related).collect();
+    let positions: BTreeSet<usize> = shared(&rows, namer).flatten().map(|holder| holder.row).collect();
+    positions.into_iter().filter_map(|position| rows.get(position).copied()).collect()
+}
+
+/// The findings about these rows.
+pub(super) fn findings<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>, projection: &Projection) -> Vec<Finding> {
+    let mut findings = Vec::new();
+    for mut holders in shared(rows, namer) {
+        holders.sort_by_key(|holder| holder.role);
+        for (position, holder) in holders.iter().enumerate() {
+            let Some(other) = holders.get(usize::from(position == 0)) else { continue };
+            let (Some(row), Some(other_row)) = (rows.get(holder.row), rows.get(other.row)) else { continue };
+            if !is_reported(holder.role, other.role) {
+                continue;
+            }
+            let finding = |reason| Finding::at(reason, row.address.as_ref());
+            let [_, after] = sides::of_projection(&namer.excerpt(row));
+            let is_replacement = holder.row == other.row && row.actions == Actions::CreateThenDelete;
+            findings.push(if is_replacement && collision(&row.kind, &after) == Collision::Fails {
+                finding(Reason::ApplyMayFail).attribute(CREATED_FIRST)
+            } else {
+                let other = projection.addresses().displayed(&other_row.address);
+                finding(Reason::SameObject).attribute(&format!("{SAME_AS}{other}"))
+            });
+        }
+    }
+    findings
+}
+
+/// Whether an address in `role` gets a finding, if the first of the others has the role `other`.
+fn is_reported(role: Role, other: Role) -> bool {
+    match role {
+        Role::Keeps | Role::Forgets => false,
+        Role::Changes => other != Role::Destroys && other != Role::Forgets,
+        Role::Creates => true,
+        // An object moves to another type in this way.
+        Role::Imports => other != Role::Forgets,
+        // A new address gets the finding about a deletion beside it.
+        Role::Destroys => matches!(other, Role::Keeps | Role::Changes),
+    }
+}
+
+/// The holders of each object that has several.
+fn shared<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>) -> impl Iterator<Item = Vec<Holder>> {
+    let mut objects: HashMap<Name, Vec<Holder>> = HashMap::with_capacity(rows.len());
+    for (position, row) in rows.iter().enumerate() {
+        let [before, after] = namer.of_row(row);
+        // An ordinary replacement frees its name before it takes it again.
+        let is_handed_on = row.actions == Actions::DeleteThenCreate && before == after;
+        if let Some(before) = before.filter(|_| !is_handed_on) {
+            let role = if row.actions.destroys() { Role::Destroys } else { Role::Forgets };
+            objects.entry(before).or_default().push(Holder { row: position, role });
+        }
+        if let Some(after) = after {
+            objects.entry(after).or_default().push(Holder { row: position, role: role_after(row) });
+        }
+    }
+    objects.into_values().filter(|holders| holders.len() > 1)
+}
+
+fn role_after(row: &Row<'_>) -> Role {
+    if row.actions.creates() {
+        Role::Creates
+    } else if row.is_imported() {
+        Role::Imports
+    } else if row.actions.is_no_op() {
+        Role::Keeps
+    } else {
+        Role::Changes
+    }
+}

@@ -1,0 +1,364 @@
+//! What a plan does not say: one object at two addresses, applies that fail, what remains, and what is still used.
+
+use plangate_guardrails::objects::{claims, owned};
+use plangate_overview::{Overview, TextStyle};
+use plangate_plan::projection::{Redactions, Secrets};
+
+use super::*;
+
+/// An entry at `address`. Its sides tell the action.
+fn at(address: &str, before: Value, after: Value) -> Value {
+    let kind = address.split('.').next().unwrap().strip_prefix("aws_").unwrap();
+    let mut entry = row(kind, before, after);
+    entry["address"] = address.into();
+    entry
+}
+
+fn new(address: &str, values: Value) -> Value {
+    at(address, Value::Null, values)
+}
+
+fn kept(address: &str, values: Value) -> Value {
+    at(address, values.clone(), values)
+}
+
+fn gone(address: &str, values: Value) -> Value {
+    at(address, values, Value::Null)
+}
+
+fn doing(actions: &[&str], mut entry: Value) -> Value {
+    entry["change"]["actions"] = json!(actions);
+    entry
+}
+
+fn marked(attribute: &str, mut entry: Value) -> Value {
+    for side in ["before", "after"] {
+        if !entry["change"][side].is_null() {
+            entry["change"][format!("{side}_sensitive")] = json!({ attribute: true });
+        }
+    }
+    entry
+}
+
+fn foreseen(plan: &Value) -> Judgement {
+    let lenient =
+        json!({ "protect": [], "access_widening": "allow", "deny_harm": false, "deny_moves_and_imports": false });
+    let mut judged = judge_by(plan, lenient, GuardContext::default());
+    judged.findings.retain(|one| one.starts_with("same-object") || one.starts_with("apply-may-fail"));
+    judged
+}
+
+fn found(rows: impl IntoIterator<Item = Value>) -> Vec<String> {
+    foreseen(&plan(rows)).findings
+}
+
+fn sentence(rows: impl IntoIterator<Item = Value>) -> String {
+    foreseen(&plan(rows)).texts.first().map_or("-", |text| text.rsplit_once(", in ").unwrap().0).to_owned()
+}
+
+/// The text of the plan, and its lines about losses on a first screen.
+fn shown(plan: &Value, policy: Value) -> (String, Vec<String>) {
+    let judged = judge_by(plan, policy, GuardContext::default());
+    let bytes = judged.projection.to_string();
+    let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
+    let overview = Overview::with_findings(&view, &judged.outcome.record(Policy::default().digest(), None).findings);
+    let facts = overview.loss_facts().into_iter().map(|fact| format!("{}{} {}", fact.sign(), fact.label, fact.text));
+    (overview.text(&TextStyle::default()), facts.collect())
+}
+
+fn first_screen(rows: impl IntoIterator<Item = Value>) -> Vec<String> {
+    shown(&plan(rows), json!({})).1
+}
+
+fn alarm(name: &str, region: &str) -> Value {
+    json!({ "alarm_name": name, "region": region })
+}
+
+#[test]
+fn a_creation_under_the_name_of_another_address_is_found() {
+    let policy = |bucket: &str| json!({ "bucket": bucket, "policy": "{}" });
+    let old = kept("aws_s3_bucket_policy.old", policy("logs"));
+    let both = [old.clone(), new("aws_s3_bucket_policy.new", policy("logs"))];
+    assert_eq!(found(both.clone()), ["same-object aws_s3_bucket_policy.new same as aws_s3_bucket_policy.old"]);
+    assert_eq!(sentence(both), "The creation overwrites an object that is managed already");
+    assert_eq!(found([old.clone(), new("aws_s3_bucket_policy.new", policy("logs-2"))]), [""; 0]);
+    assert_eq!(found([old.clone(), new("aws_s3_bucket_versioning.new", policy("logs"))]), [""; 0]);
+    assert_eq!(found([old, kept("aws_s3_bucket_policy.twin", policy("logs"))]), [""; 0], "nothing changes");
+
+    let role = |address: &str, name: &str| new(address, json!({ "name": name }));
+    let roles = [role("aws_iam_role.a", "Deploy"), role("aws_iam_role.b", "deploy")];
+    assert_eq!(found(roles.clone()).len(), 2);
+    assert_eq!(sentence(roles), "The creation fails, because the object is managed already");
+    assert_eq!(found([role("aws_iam_role.a", "?"), role("aws_iam_role.b", "?")]), [""; 0]);
+
+    let parameter = |overwrite: bool| {
+        let values = json!({ "name": "/a", "overwrite": overwrite });
+        sentence([kept("aws_ssm_parameter.a", json!({ "name": "/a" })), new("aws_ssm_parameter.b", values)])
+    };
+    assert!(parameter(true).contains("overwrites") && parameter(false).contains("fails"));
+}
+
+#[test]
+fn equal_names_in_two_regions_or_accounts_are_two_objects() {
+    let old = kept("aws_cloudwatch_metric_alarm.a", alarm("slow", "eu-west-1"));
+    assert_eq!(found([old.clone(), new("aws_cloudwatch_metric_alarm.b", alarm("slow", "eu-west-1"))]).len(), 1);
+    assert_eq!(found([old, new("aws_cloudwatch_metric_alarm.b", alarm("slow", "us-east-1"))]), [""; 0]);
+
+    // Version 5 of the provider has no region in its resources.
+    let with_second_provider = |kind: &str, second: Value| {
+        let mut plan = plan(["a", "b"].map(|name| new(&format!("{kind}.{name}"), json!({ "name": "deploy" }))));
+        let provider = |expressions: Value| json!({ "name": "aws", "expressions": expressions });
+        let block = |name: &str, key: &str| json!({ "address": format!("{kind}.{name}"), "mode": "managed", "type": kind, "provider_config_key": key });
+        plan["configuration"] = json!({
+            "provider_config": { "aws": provider(json!({ "region": { "constant_value": "eu-west-1" } })), "aws.second": provider(second) },
+            "root_module": { "resources": [block("a", "aws"), block("b", "aws.second")] },
+        });
+        foreseen(&plan).findings.len()
+    };
+    let region = |name: &str| json!({ "region": { "constant_value": name } });
+    let role = json!({ "assume_role": [{ "role_arn": { "constant_value": "arn:aws:iam::444455556666:role/a" } }] });
+    assert_eq!(with_second_provider("aws_sqs_queue", region("eu-west-1")), 2);
+    assert_eq!(with_second_provider("aws_sqs_queue", region("us-east-1")), 0);
+    assert_eq!(with_second_provider("aws_iam_role", region("us-east-1")), 2);
+    assert_eq!(with_second_provider("aws_iam_role", role), 0);
+}
+
+#[test]
+fn settings_of_a_new_object_are_compared_by_their_references() {
+    let with_second = |bucket: &str, reference: Option<&str>| {
+        let mut plan = plan([
+            new("aws_s3_bucket.a", json!({ "bucket": "logs", "id": "?" })),
+            new("aws_s3_bucket.b", json!({ "bucket": "?", "id": "?" })),
+            new("aws_s3_bucket_policy.one", json!({ "bucket": "?" })),
+            new("aws_s3_bucket_policy.two", json!({ "bucket": bucket })),
+        ]);
+        let id_of = |address: &str| json!({ "bucket": { "address": address, "attribute": "id" } });
+        plan["plangate_references"] = json!({ "aws_s3_bucket_policy.one": id_of("aws_s3_bucket.a") });
+        if let Some(address) = reference {
+            plan["plangate_references"]["aws_s3_bucket_policy.two"] = id_of(address);
+        }
+        foreseen(&plan).findings.len()
+    };
+    assert_eq!([with_second("?", Some("aws_s3_bucket.a")), with_second("logs", None)], [2, 2]);
+    assert_eq!([with_second("?", Some("aws_s3_bucket.b")), with_second("?", None)], [0, 0]);
+}
+
+#[test]
+fn a_deletion_beside_a_creation_gives_the_moved_block() {
+    let values = alarm("slow", "eu-west-1");
+    let rows = [
+        gone("aws_cloudwatch_metric_alarm.old", values.clone()),
+        new("aws_cloudwatch_metric_alarm.new[\"a\"]", values.clone()),
+    ];
+    assert_eq!(found(rows.clone()).len(), 1);
+    assert!(
+        sentence(rows.clone())
+            .ends_with("`from = aws_cloudwatch_metric_alarm.old` and `to = aws_cloudwatch_metric_alarm.new[\"a\"]`")
+    );
+    let block =
+        "moved {\n  from = aws_cloudwatch_metric_alarm.old\n  to   = aws_cloudwatch_metric_alarm.new[\"a\"]\n}\n";
+    assert!(shown(&plan(rows), json!({})).0.contains(block));
+
+    let twin =
+        [gone("aws_cloudwatch_metric_alarm.old", values.clone()), kept("aws_cloudwatch_metric_alarm.twin", values)];
+    assert!(sentence(twin).starts_with("The deletion removes an object that is still managed"));
+}
+
+#[test]
+fn an_import_is_found_by_its_id_unless_the_old_address_forgets_the_object() {
+    let vpc = json!({ "id": "vpc-0123456789abcdef0" });
+    let mut imported = kept("aws_vpc.new", vpc.clone());
+    imported["change"]["importing"] = vpc.clone();
+    assert!(sentence([kept("aws_vpc.old", vpc.clone()), imported.clone()]).starts_with("The import takes"));
+    assert!(sentence([gone("aws_vpc.old", vpc.clone()), imported.clone()]).contains("`moved` block"));
+    assert_eq!(found([doing(&["forget"], gone("aws_vpc.old", vpc)), imported]), [""; 0]);
+}
+
+#[test]
+fn a_replacement_that_creates_first_needs_another_name() {
+    let replaced = |address: &str, order: &[&str], name: &str| {
+        [doing(order, at(address, json!({ "name": "web", "a": 1 }), json!({ "name": name, "a": 2 })))]
+    };
+    let role = replaced("aws_iam_role.x", &["create", "delete"], "web");
+    assert_eq!(found(role), ["apply-may-fail aws_iam_role.x create_before_destroy"]);
+    assert!(
+        sentence(replaced("aws_cloudwatch_event_rule.x", &["create", "delete"], "web")).contains("is then deleted")
+    );
+    for (order, name) in [(["create", "delete"], "web-2"), (["create", "delete"], "?"), (["delete", "create"], "web")] {
+        assert_eq!(found(replaced("aws_iam_role.x", &order, name)), [""; 0]);
+    }
+}
+
+#[test]
+fn a_deletion_that_fails_says_what_is_gone_by_then() {
+    let bucket =
+        |force: bool| gone("aws_s3_bucket.x", json!({ "id": "logs", "bucket": "logs", "force_destroy": force }));
+    let block = gone("aws_s3_bucket_public_access_block.x", json!({ "id": "logs", "bucket": "logs" }));
+    let expected = "The deletion fails unless it is empty, and by then `aws_s3_bucket_public_access_block.x` is gone. \
+        Empty it, or set `force_destroy` in an earlier apply";
+    assert_eq!(sentence([bucket(false), block.clone()]), expected);
+    assert_eq!(found([bucket(true), block]), [""; 0]);
+
+    // The provider deletes by the stored values, so the same plan cannot lift the protection.
+    let table = |protected: bool| json!({ "name": "a", "deletion_protection_enabled": protected });
+    let replaced = doing(&["delete", "create"], at("aws_dynamodb_table.x", table(true), table(false)));
+    assert_eq!(
+        sentence([replaced]),
+        "The deletion fails. Switch off `deletion_protection_enabled` in an earlier apply"
+    );
+    assert_eq!(found([at("aws_dynamodb_table.x", table(true), table(false))]), [""; 0]);
+
+    let database = |snapshot: Value| {
+        [gone("aws_db_instance.x", json!({ "skip_final_snapshot": false, "final_snapshot_identifier": snapshot }))]
+    };
+    assert_eq!(found(database(Value::Null)), ["apply-may-fail aws_db_instance.x final_snapshot_identifier"]);
+    assert_eq!(found(database("last".into())), [""; 0]);
+}
+
+#[test]
+fn a_policy_is_measured_without_white_space() {
+    let policy =
+        |characters: usize| json!({ "policy": format!("{{\n  \"Id\": \"{}\"\n}}", "a".repeat(characters - 9)) });
+    assert_eq!(found([new("aws_iam_policy.x", policy(6144))]), [""; 0]);
+    assert!(
+        sentence([new("aws_iam_policy.x", policy(6145))])
+            .starts_with("The policy has 6145 characters, and AWS accepts 6144")
+    );
+    assert_eq!(found([at("aws_iam_policy.x", policy(100), policy(7000))]), ["apply-may-fail aws_iam_policy.x policy"]);
+}
+
+#[test]
+fn the_first_screen_says_what_remains_and_never_guesses() {
+    let database = |values: Value| gone("aws_db_instance.x", values);
+    let with_snapshot = database(json!({ "skip_final_snapshot": false, "final_snapshot_identifier": "orders-last" }));
+    let without = database(
+        json!({ "skip_final_snapshot": true, "delete_automated_backups": true, "backup_retention_period": 7 }),
+    );
+    assert_eq!(first_screen([with_snapshot.clone()]), ["remains of aws_db_instance.x: final snapshot `orders-last`"]);
+    assert_eq!(first_screen([without]), ["🔴 remains of aws_db_instance.x: nothing: its automatic backups go with it"]);
+    let secret = gone("aws_secretsmanager_secret.x", json!({ "recovery_window_in_days": 30 }));
+    assert_eq!(first_screen([secret]), ["remains of aws_secretsmanager_secret.x: recoverable for 30 days"]);
+    for unclear in [
+        marked("final_snapshot_identifier", with_snapshot.clone()),
+        marked("skip_final_snapshot", with_snapshot),
+        database(json!({})),
+    ] {
+        assert_eq!(
+            first_screen([unclear]),
+            ["🔴 remains of aws_db_instance.x: the plan cannot tell, so check for a backup"]
+        );
+    }
+    assert_eq!(first_screen([gone("aws_iam_role.x", json!({ "name": "a" }))]), [""; 0]);
+}
+
+#[test]
+fn a_destroyed_object_names_the_resources_that_still_use_it() {
+    const QUEUE: &str = "arn:aws:sqs:eu-west-1:111122223333:jobs";
+    let role =
+        gone("aws_iam_role.x", json!({ "id": "app", "name": "app", "arn": "arn:aws:iam::111122223333:role/app" }));
+    let group = gone("aws_security_group.x", json!({ "id": "sg-0123456789abcdef0" }));
+    let target = gone("aws_pipes_pipe.x", json!({ "arn": QUEUE }));
+    let policy_of_topic = gone("aws_sns_topic_policy.x", json!({ "id": QUEUE, "arn": QUEUE, "policy": "{}" }));
+    let versioning = gone("aws_s3_bucket_versioning.x", json!({ "id": "company-logs", "bucket": "company-logs" }));
+    for (destroyed, values, is_used) in [
+        (&role, json!({ "role": "app" }), true),
+        (&role, json!({ "roles": ["other", "app"] }), true),
+        (&role, json!({ "task_role_arn": "arn:aws:iam::111122223333:role/app" }), true),
+        (&role, json!({ "name": "app", "bucket": "app", "role": "app-2" }), false),
+        (&role, json!({ "role": "arn:aws:iam::111122223333:role/app/worker" }), false),
+        (&group, json!({ "vpc_config": [{ "security_group_ids": ["sg-0123456789abcdef0"] }] }), true),
+        (&group, json!({ "tags": { "was": "sg-0123456789abcdef0" } }), false),
+        (&target, json!({ "policy": json!({ "Resource": QUEUE }).to_string() }), true),
+        (&target, json!({ "target": format!("{QUEUE}-failed"), "other": format!("{QUEUE}.fifo") }), false),
+        (&policy_of_topic, json!({ "topic_arn": QUEUE }), false),
+        (&versioning, json!({ "bucket": "company-logs" }), false),
+    ] {
+        let expected =
+            format!("🔴 still used {}, by 1 resource: aws_thing.user", destroyed["address"].as_str().unwrap());
+        let expected = if is_used { vec![expected] } else { Vec::new() };
+        assert_eq!(first_screen([destroyed.clone(), kept("aws_thing.user", values.clone())]), expected, "{values}");
+    }
+
+    let uses = json!({ "group": "sg-0123456789abcdef0" });
+    let many = (0..25).map(|number| kept(&format!("aws_thing.user[{number}]"), uses.clone()));
+    let expected = "🔴 still used aws_security_group.x, by 25 resources: aws_thing.user[0], aws_thing.user[1], aws_thing.user[2] and 22 more";
+    assert_eq!(first_screen(many.chain([group.clone()])), [expected]);
+    assert_eq!(first_screen([group.clone(), at("aws_thing.user", uses.clone(), json!({ "group": "?" }))]), [""; 0]);
+    assert_eq!(first_screen([group.clone(), gone("aws_thing.user", uses.clone())]), [""; 0]);
+    assert_eq!(first_screen([group, marked("group", kept("aws_thing.user", uses))]), [""; 0]);
+}
+
+/// Three ways to hide the value `s3cret-name-7f3a` of `attribute`: a mark, a copy of a secret, and the policy.
+fn hiding(attribute: &str, rows: &[Value]) -> [(Value, Value); 3] {
+    let secret = marked("value", kept("aws_ssm_parameter.s", json!({ "name": "/s", "value": "s3cret-name-7f3a" })));
+    let withhold = json!({ "withhold": [{ "types": ["*"], "paths": [attribute] }] });
+    [
+        (plan(rows.iter().map(|one| marked(attribute, one.clone()))), json!({})),
+        (plan(rows.iter().cloned().chain([secret])), json!({})),
+        (plan(rows.to_vec()), withhold),
+    ]
+}
+
+#[test]
+fn a_hidden_name_is_neither_compared_nor_claimed() {
+    let values = json!({ "bucket": "s3cret-name-7f3a" });
+    let rows = [kept("aws_s3_bucket_policy.a", values.clone()), new("aws_s3_bucket_policy.b", values)];
+    let claimed = |plan: &Value, redactions: &Redactions| {
+        claims(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), redactions, Some(ACCOUNT)).len()
+    };
+    assert_eq!((found(rows.clone()).len(), claimed(&plan(rows.clone()), &Redactions::nothing())), (1, 1));
+    for (plan, mut policy) in hiding("bucket", &rows) {
+        let findings = judge_by(&plan, policy.clone(), GuardContext::default()).findings;
+        assert!(!findings.concat().contains("same-object"), "{plan}");
+        policy["schema"] = "plangate.policy.v1".into();
+        let redactions = Policy::parse_untrusted(policy.to_string().as_bytes()).unwrap().withhold().unwrap();
+        assert_eq!(claimed(&plan, &redactions), 0, "{plan}");
+    }
+}
+
+#[test]
+fn a_hidden_value_decides_no_failure_and_is_in_no_sentence() {
+    let too_long =
+        [new("aws_iam_policy.x", json!({ "policy": json!({ "Id": "s3cret-name-7f3a ".repeat(500) }).to_string() }))];
+    assert_eq!(found(too_long.clone()).len(), 1);
+    for (plan, policy) in hiding("policy", &too_long) {
+        assert!(!judge_by(&plan, policy, GuardContext::default()).findings.concat().contains("apply-may-fail"));
+    }
+    let database = [gone("aws_db_instance.x", json!({ "final_snapshot_identifier": "s3cret-name-7f3a" }))];
+    for (plan, policy) in hiding("final_snapshot_identifier", &database) {
+        let (text, facts) = shown(&plan, policy);
+        assert!(!text.contains("s3cret") && facts.concat().contains("cannot tell"), "{text}");
+    }
+}
+
+#[test]
+fn a_state_publishes_the_names_that_a_plan_of_another_workspace_claims() {
+    let queue = json!({ "name": "jobs", "region": "eu-west-1" });
+    let text = plan([new("aws_sqs_queue.x", queue.clone())]).to_string();
+    let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+    let claim = claims(&document, &Redactions::nothing(), Some(ACCOUNT)).remove(0);
+    let published = |mode: &str, account: &str, marks: Value| {
+        let instance = json!({ "attributes": queue, "sensitive_attributes": marks });
+        let state = format!(
+            r#"{{"resources":[{{"mode":"{mode}","type":"aws_sqs_queue","name":"q","instances":[{instance}]}}]}}"#
+        );
+        Vec::from_iter(owned(&document, &Redactions::nothing(), Some(account), state.as_bytes(), &Secrets::default()))
+    };
+    assert_eq!(published("managed", ACCOUNT, json!([])), [claim.object]);
+    assert!(!published("managed", "444455556666", json!([])).contains(&claim.object));
+    assert_eq!(published("data", ACCOUNT, json!([])), []);
+    assert_eq!(published("managed", ACCOUNT, json!([[{ "type": "get_attr", "value": "name" }]])), []);
+}
+
+#[test]
+fn an_overwritten_object_needs_the_approvers_of_what_the_plan_cannot_show() {
+    let policy = json!({ "approvals": [{ "reasons": ["monitoring-reduced"], "group": "operations" }] });
+    let required = |name: &str| {
+        let rows = [
+            kept("aws_cloudwatch_metric_alarm.a", alarm("slow", "eu-west-1")),
+            new("aws_cloudwatch_metric_alarm.b", alarm(name, "eu-west-1")),
+        ];
+        judge_by(&plan(rows), policy.clone(), GuardContext::default()).outcome.approvals().len()
+    };
+    assert_eq!([required("slow"), required("other")], [1, 0]);
+}
