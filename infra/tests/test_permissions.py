@@ -41,7 +41,7 @@ WRITING = [name for name in CONTROL if name not in ("archive", "announce", "witn
 CHATS = ["MAC#x", "ACT#x", "WORD#x", "NOTICE#x"]
 PULL_REQUESTS = ["EVENT#x", "PULL#x", "REPORT#x"]
 ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
-         "slack": [*RUNS, *LINE, "DEC#x", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x"],
+         "slack": [*RUNS, *LINE, "DEC#x", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
          "purge": ["PURGED#x", "CHAIN#run/x", "CHAIN#strangers"], "test-reviewer": ["CHAIN#strangers"],
          "configure": RUNS + LINE + DOCUMENTS, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"]}
 # Who may end a run; whose partitions of the table a function looks through, by one of each kind; who looks for objects that may not be there.
@@ -233,7 +233,7 @@ def test_a_function_writes_its_own_kinds_of_items_inside_a_transaction_alone(gat
     dynamodb, table, mine = gate.client(f"plangate-{name}", "dynamodb"), gate.outputs["Table"], ITEMS.get(name, RUNS + LINE)
     item = lambda pk: {"pk": {"S": pk}, "sk": {"S": f"written by {name}"}}  # noqa: E731
     together = lambda *writes: refused(dynamodb.transact_write_items, TransactItems=[*writes])  # noqa: E731
-    kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + ["AUTO#x", "DRIFT#x", "POLICY#x", "CAPACITY", "PURGED#x", "OTHER#x", "RUN", "DOCS#x"]
+    kinds = RUNS + LINE + CONFIGURATION + CHATS + PULL_REQUESTS + ["AUTO#x", "DRIFT#x", "OBJECT#x", "POLICY#x", "CAPACITY", "PURGED#x", "OTHER#x", "RUN", "DOCS#x"]
     assert [pk for pk in kinds if not together({"Put": {"TableName": table, "Item": item(pk)}})] == [pk for pk in kinds if pk in mine]
     assert not together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in mine))
     assert together(*({"Put": {"TableName": table, "Item": item(pk)}} for pk in [*mine, "OTHER#x"]))
@@ -281,7 +281,8 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
 @pytest.mark.parametrize("name", CONTROL)
 def test_published_outputs_are_read_by_few_functions(gate, name):
     s3, readers = gate.client(f"plangate-{name}", "s3"), {
-        "head.json": ("api", "prepare", "drift", "project", "guard"), f"{RUN}/outputs.json": ("api", "prepare", "authorize", "guard")}
+        "head.json": ("api", "prepare", "drift", "project", "guard"), f"{RUN}/outputs.json": ("api", "prepare", "authorize", "guard"),
+        f"{RUN}/objects.json": ("api", "drift", "guard")}
     for file, names in readers.items():
         place = {"Bucket": gate.bucket, "Key": f"outputs/{OURS}/{file}"}
         gate.client(f"plangate-{OURS}-apply", "s3").put_object(**place, Body=b"{}")

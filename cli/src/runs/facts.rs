@@ -5,7 +5,7 @@ pub(crate) use plangate_comment::findings;
 use plangate_overview::{Explained, Fact, Overview, Weight};
 use plangate_records::review::ReviewRecord;
 use plangate_records::review::verdict::Judgement;
-use plangate_wire::RunView;
+use plangate_wire::{OtherOwner, RunView};
 
 use crate::format::{distance, inert, moment};
 use crate::output::sheet::Sheet;
@@ -48,7 +48,8 @@ pub(crate) fn add_facts(
     let mut last = "";
     let mut facts = plangate_overview::facts(&view.run, overview, findings, view.waiting());
     let behind_findings = facts.iter().rposition(Fact::is_finding).map_or(0, |at| at + 1);
-    facts.splice(behind_findings..behind_findings, view.run.review.iter().flat_map(objections));
+    let further = view.other_owners.iter().map(owner).chain(view.run.review.iter().flat_map(objections));
+    facts.splice(behind_findings..behind_findings, further);
     for Fact { label, text, weight, at, .. } in facts {
         let text = match at {
             Some(at) if text.is_empty() => time(at, now),
@@ -59,6 +60,12 @@ pub(crate) fn add_facts(
         sheet.row(if label == last { "" } else { label }, &text);
         last = label;
     }
+}
+
+/// The workspace that has objects of the plan too.
+fn owner(owner: &OtherOwner) -> Fact {
+    let text = format!("workspace {}, of {}", owner.name, owner.addresses.join(", "));
+    Fact::new("other owner", inert(&text), Weight::Danger)
 }
 
 /// Why the reviewer asks a person.

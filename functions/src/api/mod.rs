@@ -20,6 +20,7 @@ mod held_changes;
 mod next_steps;
 mod old_clients;
 mod outputs;
+mod owners;
 mod policy_tests;
 mod pull_requests;
 mod reading;

@@ -25,7 +25,7 @@ use serde_json::value::RawValue;
 use crate::api::context::RequestContext;
 use crate::api::old_clients::fit_chain;
 use crate::api::runs::id;
-use crate::api::{next_steps, waiting};
+use crate::api::{next_steps, owners, waiting};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 /// The largest projection in an answer, in bytes. For a larger one, the answer has a presigned address. Lambda allows an answer of
@@ -64,6 +64,7 @@ pub(crate) async fn run(context: &RequestContext<'_>, caller: &Caller, run: &str
     let mut run = RunView::from(run);
     waiting::add_to(context, &mut run, None).await?;
     next_steps::add_to(context, caller, &mut run).await;
+    owners::add_to(context, caller, &mut run).await?;
     run.limits = judged_limits(context.store, &run.run).await;
     if run.run.status.is_terminal() {
         run.bundle_purged = purged_bundle(context.store, &run.run.workspace, &run.run.bundle.digest).await?;

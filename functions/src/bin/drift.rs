@@ -1,5 +1,5 @@
-//! The function `drift`: proposes plan-only runs for the workspaces that are due for a drift check (`R55`) or read changed outputs, and to confirm applies. It runs on a
-//! schedule, and when the execution of an applicable run has ended.
+//! The function `drift`: proposes plan-only runs for the workspaces that are due for a drift check (`R55`) or read changed outputs, and to confirm applies. It also indexes
+//! the objects that an apply has published. It runs on a schedule, and when the execution of an applicable run has ended.
 
 use plangate_base::time::Timestamp;
 use plangate_control::background::confirm::{Confirmations, confirm, confirm_all};

@@ -22,7 +22,7 @@ use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::prepare::{Prepared, variable_argument};
-use crate::phases::publish::{Publisher, publish};
+use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
 use crate::phases::signed_variables::GivenValues;
 use crate::phases::{approvers, hidden_places, new_attributes, secrets, sections, sensitive, written_files};
@@ -201,7 +201,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
                     remember_places(context, prepared, &after.places);
                 }
                 if is_whole {
-                    publish(context, &prepared.folder, &state, after.as_ref().map(|after| &after.secrets));
+                    publisher.publish(context, &prepared.folder, &state, after.as_ref().map(|after| &after.secrets));
                 }
             }
             state_after

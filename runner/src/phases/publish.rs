@@ -1,11 +1,13 @@
-//! Publishes the outputs and addresses of the state after an apply. A plan runs code that nobody has reviewed, so it publishes nothing.
+//! Publishes the outputs, addresses and objects of the state after an apply. A plan runs code that nobody has reviewed, so it publishes nothing.
 
-use plangate_base::outputs::{HEAD_LIMIT, Head, Publication};
+use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
+use plangate_guardrails::objects;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{AfterApply, Redactions, Secrets, SensitiveText, published};
-use plangate_records::protocol::keys::{outputs_head_key, outputs_key, resources_key};
+use plangate_plan::provider_target::account_of;
+use plangate_records::protocol::keys::{objects_key, outputs_head_key, outputs_key, resources_key};
 use serde::Serialize;
 
 use crate::cloud::{Place, overwrite};
@@ -42,15 +44,45 @@ impl Publisher {
         let known = [context.log.masker().given(), &self.of_configuration].concat();
         AfterApply::of(&PlanDocument::parse_untrusted(&self.document).ok()?, state, &self.redactions, &known)
     }
-}
 
-/// Publishes what the `state` after the apply has. A failure leaves the apply as it is.
-pub(super) fn publish(context: &mut PhaseContext<'_>, folder: &Folder, state: &[u8], secrets: Option<&Secrets>) {
-    if is_enabled(context) {
+    /// Publishes what the `state` after the apply has. A failure leaves the apply as it is.
+    pub(super) fn publish(
+        &self,
+        context: &mut PhaseContext<'_>,
+        folder: &Folder,
+        state: &[u8],
+        secrets: Option<&Secrets>,
+    ) {
+        if !is_enabled(context) {
+            return;
+        }
+        // Before the head, which leads to this list.
+        if let Some(secrets) = secrets.filter(|_| context.invocation.record_format.allows(Feature::Objects))
+            && let Err(error) = self.publish_objects(context, folder, state, secrets)
+        {
+            context.log.text(&format!("plangate: the objects of the workspace were not published: {error}"));
+        }
         let said = attempt(context, folder, state, secrets).unwrap_or_else(|error| {
             format!("the outputs were not published (`make install` updates the roles of a workspace): {error}")
         });
         context.log.text(&format!("plangate: {said}"));
+    }
+
+    fn publish_objects(
+        &self,
+        context: &PhaseContext<'_>,
+        folder: &Folder,
+        state: &[u8],
+        secrets: &Secrets,
+    ) -> Result<()> {
+        let document =
+            PlanDocument::parse_untrusted(&self.document).map_err(|_| RunnerError::gate("the plan cannot be read"))?;
+        let identity = context.evidence.estate_caller.as_ref().unwrap_or(&context.order.roles.apply);
+        let owned = objects::owned(&document, &self.redactions, account_of(identity), state, secrets);
+        if owned.len() > MOST_OBJECTS {
+            return Err(RunnerError::gate(format!("they are more than {MOST_OBJECTS}")));
+        }
+        write(context, folder, &objects_key(&context.order.workspace, &context.order.run), &owned)
     }
 }
 

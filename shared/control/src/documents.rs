@@ -258,7 +258,10 @@ pub async fn find_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Optio
 }
 
 /// Reads a workspace's spec, unless the workspace was deleted.
-pub(crate) async fn existing_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Option<WorkspaceSpec>, Error> {
+///
+/// # Errors
+/// The table does not answer, or the document is invalid.
+pub async fn existing_workspace(store: &dyn Store, id: &WorkspaceId) -> Result<Option<WorkspaceSpec>, Error> {
     let document = get(store, DocumentKind::Workspace, id.as_str()).await?;
     document.map(|document| workspace_spec(document.spec)).transpose()
 }

@@ -110,10 +110,25 @@ pub struct RunView {
     /// Whether a plan-only run has confirmed the apply, if the workspace asks for that.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub confirmation: Option<ConfirmationView>,
+    /// The other workspaces that own objects of the plan, as far as the caller may read them. Lists do not have it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub other_owners: Vec<OtherOwner>,
     /// A link to the change as a page for browsers, which ends with the plan. Whoever has it can read the page. Lists do not have it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
     pub page: Option<String>,
+}
+
+/// The workspace behind findings `same-object`.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "api.OtherOwner")]
+pub struct OtherOwner {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// Its name, or its id if it was deleted.
+    pub name: String,
+    /// The resources of the run that name its objects.
+    pub addresses: Vec<String>,
 }
 
 impl From<Run> for RunView {
@@ -141,6 +156,7 @@ impl From<Run> for RunView {
             whole_projection,
             bundle_purged: None,
             confirmation: None,
+            other_owners: Vec::new(),
             page: None,
         }
     }

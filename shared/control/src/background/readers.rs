@@ -1,4 +1,5 @@
-//! After an apply has changed outputs, proposes a drift check in each workspace whose last apply has read the former ones.
+//! Passes on what an apply has published. It indexes the objects of the workspace, and proposes a drift check in each workspace whose last
+//! apply has read other outputs.
 //!
 //! The end of an execution starts this for its run, and the schedule for all applies whose mark is still open.
 
@@ -18,7 +19,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::drift_results::DriftCheckRow;
 use crate::workspaces::last_applied::last_applied;
-use crate::workspaces::{outputs, workspace_overview};
+use crate::workspaces::{outputs, owned_objects, workspace_overview};
 
 /// Checks the readers of all applies whose mark is open. Returns the number of proposed runs.
 ///
@@ -56,9 +57,14 @@ pub async fn check(
         return Ok(0);
     }
     let source = RunRow::load(store, applied).await?.run;
+    let indexed = owned_objects::index(store, objects, &source.workspace).await;
+    if let Err(error) = &indexed {
+        tracing::warn!(workspace = %source.workspace, %error, "the objects of a workspace were not indexed");
+    }
     let readers =
         existing_workspace(store, &source.workspace).await?.map(|spec| spec.output_readers).unwrap_or_default();
-    let (mut proposed, mut is_done) = (0, true);
+    let mut proposed = 0;
+    let mut is_done = indexed.is_ok();
     // The mark of a later apply takes over.
     if let Some(head) = outputs::head(objects, &source.workspace).await?.filter(|head| head.current.run == *applied) {
         for reader in &readers {

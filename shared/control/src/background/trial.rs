@@ -47,6 +47,7 @@ pub async fn try_policy(
         provider_findings,
         history_findings: apply_history::recorded_findings(&record),
         account: Some(record.own_account().to_owned()),
+        workspace_account: record.account().map(str::to_owned),
         format: Some(context.format),
         ..guard_context(pinned)
     };

@@ -1,6 +1,7 @@
 //! The end of a run: one transaction with its terminal status, its last event, the entry in the workspace's ledger, and the
 //! lock granted to the next run.
 
+use plangate_base::record_format::Feature;
 use plangate_base::types::Kind;
 use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
 use plangate_records::failure::FailureReason;
@@ -122,9 +123,8 @@ pub(crate) async fn terminate(
     writes.extend(state.into_iter().chain(drift.writes));
     writes.extend(stops::record_end(&StepContext { store, ..*context }, &row.run, &actor).await?);
     writes.extend(check.map(|check| check.put()).transpose()?);
-    if before == Status::Applying
-        && row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty())
-    {
+    let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
+    if before == Status::Applying && (has_readers || context.format.allows(Feature::Objects)) {
         let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));
         writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
     }

@@ -7,7 +7,7 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::policy::{CustomRules, Policy};
 use plangate_guardrails::record::{GuardrailRecord, RequiredApproval};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, providers};
+use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, objects, providers};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::Projection;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
@@ -35,6 +35,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::last_applied::{last_applied, offered_paths};
+use crate::workspaces::owned_objects::{self, Match};
 use crate::workspaces::readers::{self, Impact};
 use crate::workspaces::stops::{self, Stops};
 
@@ -97,7 +98,7 @@ pub async fn guard(
     let workspace = &row.run.workspace;
     store.prefetch(&[apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)]).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
-    let Evaluation { outcome, mut approvals, setup, paths, targets, readers } =
+    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches } =
         evaluate(&store, context, engine, installation, &row.run, &history).await?;
     add_people(&mut approvals, &row.run);
     let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
@@ -125,6 +126,7 @@ pub async fn guard(
             row.run.paths = paths.clone();
         }
         row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
+        let owners = Vec::from_iter(owned_objects::put_matches(run, &matches)?);
         let mut events = Vec::new();
         if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
             row.run.providers = targets.clone();
@@ -135,12 +137,12 @@ pub async fn guard(
             let mut termination = Termination::new(Status::Planned, actor.clone());
             termination.events.extend(events);
             let ended = terminate(&store, row, termination, context).await?;
-            return Ok(ended.map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
+            return Ok(ended.with(owners).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
         if let Some(failure) = refusal.clone() {
             let termination = Termination { events, ..Termination::failed(failure, actor.clone()) };
             let ended = terminate(&store, row, termination, context).await?;
-            return Ok(ended.map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
+            return Ok(ended.with(owners).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
         let mut route = Route::Ask;
         if row.run.is_to_be_reviewed(row.run.kind, &outcome) {
@@ -148,7 +150,7 @@ pub async fn guard(
             route = Route::Review;
         }
         let writes = row.put_with_events(&store, now, &actor, events).await?;
-        Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)))
+        Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)).with(owners))
     })
     .await?;
     if refusal.is_some() { Err(Error::Ended { status: Status::Failed }) } else { Ok(guarded) }
@@ -200,6 +202,7 @@ struct Evaluation {
     setup: PlanSetup,
     paths: Option<CheckoutPaths>,
     readers: Option<Readers>,
+    matches: Vec<Match>,
 }
 
 async fn evaluate(
@@ -253,11 +256,22 @@ async fn evaluate(
     let stops = Stops::load(store, &run.workspace).await?;
     history_findings.extend(stops::findings(store, context.objects, &stops, run).await?);
     history_findings.extend(impact.findings);
+    let mut matches = Vec::new();
+    if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
+        && context.format.allows(Feature::Objects)
+    {
+        let claims = objects::claims(document, &withhold, run.account());
+        for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
+            history_findings.push(claim.finding());
+            matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
+        }
+    }
     let context = GuardContext {
         installation: Some(installation.clone()),
         provider_findings,
         history_findings,
         account: Some(common_account(&targets, run.account()).to_owned()),
+        workspace_account: run.account().map(str::to_owned),
         format: Some(context.format),
         ..guard_context(pinned)
     };
@@ -270,6 +284,7 @@ async fn evaluate(
         setup,
         targets,
         readers: impact.readers,
+        matches,
     })
 }
 
@@ -283,5 +298,6 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         setup: PlanSetup::default(),
         paths,
         readers: None,
+        matches: Vec::new(),
     }
 }

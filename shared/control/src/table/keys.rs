@@ -176,13 +176,28 @@ pub(crate) fn confirmation_key(applied: &RunId) -> Key {
 /// The partition of the listing index that has the applies for which a check may have to be proposed.
 pub(crate) const OPEN_CONFIRMATIONS: &str = "CONFIRMATIONS";
 
-/// The key of the mark that the readers of a workspace have to be checked after an apply. It is beside the confirmation.
+/// The key of the mark that what an apply has published has to be indexed, and its readers checked. It is beside the confirmation.
 pub(crate) fn readers_key(applied: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(applied.clone())), "READERS")
 }
 
 /// The partition of the listing index that has the applies whose readers are not checked yet.
 pub(crate) const UNCHECKED_READERS: &str = "READERS";
+
+/// The key of the owners of an object of AWS. IAM allows only `drift` to write it.
+pub(crate) fn object_key(object: &Digest) -> Key {
+    Key::new(format!("OBJECT#{}", object.hex()), "OWNERS")
+}
+
+/// The key of the run with the last list of objects that the index has whole. It is beside the drift check, where `drift` may write.
+pub(crate) fn indexed_objects_key(workspace: &WorkspaceId) -> Key {
+    Key::new(drift_check_key(workspace).pk, "OBJECTS")
+}
+
+/// The key of the other workspaces that own objects of a run. It is beside the confirmation.
+pub(crate) fn matches_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "OWNERS")
+}
 
 /// The key of the runs that wait for a run.
 pub(crate) fn later_runs_key(earlier: &RunId) -> Key {

@@ -17,6 +17,7 @@ mod layer;
 mod limits;
 mod logs;
 mod metered;
+mod owned_objects;
 mod providers;
 mod pull_requests;
 mod queue;

@@ -180,8 +180,9 @@ impl ApplyHistory {
 /// The findings of a run that come from the history, the stops and the readers of its workspace.
 pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
     let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one)));
-    let ours = known.filter(|(reason, _)| {
+    let ours = known.filter(|(reason, one)| {
         matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
+            || plangate_guardrails::objects::is_of_other_workspace(one)
     });
     ours.map(|(reason, one)| Finding { reason, address: one.address.clone(), path: one.path.clone() }).collect()
 }

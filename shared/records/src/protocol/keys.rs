@@ -135,6 +135,12 @@ pub fn resources_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("outputs/{workspace}/{run}/resources.json")
 }
 
+/// The key of the objects that the workspace owns after an apply: a JSON list of digests.
+#[must_use]
+pub fn objects_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("outputs/{workspace}/{run}/objects.json")
+}
+
 /// The key of a phase's log, or of its first part.
 #[must_use]
 pub fn log_key(workspace: &WorkspaceId, run: &RunId, phase: Phase) -> String {

@@ -1,0 +1,31 @@
+"""A creation of what another workspace owns: the apply role publishes, `drift` indexes, `guard` compares, and only readers learn the owner."""
+
+import secrets
+
+import pytest
+
+from mischief import configure_aws
+from patience import wait_until
+from runs import ACTIONS
+from test_interrupted_outputs import typed
+
+
+@pytest.mark.story
+def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_readers(world, workspace, mirror):
+    group = f'resource "aws_cloudwatch_log_group" "app" {{\n  name = "/app/{secrets.token_hex(4)}"\n}}\n'
+    owner = workspace(grants={"alice": ACTIONS, "bob": ACTIONS}, spec={"secrets": []})
+    other = workspace(grants={"alice": ACTIONS, "carol": ACTIONS}, spec={"secrets": []})
+    for one in (owner, other):
+        one.configure(group)
+        configure_aws(one, mirror, "eu-central-1")
+    with world.runner(provider_mirror=mirror):
+        owner.applied().settled()
+        wait_until(lambda: world.item(f"DRIFT#{owner.id}", "OBJECTS"), "the index")
+        run = other.waiting()
+
+    finding = {"reason": "same-object", "address": "aws_cloudwatch_log_group.app", "path": "also in another workspace"}
+    assert finding in run.record["guardrails"]["findings"]
+    assert f"workspace {owner.name}, of aws_cloudwatch_log_group.app" in typed(world.person("alice"), f"plangate show {run.id}")
+    for command in (f"plangate show {run.id}", f"plangate show {run.id} --json"):
+        told = typed(world.person("carol"), command)
+        assert "also in another workspace" in told and owner.name not in told and owner.id not in told
