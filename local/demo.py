@@ -160,6 +160,7 @@ class Story:
         run, version, state = self.replace_the_database()
         self.move_the_state()
         self.verify_the_audit()
+        self.find_an_overwrite()
         if everything:
             self.read_the_record(run, version, state)
             self.change_the_secret()
@@ -265,6 +266,13 @@ class Story:
         decisions = [(row["decided_by"], row["result"]) for row in auditor.asks("audit", "report")["decisions"]]
         self.check(decisions == [("bob", "applied"), ("automatic", "applied"), ("bob", "applied"), ("bob", "failed")],
                    "the report has all four approvals, that of the set-up first")
+
+    def find_an_overwrite(self):
+        self.narrator.chapter("A plan can mislead", "This plan of the real AWS provider has only `1 to add`. Its apply would remove a denial from a bucket.")
+        for name in ("second-policy/plan.json", "policy.json"):
+            shutil.copy(ROOT / "examples" / name, self.folder)
+        said = self.alice.does("guard", "plan.json", "--policy", "policy.json", expect=REFUSED)
+        self.check("same-object: The creation overwrites" in said, "the approver would be told")
 
     def read_the_record(self, run, version_before, state_after):
         self.narrator.chapter("The record of a run", "The record of the database change has the people, the digest, the versions, and the identity of the state before and after.")

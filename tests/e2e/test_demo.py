@@ -56,7 +56,7 @@ def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
     assert re.findall(r"^\d+\. (.+)$", demo.text, re.M) == [
-        "A routine change passes", "A dangerous change is approved in Slack", "A stale plan is refused", "An auditor verifies"]
+        "A routine change passes", "A dangerous change is approved in Slack", "A stale plan is refused", "An auditor verifies", "A plan can mislead"]
     assert len(demo.text.splitlines()) <= 120
     assert "Announce the autumn sale" in demo.text and "Move the orders database" in demo.text
 
@@ -66,7 +66,7 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
     demo = Telling(tmp_path, "--all")
     assert demo.process.wait(300) == 0, demo.text
     assert demo.left() == []
-    for words in ("1. A routine change passes", "distinct-approver-required", "state-identity-mismatch", "8. A plan with a finding becomes a suggestion that passes", "9. A pull request", "10. Where the passwords are", "All checks have passed."):
+    for words in ("1. A routine change passes", "distinct-approver-required", "state-identity-mismatch", "9. A plan with a finding becomes a suggestion that passes", "10. A pull request", "11. Where the passwords are", "All checks have passed."):
         assert words in demo.text
     assert "\x1b" not in demo.text, "colour is for terminals"
 
