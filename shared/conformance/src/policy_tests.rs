@@ -40,7 +40,8 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
         |reason: Reason| !case.findings.is_empty() && (reason.is_harm() || reason == Reason::PlanRoleGranted);
     let all_expected = findings
         .iter()
-        .filter(|finding| !is_optional(finding.reason))
+        // A case leaves out most attributes, such as `force_destroy`, and no setting of a policy decides on these reasons.
+        .filter(|finding| !is_optional(finding.reason) && !finding.reason.is_about_objects())
         .all(|finding| case.findings.iter().any(|expected| names(expected, finding)));
     if all_found && all_expected {
         return Ok(());

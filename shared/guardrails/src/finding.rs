@@ -128,7 +128,7 @@ impl Reason {
     }
 
     /// Whether it comes from what is known about the objects of AWS.
-    pub(super) const fn is_about_objects(self) -> bool {
+    pub const fn is_about_objects(self) -> bool {
         matches!(self, Self::SameObject | Self::ApplyMayFail)
     }
 }

@@ -151,7 +151,9 @@ number_in(value) := to_number(value) if {
 }
 
 # The containers of a task get more memory or processor time.
-container_rule(edit) := "sizes" if {
+accepted_edits contains {"rule": "sizes", "edit": edit} if {
+	some task in edited_tasks
+	some edit in task.edits
 	is_increase(edit, container_sizes[edit.name])
 	edit.after <= 2 * edit.before
 }

@@ -2,7 +2,9 @@
 # this set trusts everybody who can push it.
 package main
 
-container_rule(edit) := "release-image" if {
+accepted_edits contains {"rule": "release-image", "edit": edit} if {
+	some task in edited_tasks
+	some edit in task.edits
 	edit.name == "container.image"
 	repository(edit.before) == repository(edit.after)
 }

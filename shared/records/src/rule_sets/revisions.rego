@@ -65,21 +65,27 @@ former_names(source, attribute) := {name, regex.replace(name, `^arn:.*:task-defi
 	is_string(name)
 }
 
-# The same containers, with edits that the sets accept. Each set adds its own to `container_rule`.
-accept contains {"rule": rule, "address": resource.address, "path": path} if {
+# The same containers, with edits that the sets have added to `accepted_edits`.
+accept contains {"rule": rule, "address": task.address, "path": task.path} if {
+	some task in edited_tasks
+	every edit in task.edits {
+		rules_of(edit) != set()
+	}
+	rule := min({name | some edit in task.edits; some name in rules_of(edit)} | {"sizes"})
+}
+
+rules_of(edit) := {rule | some rule in {"release-image", "sizes"}; {"rule": rule, "edit": edit} in accepted_edits}
+
+edited_tasks contains {"address": resource.address, "path": path, "edits": edits} if {
 	some resource in input.projection.resources
 	path := containers_as_text[resource.type]
 	before := documents_in(resource.attributes[path].before)
 	after := documents_in(resource.attributes[path].after)
 	count(before) == count(after)
-	edits := [edit | some at, container in after; some edit in edits_of("container", [before[at]], [container])]
 	every container in array.concat(before, after) {
 		is_object(container)
 	}
-	every edit in edits {
-		container_rule(edit)
-	}
-	rule := min({container_rule(edit) | some edit in edits} | {"sizes"})
+	edits := {edit | some at, container in after; some edit in edits_of("container", [before[at]], [container])}
 }
 
 containers_as_text := {"aws_batch_job_definition": "container_properties", "aws_ecs_task_definition": "container_definitions"}

@@ -105,5 +105,8 @@ fn logs_that_leave_the_account_are_a_finding() {
         said(revision("container_definitions", json!([container(&changes.to_string())]).to_string().into()))
     };
     assert_eq!(logging("awslogs"), "");
-    assert_eq!(logging("splunk"), "Sends the logs elsewhere by the driver `splunk` for `app` (other-account)");
+    assert_eq!(
+        logging("splunk"),
+        "Sends the logs elsewhere by the driver `splunk` for `app`; involves the address `example.org` (other-account)"
+    );
 }
