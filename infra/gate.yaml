@@ -1346,6 +1346,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"]
+          - Sid: ConfirmOwners
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"
   GuardFunction:
     Type: AWS::Lambda::Function
     Properties:
@@ -2219,7 +2223,7 @@ Resources:
             Resource: !GetAtt MainTable.Arn
             Condition:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "DRIFT#*"]}
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "DRIFT#*", "OBJECT#*"]}
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: AppendAuditOfRunsAndWorkspaces
             Effect: Allow
@@ -2256,7 +2260,7 @@ Resources:
           - Sid: ReadOutputs
             Effect: Allow
             Action: s3:GetObject
-            Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
+            Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"]
   DriftFunction:
     Type: AWS::Lambda::Function
     Properties:

@@ -33,6 +33,8 @@ def documents(gate, workspace, outputs, github=None):
         forge = {"forge": [{"host": github.host, "user": github.account(person).id}]} if github else {}
         yield "principal", identity, {**spec, "slack": [{"team": TEAM, "user": Slack.user(person)}], **forge}
     identity, spec = example("workspace", workspace=workspace)
+    # The guides begin without a reviewer, and shadow mode would exclude `automatic_approval`.
+    del spec["shadow_review"], spec["reviewer"]
     # The key's id is drawn by KMS. All other names follow from the workspace's id.
     own = {"engine": {"name": engine.name, "version": engine.version}, "sealed_key": outputs["SealedKeyArn"], "slack": {"channel": CHANNEL}}
     if github:

@@ -4,7 +4,7 @@
   Resource: !GetAtt MainTable.Arn
   Condition:
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "DRIFT#*"]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "DRIFT#*", "OBJECT#*"]}
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: AppendAuditOfRunsAndWorkspaces
   Effect: Allow
@@ -41,4 +41,4 @@
 - Sid: ReadOutputs
   Effect: Allow
   Action: s3:GetObject
-  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
+  Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"]

@@ -21,3 +21,7 @@
   Effect: Allow
   Action: s3:GetObject
   Resource: [!Sub "${ExchangeBucket.Arn}/outputs/*/head.json", !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"]
+- Sid: ConfirmOwners
+  Effect: Allow
+  Action: s3:GetObject
+  Resource: !Sub "${ExchangeBucket.Arn}/outputs/*/objects.json"

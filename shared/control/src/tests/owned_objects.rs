@@ -107,6 +107,8 @@ async fn a_damaged_list_fails_no_run_of_another_workspace() {
     assert!(is_found(&judged(&world, 1, "logs").await));
     world.objects.replace(&outputs_head_key(&id(0)), b"{");
     assert!(is_found(&judged(&world, 2, "logs").await));
+    world.objects.replace(&outputs_head_key(&id(0)), &[b' '; 5000]);
+    assert!(is_found(&judged(&world, 3, "logs").await));
 }
 
 #[tokio::test]
@@ -130,7 +132,7 @@ async fn requests_grow_with_what_is_new_and_not_with_the_workspaces() {
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let found = of_others(&store, &objects, &world.workspace, vec![claim("logs"), claim("new")]).await.unwrap();
     assert_eq!(found, [(claim("logs"), id(0))]);
-    assert_eq!(meter.take().requests, 5, "the index, and the document, head and list of the one owner");
+    assert_eq!(meter.take().requests, 4, "the index, and the document, head and list of the one owner");
 
     let names: Vec<String> = (0..1001).map(|number| format!("many-{number}")).collect();
     let names: Vec<&str> = names.iter().map(String::as_str).collect();

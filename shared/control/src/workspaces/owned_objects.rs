@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::documents::existing_workspace;
 use crate::error::Error;
-use crate::ports::objects::Objects;
+use crate::ports::objects::{ObjectError, Objects};
 use crate::ports::store::{Item, Key, MOST_KEYS, Store, Write};
 use crate::table::keys::{indexed_objects_key, matches_key, object_key};
 use crate::table::retry::{Attempt, commit};
@@ -33,11 +33,10 @@ const LONGEST_ADDRESS: usize = 512;
 
 /// The list that an apply has published. `None` if its runner wrote none, or an invalid one.
 async fn list(objects: &dyn Objects, workspace: &WorkspaceId, run: &RunId) -> Result<Option<BTreeSet<Digest>>, Error> {
-    let key = objects_key(workspace, run);
-    if objects.head(&key).await?.is_none_or(|(bytes, _)| bytes > OBJECTS_LIMIT as u64) {
-        return Ok(None);
-    }
-    let object = objects.get(&key, None, OBJECTS_LIMIT as u64).await?;
+    let object = match objects.get(&objects_key(workspace, run), None, OBJECTS_LIMIT as u64).await {
+        Err(ObjectError::TooLarge { .. }) => None,
+        other => other?,
+    };
     Ok(object.and_then(|object| untrusted::parse("objects", &object.bytes, OBJECTS_LIMIT).ok()))
 }
 
@@ -46,7 +45,7 @@ async fn last_publisher(objects: &dyn Objects, workspace: &WorkspaceId) -> Resul
     match outputs::head(objects, workspace).await {
         Ok(head) => Ok(head.map(|head| head.current.run)),
         // A workspace writes this itself, and must not fail the runs of others with it.
-        Err(Error::RecordInvalid { .. }) => Ok(None),
+        Err(Error::RecordInvalid { .. } | Error::Objects(ObjectError::TooLarge { .. })) => Ok(None),
         Err(error) => Err(error),
     }
 }
