@@ -12,7 +12,6 @@ mod remains;
 mod same_object;
 mod sentences;
 
-use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
@@ -37,25 +36,17 @@ pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
 }
 
 /// Adds the findings `same-object` and `apply-may-fail`. `account` is that of the workspace's own roles.
-pub(super) fn check(
+pub fn check(
     document: &PlanDocument<'_>,
     projection: &Projection,
     redactions: &Redactions,
     account: Option<&str>,
     findings: &mut Vec<Finding>,
 ) {
-    // Few plans have such a finding, so the search for copies of secrets is built only for those that may.
-    let quick = Excerpts::by_marks(document, redactions);
-    let exact = LazyCell::new(|| Excerpts::of(document, redactions));
-    let rows: Vec<&Row<'_>> = document.planned().rows.iter().collect();
-
-    let suspects = same_object::suspects(&rows, &Namer::new(document, &quick, account));
-    if !suspects.is_empty() {
-        findings.extend(same_object::findings(&suspects, &Namer::new(document, &exact, account), projection));
-    }
-    for row in rows.into_iter().filter(|row| !failures::findings(row, &quick).is_empty()) {
-        findings.extend(failures::findings(row, &exact));
-    }
+    let excerpts = Excerpts::of(document, redactions, projection.secrets(document, redactions));
+    let rows = &document.planned().rows;
+    findings.extend(same_object::findings(rows, &Namer::new(document, &excerpts, account), projection));
+    findings.extend(rows.iter().flat_map(|row| failures::findings(row, &excerpts)));
 }
 
 /// An object that a plan creates, imports or destroys.
@@ -83,17 +74,17 @@ pub fn is_of_other_workspace(finding: &FindingRecord) -> bool {
 
 /// The objects of a plan that another workspace must not own.
 #[must_use]
-pub fn claims(document: &PlanDocument<'_>, redactions: &Redactions, account: Option<&str>) -> Vec<Claim> {
+pub fn claims(
+    document: &PlanDocument<'_>,
+    projection: &Projection,
+    redactions: &Redactions,
+    account: Option<&str>,
+) -> Vec<Claim> {
     let is_claim = |row: &&Row<'_>| row.actions.creates() || row.actions.destroys() || row.is_imported();
-    let rows = document.planned().rows.iter().filter(is_claim);
-    let rows: Vec<&Row<'_>> = rows.filter(|row| names::family(&row.kind).is_some()).collect();
-    if rows.is_empty() {
-        return Vec::new();
-    }
-    let excerpts = Excerpts::of(document, redactions);
+    let excerpts = Excerpts::of(document, redactions, projection.secrets(document, redactions));
     let namer = Namer::new(document, &excerpts, account);
     let mut claims = Vec::new();
-    for row in rows {
+    for row in document.planned().rows.iter().filter(is_claim) {
         let objects = namer.of_row(row).into_iter().flatten().filter_map(|name| name.digest());
         claims.extend(objects.map(|object| Claim { address: row.address.to_string(), object }));
     }
@@ -110,7 +101,7 @@ pub fn owned(
     state: &[u8],
     secrets: &Secrets,
 ) -> BTreeSet<Digest> {
-    let excerpts = Excerpts::of(document, redactions);
+    let excerpts = Excerpts::of(document, redactions, Secrets::of(document, redactions));
     let namer = Namer::new(document, &excerpts, account);
     let stored = excerpts.of_state(state, secrets, names::is_wanted);
     stored.iter().filter_map(|excerpt| namer.after(excerpt)?.digest()).collect()

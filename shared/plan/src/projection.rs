@@ -74,12 +74,22 @@ pub use users::{NameSearch, Names};
 pub use view::{ProjectionView, ViewError};
 
 /// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone)]
 pub struct Projection {
     bytes: Vec<u8>,
     counts: Counts,
     addresses: DisplayedAddresses,
+    /// The search by which it was masked, if that is the newest one.
+    secrets: Option<Secrets>,
 }
+
+impl PartialEq for Projection {
+    fn eq(&self, other: &Self) -> bool {
+        self.bytes == other.bytes && self.addresses == other.addresses
+    }
+}
+
+impl Eq for Projection {}
 
 impl Projection {
     /// Projects a plan document by the newest rules, in the newest format. The same document gives the same bytes on every
@@ -172,7 +182,14 @@ impl Projection {
             write::resource(out, &if is_whole { resource } else { resource.into_format_1() });
         });
         write::close(&mut bytes, &plan);
-        Self { bytes, counts, addresses }
+        let secrets = if echoes.rules() == Rules::NEWEST { Some(echoes.secrets().clone()) } else { None };
+        Self { bytes, counts, addresses, secrets }
+    }
+
+    /// The search for the secrets of its `document`, by the newest rules. Building it again would cost about as much as the projection.
+    #[must_use]
+    pub fn secrets(&self, document: &PlanDocument<'_>, redactions: &Redactions) -> Secrets {
+        self.secrets.clone().unwrap_or_else(|| Secrets::of(document, redactions))
     }
 
     /// The canonical bytes, the same for every consumer (`R28`).

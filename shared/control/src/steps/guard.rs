@@ -260,7 +260,7 @@ async fn evaluate(
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
         && context.format.allows(Feature::Objects)
     {
-        let claims = objects::claims(document, &withhold, run.account());
+        let claims = objects::claims(document, projection, &withhold, run.account());
         for (claim, workspace) in owned_objects::of_others(store, context.objects, &run.workspace, claims).await? {
             history_findings.push(claim.finding());
             matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));

@@ -10,7 +10,7 @@ use plangate_guardrails::NoRuleEngine;
 use plangate_guardrails::objects::{Claim, claims};
 use plangate_guardrails::policy::Policy;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::Redactions;
+use plangate_plan::projection::{Projection, Redactions};
 use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key};
 use plangate_records::run::Run;
@@ -38,7 +38,8 @@ fn creates_policy_of(bucket: &str) -> String {
 
 fn claim(bucket: &str) -> Claim {
     let text = creates_policy_of(bucket);
-    claims(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing(), None).remove(0)
+    let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+    claims(&document, &Projection::of(&document, &Redactions::nothing()), &Redactions::nothing(), None).remove(0)
 }
 
 /// Publishes the policies of these buckets, as the runner of an apply does.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
-use plangate_plan::projection::Excerpts;
+use plangate_plan::projection::{Excerpts, Secrets};
 use plangate_plan::references::Unproven;
 
 use crate::access::{containers, destinations, pods};
@@ -21,7 +21,8 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
         findings.iter().filter(|one| matches!(one.reason, Reason::AccessWidened | Reason::AccessNotUnderstood));
     let reported: BTreeSet<_> = of_access.map(|one| (one.address.clone(), one.path.clone())).collect();
     let redactions = policy.withhold().unwrap_or_default();
-    let excerpts = Excerpts::by_marks(document, &redactions);
+    // Only the paths of unknown values are read from them.
+    let excerpts = Excerpts::of(document, &redactions, Secrets::default());
     let unproven = Unproven::of(document);
     for row in document.planned().rows.iter().filter(|row| is_judged(row)) {
         let is_reported =

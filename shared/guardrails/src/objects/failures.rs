@@ -85,6 +85,10 @@ pub(super) fn findings<'d>(row: &Row<'d>, excerpts: &Excerpts<'_, 'd>) -> Vec<Fi
 
 /// The failures of a resource of a projection.
 pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
+    let rules = || rules_for(&resource.kind, &resource.actions);
+    if rules().next().is_none() {
+        return Vec::new();
+    }
     let [before, after] = sides::of_projection(resource);
     let failure = |rule: &Rule| match rule {
         Rule::Deletion(obstacle, conditions) if conditions.hold(&before) == Some(true) => {
@@ -100,7 +104,7 @@ pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
         }
         Rule::Deletion(..) | Rule::Size(..) => None,
     };
-    rules_for(&resource.kind, &resource.actions).filter_map(failure).collect()
+    rules().filter_map(failure).collect()
 }
 
 fn rules_for<'a>(kind: &str, actions: &'a Actions) -> impl Iterator<Item = &'static Rule> + use<'a> {

@@ -1,6 +1,6 @@
 //! Finds the addresses of one plan that name the same object.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{HashMap, HashSet};
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
@@ -33,20 +33,16 @@ struct Holder {
     role: Role,
 }
 
-/// The rows that share an object with another one.
-pub(super) fn suspects<'m, 'd>(rows: &[&'m Row<'d>], namer: &Namer<'_, 'd>) -> Vec<&'m Row<'d>> {
+/// The findings about the rows of a plan.
+pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: &Projection) -> Vec<Finding> {
+    // Most resources of a plan stay, and are of a kind of which nothing changes.
     let changed = rows.iter().filter(|row| !row.actions.is_no_op() || row.is_imported());
     let families: HashSet<&str> = changed.filter_map(|row| family(&row.kind)).collect();
     let is_related = |row: &&Row<'_>| family(&row.kind).is_some_and(|family| families.contains(family));
-    let rows: Vec<&Row<'_>> = rows.iter().copied().filter(is_related).collect();
-    let positions: BTreeSet<usize> = shared(&rows, namer).flatten().map(|holder| holder.row).collect();
-    positions.into_iter().filter_map(|position| rows.get(position).copied()).collect()
-}
+    let rows: Vec<&Row<'_>> = rows.iter().filter(is_related).collect();
 
-/// The findings about these rows.
-pub(super) fn findings<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>, projection: &Projection) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for mut holders in shared(rows, namer) {
+    for mut holders in shared(&rows, namer) {
         holders.sort_by_key(|holder| holder.role);
         for (position, holder) in holders.iter().enumerate() {
             let Some(other) = holders.get(usize::from(position == 0)) else { continue };
@@ -55,9 +51,12 @@ pub(super) fn findings<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>, projection:
                 continue;
             }
             let finding = |reason| Finding::at(reason, row.address.as_ref());
-            let [_, after] = sides::of_projection(&namer.excerpt(row));
             let is_replacement = holder.row == other.row && row.actions == Actions::CreateThenDelete;
-            findings.push(if is_replacement && collision(&row.kind, &after) == Collision::Fails {
+            let fails = || {
+                let [_, after] = sides::of_projection(&namer.excerpt(row));
+                collision(&row.kind, &after) == Collision::Fails
+            };
+            findings.push(if is_replacement && fails() {
                 finding(Reason::ApplyMayFail).attribute(CREATED_FIRST)
             } else {
                 let other = projection.addresses().displayed(&other_row.address);

@@ -74,7 +74,13 @@ impl<'a> Row<'a> {
 
     /// The change with the values of some attributes.
     pub(crate) fn excerpt(&self, is_wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
-        self.change_with(self.sides, |side| side.parse_fields(&is_wanted))
+        let parse = |side: RawValue<'a>| side.parse_fields(&is_wanted);
+        if !self.actions.is_no_op() || self.sides.before.map(RawValue::source) != self.sides.after.map(RawValue::source)
+        {
+            return self.change_with(self.sides, parse);
+        }
+        let change = self.change_with(RawSides { before: self.sides.before, after: None }, parse);
+        RowChange { after: change.before.clone(), ..change }
     }
 
     /// Whether the apply imports the object.

@@ -6,11 +6,9 @@ use crate::actions::Actions;
 use crate::address::is_managed;
 use crate::document::{PlanDocument, Reference, Referred, Row};
 use crate::projection::changes::{Attribute, Details, ResourceChange, Shown};
-use crate::projection::collect;
 use crate::projection::echo::{Echoes, Secrets};
 use crate::projection::masking::{ChangeProjector, is_redacted};
 use crate::projection::redactions::Redactions;
-use crate::projection::rules::Rules;
 use crate::projection::state::State;
 use crate::value::Value;
 
@@ -25,17 +23,10 @@ pub struct Excerpts<'m, 'd> {
 }
 
 impl<'m, 'd> Excerpts<'m, 'd> {
-    /// Excerpts that hide all that the newest rules hide.
+    /// Excerpts that hide what is marked or withheld, and the copies of the plan's `secrets`.
     #[must_use]
-    pub fn of(document: &'m PlanDocument<'d>, redactions: &'m Redactions) -> Self {
-        Self { document, redactions, echoes: collect::echoes(document, redactions, Rules::NEWEST) }
-    }
-
-    /// Excerpts that hide only what is marked or withheld, without the costly search for copies. Use them only to choose the rows for
-    /// [`Self::of`].
-    #[must_use]
-    pub fn by_marks(document: &'m PlanDocument<'d>, redactions: &'m Redactions) -> Self {
-        Self { document, redactions, echoes: Echoes::of(Secrets::default()) }
+    pub fn of(document: &'m PlanDocument<'d>, redactions: &'m Redactions, secrets: Secrets) -> Self {
+        Self { document, redactions, echoes: Echoes::of(secrets) }
     }
 
     /// The secrets for which they are searched.

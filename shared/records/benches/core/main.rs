@@ -20,6 +20,7 @@
 mod audit;
 mod fleet;
 mod measure;
+mod objects;
 mod ordering;
 mod plans;
 mod program;
@@ -42,6 +43,8 @@ const MOST_MEMORY: f64 = 1.25;
 /// skipping and hashing. A quadratic algorithm would have a factor of forty. The same limit applies to the time for one
 /// event of an audit.
 const MOST_GROWTH: f64 = 2.0;
+/// The most time that `same-object` and `apply-may-fail` add, relative to the rest of `guard`.
+const MOST_FOR_OBJECTS: f64 = 0.2;
 
 fn main() -> Outcome<ExitCode> {
     let mut arguments = env::args().skip(1);
@@ -54,6 +57,7 @@ fn main() -> Outcome<ExitCode> {
             println!("{}", figures.iter().map(f64::to_string).collect::<Vec<_>>().join(" "));
             Ok(ExitCode::SUCCESS)
         }
+        Some("objects") => objects::compare().map(|_| ExitCode::SUCCESS),
         Some("ordering") => ordering::seconds(200).map(|_| ExitCode::SUCCESS),
         Some("program") => {
             let program = arguments.next().ok_or("program PATH")?;
@@ -143,6 +147,10 @@ fn compare_core(folder: &Path) -> Outcome<Vec<String>> {
     println!("a byte of the largest takes {growth:.2} times as long as one of the smallest");
     if growth > MOST_GROWTH {
         broken.push(format!("time grows by {growth:.2} per byte, at most {MOST_GROWTH}"));
+    }
+    let added = objects::compare()?;
+    if added > MOST_FOR_OBJECTS {
+        broken.push(format!("the findings about objects add {added:.2} of the time, at most {MOST_FOR_OBJECTS}"));
     }
     let growth = audit::compare()?;
     if growth > MOST_GROWTH {

@@ -304,7 +304,9 @@ fn a_hidden_name_is_neither_compared_nor_claimed() {
     let values = json!({ "bucket": "s3cret-name-7f3a" });
     let rows = [kept("aws_s3_bucket_policy.a", values.clone()), new("aws_s3_bucket_policy.b", values)];
     let claimed = |plan: &Value, redactions: &Redactions| {
-        claims(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), redactions, Some(ACCOUNT)).len()
+        let text = plan.to_string();
+        let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+        claims(&document, &Projection::of(&document, redactions), redactions, Some(ACCOUNT)).len()
     };
     assert_eq!((found(rows.clone()).len(), claimed(&plan(rows.clone()), &Redactions::nothing())), (1, 1));
     for (plan, mut policy) in hiding("bucket", &rows) {
@@ -336,7 +338,9 @@ fn a_state_publishes_the_names_that_a_plan_of_another_workspace_claims() {
     let queue = json!({ "name": "jobs", "region": "eu-west-1" });
     let text = plan([new("aws_sqs_queue.x", queue.clone())]).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let claim = claims(&document, &Redactions::nothing(), Some(ACCOUNT)).remove(0);
+    let claim =
+        claims(&document, &Projection::of(&document, &Redactions::nothing()), &Redactions::nothing(), Some(ACCOUNT))
+            .remove(0);
     let published = |mode: &str, account: &str, marks: Value| {
         let instance = json!({ "attributes": queue, "sensitive_attributes": marks });
         let state = format!(

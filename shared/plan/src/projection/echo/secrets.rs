@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::sync::Arc;
 
 use crate::projection::echo::copies::{Copies, MAX_COMPARED_BYTES, MAX_ENCODED_BYTES, prefix};
 use crate::projection::echo::encodings::{in_base64, in_hex, without_white_space};
@@ -27,11 +28,12 @@ impl std::fmt::Debug for SensitiveText {
     }
 }
 
-/// Finds copies of secrets in all known encodings.
+/// Finds copies of secrets in all known encodings. A clone shares the search.
+#[derive(Clone)]
 pub struct Secrets {
-    copies: Copies,
+    copies: Arc<Copies>,
     /// The secrets in their full length without white space, sorted. They tell where a copy ends.
-    pub(super) whole: Vec<String>,
+    pub(super) whole: Arc<Vec<String>>,
     pub(super) rules: Rules,
 }
 
@@ -89,7 +91,7 @@ impl Secrets {
         whole.sort_unstable();
         let delimited = delimited.iter().map(str::to_owned).collect();
         let short = anywhere.iter().filter(|form| form.len() < MIN_LONG).map(str::to_owned).collect();
-        Self { copies: Copies::new(rules, exempt, delimited, short, anywhere), whole, rules }
+        Self { copies: Arc::new(Copies::new(rules, exempt, delimited, short, anywhere)), whole: Arc::new(whole), rules }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
