@@ -55,9 +55,6 @@ class Step:
         assert len(found) == 1, found
         return found[0]
 
-    def before(self, address: str) -> Json:
-        return next(row["change"]["before"] for row in self.plan["resource_changes"] if row["address"] == address)
-
 
 class Account:
     def __init__(self, estate: Estate) -> None:
@@ -340,17 +337,13 @@ def test_a_deletion_fails(stories: Json, name: str) -> None:
     assert (finding["reason"], finding["path"]) == ("apply-may-fail", attribute)
 
 
-def remains(kind: str, values: Json) -> str:
-    """The text of remains.txt. No case has a block with several elements."""
-    def value(path: str) -> Any:
-        return jmespath.search(path.replace(".", "[0]."), values)
-
-    def holds(condition: str) -> bool:
-        path, _, word = condition.partition("=")
-        return {"-": not value(path), "*": bool(value(path))}.get(word, json.dumps(value(path)).strip('"') == word)
-
-    texts = (text for kinds, conditions, text in table("remains") if kind in kinds.split() and (conditions == "-" or all(map(holds, conditions.split()))))
-    return re.sub("{(.*?)}", lambda found: str(value(found[1])), next(texts, "?"))
+def remains(plan: Json, address: str) -> str:
+    """What `project` says about a deletion."""
+    alone = plan | {"resource_changes": [row for row in plan["resource_changes"] if row["address"] == address]}
+    text = subprocess.run([PLANGATE, "project", "-"], input=json.dumps(alone), capture_output=True, text=True, check=True).stdout
+    found = re.search(r"\(remains\) += (.+)", text)
+    assert found, text
+    return found[1].replace("`", "")
 
 
 @pytest.mark.parametrize("name", [name for name, case in DELETIONS.items() if "stops" not in case])
@@ -358,5 +351,5 @@ def test_a_deletion_succeeds_and_leaves_what_the_table_says(stories: Json, name:
     step, case = stories[name].result(), DELETIONS[name]
     assert name not in step.failed, step.errors
     assert step.answers[name] == case["then"][4]
-    assert remains(name.partition(".")[0], step.before(name)) == case["remains"]
+    assert remains(step.plan, name) == case["remains"]
     assert [finding for finding in step.findings if finding["address"] == name] == []

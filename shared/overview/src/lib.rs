@@ -54,18 +54,21 @@ impl Overview {
     pub fn with_findings(view: &ProjectionView<'_>, findings: &[FindingRecord]) -> Self {
         let found = fold::Found::of(findings);
         let plan = &view.plan;
+        let losses = losses::of(&view.resources);
+        let planned =
+            view.resources.iter().zip(&losses).map(|(one, loss)| resource::planned(one, loss.as_ref(), &found));
         Self {
             summary: summary(view),
             notes: notes::before(plan),
             invocations: plan.invocations.iter().map(notes::invocation).collect(),
-            groups: group::group(view.resources.iter().map(|one| resource::planned(one, &found))),
+            groups: group::group(planned),
             outputs: view.outputs.iter().filter_map(compare::output).collect(),
             drift: plan.drift.iter().map(|one| group::alone(resource::drifted(one))).collect(),
             deferred: plan.deferred.iter().map(notes::deferred).collect(),
             variables: plan.variables.iter().map(notes::variable).collect(),
             unreadable: unreadable::of(view),
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
-            losses: view.resources.iter().filter_map(losses::of).collect(),
+            losses: losses.into_iter().flatten().collect(),
             moved_blocks: moved_blocks(findings, view),
         }
     }

@@ -13,13 +13,16 @@ use crate::members::few;
 use crate::model::{Line, Loss, Mark, Overview};
 
 /// The most facts of each kind on a first screen.
-const FACTS: usize = 4;
+const FACTS: usize = 6;
 /// The most users that one of them names.
 const NAMED: usize = 3;
 
-/// `None` if there is nothing to add about a resource.
-pub(super) fn of(resource: &ResourceChange<'_, Value<'_>>) -> Option<Loss> {
-    let remains = remains(resource);
+/// For each resource, `None` if there is nothing to add about it.
+pub(super) fn of<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Loss>> {
+    resources.iter().zip(remains(resources)).map(|(resource, remains)| loss(resource, remains)).collect()
+}
+
+fn loss(resource: &ResourceChange<'_, Value<'_>>, remains: Option<Remains>) -> Option<Loss> {
     let inert_addresses =
         |users: &Users| Users { addresses: users.addresses.iter().map(|one| inert(one)).collect(), ..*users };
     let users = resource.details.users.as_ref().map(inert_addresses);
@@ -63,11 +66,11 @@ impl Overview {
         let mut facts = Vec::new();
         for (remains, addresses) in by_remains.iter().take(FACTS) {
             let weight = if matches!(remains, Remains::Something(_)) { Weight::Notice } else { Weight::Danger };
-            facts.push(Fact::new("remains", format!("of {}: {}", few(addresses), remains.text()), weight));
+            facts.push(Fact::new("remains", format!("{} ({})", remains.text(), few(addresses)), weight));
         }
         let more: usize = by_remains.values().skip(FACTS).map(Vec::len).sum();
         if more > 0 {
-            facts.push(Fact::new("remains", format!("of {more} more: see their lines in the plan"), Weight::Notice));
+            facts.push(Fact::new("remains", format!("see the plan for {more} more"), Weight::Notice));
         }
 
         // Services keep running on an old revision.

@@ -15,7 +15,7 @@ use crate::compare::{self, UNKNOWN, borrow, is_below, top};
 use crate::fold::{self, Found};
 use crate::heading::{action, because, origin};
 use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};
-use crate::{hidden, losses, replacement};
+use crate::{hidden, replacement};
 
 /// The attributes that identify an object to people.
 const IDENTIFYING: [&str; 4] = ["arn", "id", "name", "tags.Name"];
@@ -45,11 +45,11 @@ pub(super) struct Resource {
 type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
 
 /// A resource that the plan changes.
-pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>, found: &Found<'_>) -> Resource {
+pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>, loss: Option<&Loss>, found: &Found<'_>) -> Resource {
     let mut one = with_values(resource, found);
     // The cause of a replacement stays first.
     let position = if one.heading.effect == Effect::Destroy { 0 } else { one.lines.len() };
-    one.lines.splice(position..position, losses::of(resource).iter().flat_map(Loss::lines));
+    one.lines.splice(position..position, loss.into_iter().flat_map(Loss::lines));
     one
 }
 

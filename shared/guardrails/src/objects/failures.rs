@@ -22,6 +22,8 @@ pub(super) enum Obstacle {
     Protection,
     SnapshotName,
     Contents,
+    /// The deletion succeeds, but its replacement cannot get the same `name`.
+    ReservedName,
 }
 
 /// The limit of a policy's size.
@@ -61,6 +63,7 @@ fn parse() -> Option<HashMap<&'static str, Vec<Rule>>> {
             ["protected"] => Rule::Deletion(Obstacle::Protection, Conditions::parse(last)?),
             ["snapshot"] => Rule::Deletion(Obstacle::SnapshotName, Conditions::parse(last)?),
             ["contents"] => Rule::Deletion(Obstacle::Contents, Conditions::parse(last)?),
+            ["reserved"] => Rule::Deletion(Obstacle::ReservedName, Conditions::parse(last)?),
             [word @ ("size" | "quota"), most, unit @ ("characters" | "bytes")] => {
                 Rule::Size(Limit { most: most.parse().ok()?, unit, is_quota: word == "quota" }, last)
             }
@@ -90,7 +93,10 @@ pub(super) fn of(resource: &Excerpt<'_>) -> Vec<Failure> {
         return Vec::new();
     }
     let [before, after] = sides::of_projection(resource);
+    let keeps_name = resource.actions == Actions::DeleteThenCreate
+        && ["name", "region"].iter().all(|name| before.get(name) == after.get(name) && !is_unseen(after.get(name)));
     let failure = |rule: &Rule| match rule {
+        Rule::Deletion(Obstacle::ReservedName, _) if !keeps_name => None,
         Rule::Deletion(obstacle, conditions) if conditions.hold(&before) == Some(true) => {
             Some(Failure { cause: Cause::Deletion(*obstacle), attribute: conditions.attributes().next()? })
         }
@@ -117,6 +123,7 @@ fn rules_for<'a>(kind: &str, actions: &'a Actions) -> impl Iterator<Item = &'sta
 impl Rule {
     fn reads(&self, name: &str) -> bool {
         match self {
+            Self::Deletion(Obstacle::ReservedName, _) if matches!(name, "name" | "region") => true,
             Self::Deletion(_, conditions) => conditions.attributes().any(|attribute| attribute == name),
             Self::Size(_, attribute) => *attribute == name,
         }

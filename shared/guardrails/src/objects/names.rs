@@ -23,6 +23,14 @@ const ID_IS_NAME: [(&str, &str); 5] = [
     ("aws_cloudwatch_event_rule", "name"),
 ];
 
+/// The types with a `policy` of their own that is empty by default. Each has the type that sets the same policy, and the attribute by which
+/// that one names it.
+const OWN_POLICY: [(&str, &str, &str); 3] = [
+    ("aws_s3_bucket", "aws_s3_bucket_policy", "bucket"),
+    ("aws_secretsmanager_secret", "aws_secretsmanager_secret_policy", "arn"),
+    ("aws_sqs_queue", "aws_sqs_queue_policy", "url"),
+];
+
 static KINDS: LazyLock<HashMap<&str, Kind>> = LazyLock::new(|| parse().unwrap_or_default());
 
 /// A kind of object that has a name.
@@ -110,6 +118,11 @@ pub(super) fn family(kind: &str) -> Option<&str> {
     }
 }
 
+/// The type that sets the `policy` of this one too.
+pub(super) fn policy_type(kind: &str) -> Option<&'static str> {
+    OWN_POLICY.iter().find(|(owner, ..)| *owner == kind).map(|(_, policy, _)| *policy)
+}
+
 /// Whether the name of an object of this type, or the effect of its second creation, needs an attribute.
 pub(super) fn is_wanted(kind: &str, attribute: &str) -> bool {
     wants(KINDS.get(kind), attribute)
@@ -155,6 +168,12 @@ impl Name {
     fn push(&mut self, part: &str) {
         self.text.push_str(part);
         self.text.push('\0');
+    }
+
+    /// The id, the ARN and the URL of a new resource all name its object.
+    fn push_reference(&mut self, reference: &Reference) {
+        let attribute = if matches!(reference.attribute.as_str(), "arn" | "url") { "id" } else { &reference.attribute };
+        self.push_place(&Place::OfPlan(format!("{}.{attribute}", reference.address)));
     }
 
     fn push_place(&mut self, place: &Place<'_>) {
@@ -212,6 +231,23 @@ impl<'m, 'd> Namer<'m, 'd> {
         [before, after]
     }
 
+    /// The policy of a bucket, a queue or a secret, if it has a visible one: in its block, by hand or from another workspace.
+    pub(super) fn own_policy(&self, row: &Row<'d>) -> Option<Name> {
+        let (_, kind, attribute) = OWN_POLICY.iter().find(|(owner, ..)| *owner == row.kind)?;
+        let owner = self.excerpts.row(row, |name| name == "policy" || name == *attribute);
+        known(&owner, "policy", Side::After).filter(|policy| policy.contains("Statement"))?;
+        let mut name = Name { text: String::new(), is_of_plan: false };
+        name.push(kind);
+        match shown(&owner, attribute, Side::After)? {
+            Shown::Known(value) => name.push(value.text()?),
+            Shown::Unknown => {
+                name.push_reference(&Reference { address: row.address.to_string(), attribute: "id".to_owned() })
+            }
+            Shown::Sensitive => return None,
+        }
+        Some(name)
+    }
+
     /// The object of a resource after the apply. `None` if its name is hidden or unknown.
     pub(super) fn after(&self, excerpt: &Excerpt<'_>) -> Option<Name> {
         self.name(excerpt, Side::After)
@@ -248,9 +284,7 @@ impl<'m, 'd> Namer<'m, 'd> {
                     let reference = self.excerpts.reference(&excerpt.address, part.attribute)?;
                     match self.future_id(reference) {
                         Some(id) => name.push(&part.normalized(&id)),
-                        None => {
-                            name.push_place(&Place::OfPlan(format!("{}.{}", reference.address, reference.attribute)))
-                        }
+                        None => name.push_reference(reference),
                     }
                 }
                 Some(Shown::Sensitive) => return None,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_plan::address::{block_of_address, steps_of_address};
+use plangate_plan::address::{block_of_address, steps_of_address, type_of_address};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::Secrets;
 use plangate_plan::provider_target::{ProviderTarget, Setting, account_of};
@@ -21,15 +21,19 @@ pub(super) enum Place<'p> {
 pub(super) struct Places<'m> {
     targets: Vec<ProviderTarget>,
     of_blocks: &'m BTreeMap<String, String>,
+    /// For each type, the address of the first resource that the plan creates or imports.
+    first_new: BTreeMap<&'m str, &'m str>,
     account: Option<&'m str>,
 }
 
 impl<'m> Places<'m> {
     /// `account` is that of the workspace's own roles.
     pub(super) fn of(document: &'m PlanDocument<'_>, secrets: &Secrets, account: Option<&'m str>) -> Self {
+        let new = document.planned().rows.iter().rev().filter(|row| row.actions.creates() || row.is_imported());
         Self {
             targets: targets_without(secrets, document, account),
             of_blocks: &document.facts().aws.of_blocks,
+            first_new: new.map(|row| (row.kind.as_ref(), row.address.as_ref())).collect(),
             account,
         }
     }
@@ -57,10 +61,9 @@ impl<'m> Places<'m> {
         let Some(first) = self.targets.first() else { return Some(Place::OfPlan(String::new())) };
         let is_common =
             *setting(first) != Setting::Unknown && self.targets.iter().all(|one| setting(one) == setting(first));
-        let Some(target) = (if is_common { Some(first) } else { self.target_of(address) }) else {
-            // The block of a deleted resource is gone.
-            return of_arn.map(Place::Known);
-        };
+        let target = if is_common { Some(first) } else { self.target_of(address) };
+        let target = target.or_else(|| self.former_target(address, setting, of_arn));
+        let Some(target) = target else { return of_arn.map(Place::Known) };
         Some(match setting(target) {
             Setting::Known(place) => Place::Known(place),
             Setting::Workspace => Place::OfPlan(String::new()),
@@ -70,6 +73,19 @@ impl<'m> Places<'m> {
                 Place::OfPlan(format!("{}{keys}", target.provider))
             }
         })
+    }
+
+    /// The provider of a resource of which the block is gone. Without an ARN, it is taken for that of a new resource of its type, because
+    /// such a pair is nearly always a new name.
+    fn former_target(
+        &self,
+        address: &str,
+        setting: fn(&ProviderTarget) -> &Setting,
+        of_arn: Option<&str>,
+    ) -> Option<&ProviderTarget> {
+        let Some(place) = of_arn else { return self.target_of(self.first_new.get(type_of_address(address)?)?) };
+        let with = |wanted: Setting| self.targets.iter().find(|target| *setting(target) == wanted);
+        with(Setting::Known(place.to_owned())).or_else(|| with(Setting::Workspace))
     }
 
     fn target_of(&self, address: &str) -> Option<&ProviderTarget> {

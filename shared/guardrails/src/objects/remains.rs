@@ -3,12 +3,15 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use plangate_plan::projection::ResourceChange;
+use plangate_plan::projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 use plangate_plan::value::Value;
 
 use crate::description::code;
 use crate::objects::conditions::{Conditions, lines, scalar, values_at};
 use crate::sides::{self, is_unseen};
+
+/// How the text about a snapshot with a chosen name begins.
+const NAMED_SNAPSHOT: &str = "final snapshot `";
 
 static CASES: LazyLock<HashMap<&str, Vec<Case>>> = LazyLock::new(|| parse().unwrap_or_default());
 
@@ -50,9 +53,79 @@ fn parse() -> Option<HashMap<&'static str, Vec<Case>>> {
     Some(cases)
 }
 
-/// What remains of a resource of a projection. `None` if it is not destroyed, or holds no data.
+/// What remains of each resource of a projection, in their order. `None` for one that is not destroyed, or holds no data.
 #[must_use]
-pub fn remains(resource: &ResourceChange<'_, Value<'_>>) -> Option<Remains> {
+pub fn remains<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Remains>> {
+    let mut all: Vec<Option<Remains>> = resources.iter().map(by_itself).collect();
+    let mut counts: HashMap<(&str, Remains), usize> = HashMap::new();
+    for (resource, remains) in resources.iter().zip(&all) {
+        if let Some(snapshot) = remains.as_ref().filter(|remains| remains.text().starts_with(NAMED_SNAPSHOT)) {
+            *counts.entry((&resource.kind, snapshot.clone())).or_default() += 1;
+        }
+    }
+    let keys = DeletedKeys::of(resources);
+    for (resource, remains) in resources.iter().zip(&mut all) {
+        let Some(kept @ Remains::Something(_)) = remains else { continue };
+        // Only one of two snapshots with the same name can be taken.
+        if counts.get(&(resource.kind.as_ref(), kept.clone())).is_some_and(|count| *count > 1) {
+            *kept = Remains::Unknown;
+        } else if let Some(unreadable) = keys.as_ref().and_then(|keys| keys.effect_on(resource)) {
+            *kept = unreadable;
+        }
+    }
+    all
+}
+
+/// The keys that a plan deletes. A backup is encrypted with the key of its source.
+struct DeletedKeys<'r, 'a> {
+    keys: Vec<&'r ResourceChange<'a, Value<'a>>>,
+    search: Option<NameSearch>,
+}
+
+impl<'r, 'a> DeletedKeys<'r, 'a> {
+    /// `None` if it deletes none.
+    fn of(resources: &'r [ResourceChange<'a, Value<'a>>]) -> Option<Self> {
+        let keys: Vec<_> = resources.iter().filter(|one| is_key(&one.kind) && one.actions.destroys()).collect();
+        let mut names = Names::default();
+        keys.iter().enumerate().for_each(|(position, key)| names.add(position, &key.kind, &key.attributes));
+        if keys.is_empty() { None } else { Some(Self { keys, search: names.into_search() }) }
+    }
+
+    /// What remains of `resource` instead of a copy, if one of these keys can be its own.
+    fn effect_on(&self, resource: &ResourceChange<'a, Value<'a>>) -> Option<Remains> {
+        if is_key(&resource.kind) {
+            return None;
+        }
+        let used = self.search.as_ref().map(|search| search.used_in(&resource.attributes, |one| one.before.as_ref()));
+        if let Some(key) = used.and_then(|used| self.keys.get(*used.first()?)) {
+            return Some(Remains::Nothing(format!(
+                "nothing that can be read once its key {} is deleted",
+                code(&key.address)
+            )));
+        }
+        // An alias or a hidden value can lead to any key, and a bucket has its key in another resource.
+        let is_open = resource.kind.starts_with("aws_s3") || resource.attributes.iter().any(may_name_any_key);
+        if is_open { Some(Remains::Unknown) } else { None }
+    }
+}
+
+fn may_name_any_key(attribute: &Attribute<Value<'_>>) -> bool {
+    match &attribute.before {
+        Some(Shown::Known(value)) => value.texts().any(|text| text.contains("alias/") && !text.contains("alias/aws/")),
+        Some(Shown::Sensitive | Shown::Unknown) => {
+            attribute.path.is_empty()
+                || ["kms", "encryption", "block_device"].iter().any(|word| attribute.path.contains(word))
+        }
+        None => false,
+    }
+}
+
+fn is_key(kind: &str) -> bool {
+    kind.starts_with("aws_kms_") && kind.ends_with("_key")
+}
+
+/// What remains of a resource if nothing else is deleted.
+fn by_itself(resource: &ResourceChange<'_, Value<'_>>) -> Option<Remains> {
     if !resource.actions.destroys() {
         return None;
     }

@@ -7,11 +7,13 @@ use plangate_plan::document::Row;
 use plangate_plan::projection::Projection;
 
 use crate::finding::{Finding, Reason};
-use crate::objects::names::{Collision, Name, Namer, collision, family};
+use crate::objects::names::{Collision, Name, Namer, collision, family, policy_type};
 use crate::sides;
 
 /// What begins the path of a finding. The other address follows.
 pub(super) const SAME_AS: &str = "same as ";
+/// The same if a replacement at the other address frees the name.
+pub(super) const FREED_BY: &str = "freed by ";
 /// The path of the finding about a replacement that cannot create its object first.
 pub(super) const CREATED_FIRST: &str = "create_before_destroy";
 
@@ -24,6 +26,8 @@ enum Role {
     Imports,
     Destroys,
     Forgets,
+    /// It is the bucket or the queue of a policy. Its `policy` also repeats what another address sets.
+    Shows,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -38,7 +42,9 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
     // Most resources of a plan stay, and are of a kind of which nothing changes.
     let changed = rows.iter().filter(|row| !row.actions.is_no_op() || row.is_imported());
     let families: HashSet<&str> = changed.filter_map(|row| family(&row.kind)).collect();
-    let is_related = |row: &&Row<'_>| family(&row.kind).is_some_and(|family| families.contains(family));
+    let is_related = |row: &&Row<'_>| {
+        [family(&row.kind), policy_type(&row.kind)].into_iter().flatten().any(|family| families.contains(family))
+    };
     let rows: Vec<&Row<'_>> = rows.iter().filter(is_related).collect();
 
     let mut findings = Vec::new();
@@ -47,7 +53,8 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
         for (position, holder) in holders.iter().enumerate() {
             let Some(other) = holders.get(usize::from(position == 0)) else { continue };
             let (Some(row), Some(other_row)) = (rows.get(holder.row), rows.get(other.row)) else { continue };
-            if !is_reported(holder.role, other.role) {
+            let is_own_policy = other.role == Role::Shows && row.actions != Actions::Create;
+            if !is_reported(holder.role, other.role) || is_own_policy {
                 continue;
             }
             let finding = |reason| Finding::at(reason, row.address.as_ref());
@@ -59,8 +66,10 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
             findings.push(if is_replacement && fails() {
                 finding(Reason::ApplyMayFail).attribute(CREATED_FIRST)
             } else {
+                let is_freed = other.role == Role::Destroys && holder.row != other.row && other_row.actions.replaces();
+                let relation = if is_freed { FREED_BY } else { SAME_AS };
                 let other = projection.addresses().displayed(&other_row.address);
-                finding(Reason::SameObject).attribute(&format!("{SAME_AS}{other}"))
+                finding(Reason::SameObject).attribute(&format!("{relation}{other}"))
             });
         }
     }
@@ -70,7 +79,7 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
 /// Whether an address in `role` gets a finding, if the first of the others has the role `other`.
 fn is_reported(role: Role, other: Role) -> bool {
     match role {
-        Role::Keeps | Role::Forgets => false,
+        Role::Keeps | Role::Forgets | Role::Shows => false,
         Role::Changes => other != Role::Destroys && other != Role::Forgets,
         Role::Creates => true,
         // An object moves to another type in this way.
@@ -93,6 +102,9 @@ fn shared<'d>(rows: &[&Row<'d>], namer: &Namer<'_, 'd>) -> impl Iterator<Item = 
         }
         if let Some(after) = after {
             objects.entry(after).or_default().push(Holder { row: position, role: role_after(row) });
+        }
+        if let Some(policy) = namer.own_policy(row) {
+            objects.entry(policy).or_default().push(Holder { row: position, role: Role::Shows });
         }
     }
     objects.into_values().filter(|holders| holders.len() > 1)

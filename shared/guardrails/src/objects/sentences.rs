@@ -11,7 +11,7 @@ use crate::description::{Description, code, codes};
 use crate::finding::Reason;
 use crate::objects::failures::{self, Cause, Obstacle};
 use crate::objects::names::{Collision, collision};
-use crate::objects::same_object::{CREATED_FIRST, SAME_AS};
+use crate::objects::same_object::{CREATED_FIRST, FREED_BY, SAME_AS};
 use crate::record::FindingRecord;
 use crate::sides;
 
@@ -45,7 +45,15 @@ impl<'v, 'a> Sentences<'v, 'a> {
             );
         }
         let is_own = other_address(finding) == Some(&resource.address);
+        let is_freed = finding.path.as_deref().is_some_and(|path| path.starts_with(FREED_BY));
+        let deleted = self.other(finding).filter(|other| other.actions == Actions::Delete && !is_own);
         let text = match &resource.actions {
+            _ if deleted.is_some_and(|other| other.kind != resource.kind) => {
+                "One object is both destroyed and taken over, so it can end up missing. Write a `removed` block with `destroy = false`, and an `import` block"
+            }
+            _ if is_freed || deleted.is_some() => {
+                "One object is both destroyed and taken over, so it can end up missing. Write a `moved` block for each object that changes its address"
+            }
             Actions::CreateThenDelete if is_own => {
                 "The new object overwrites the old one, and is then deleted in its place. Remove `create_before_destroy`, or change the name"
             }
@@ -68,12 +76,20 @@ impl<'v, 'a> Sentences<'v, 'a> {
         text.to_owned()
     }
 
+    fn resource(&self, address: &str) -> Option<&'v Excerpt<'a>> {
+        let all =
+            self.by_address.get_or_init(|| self.view.resources.iter().map(|one| (one.address.as_ref(), one)).collect());
+        all.get(address).copied()
+    }
+
+    /// The other address of a finding, if the plan changes it.
+    fn other(&self, finding: &FindingRecord) -> Option<&'v Excerpt<'a>> {
+        self.resource(other_address(finding)?)
+    }
+
     /// The move that the plan lacks, if it destroys the object of a new address under an old one.
     fn moved(&self, finding: &FindingRecord) -> Option<Move> {
-        let by_address =
-            self.by_address.get_or_init(|| self.view.resources.iter().map(|one| (one.address.as_ref(), one)).collect());
-        let old = by_address.get(other_address(finding)?)?;
-        let new = by_address.get(finding.address.as_deref()?)?;
+        let (old, new) = (self.other(finding)?, self.resource(finding.address.as_deref()?)?);
         let is_new = new.actions == Actions::Create || new.details.import.is_some();
         let is_movable = old.actions == Actions::Delete && old.details.deposed.is_none() && old.kind == new.kind;
         if is_new && is_movable { Some(Move { from: inert(&old.address), to: inert(&new.address) }) } else { None }
@@ -100,9 +116,18 @@ impl<'v, 'a> Sentences<'v, 'a> {
                     "The deletion fails unless it is empty{half_done}. Empty it, or set {attribute} in an earlier apply"
                 )
             }
+            Cause::Deletion(Obstacle::ReservedName) => {
+                format!(
+                    "The creation fails, because the deleted object keeps its name{half_done}. Change the name, or set {attribute} to 0 in an earlier apply"
+                )
+            }
             Cause::Size { limit, size } => {
                 let bound = if limit.is_quota { "the default quota is" } else { "AWS accepts" };
-                let advice = if limit.is_quota { "Shorten it, or raise the quota" } else { "Shorten or split it" };
+                let advice = if limit.is_quota {
+                    "Shorten it, or see how far the quota can be raised"
+                } else {
+                    "Shorten or split it"
+                };
                 format!(
                     "The policy has {size} {}, and {bound} {}. The apply fails{half_done}. {advice}",
                     limit.unit, limit.most

@@ -68,6 +68,11 @@ impl Names {
     pub fn add<'v, V: Borrow<Value<'v>>>(&mut self, object: usize, kind: &str, attributes: &[Attribute<V>]) {
         let texts: BTreeMap<&str, String> =
             attributes.iter().filter_map(|one| Some((one.path.as_str(), text(one)?))).collect();
+        let is_on = |one: &Attribute<V>| matches!(&one.before, Some(Shown::Known(value)) if *value.borrow() == Value::Bool(true));
+        // Such an object only leaves the state.
+        if attributes.iter().any(|one| one.path == "skip_destroy" && is_on(one)) {
+            return;
+        }
         // The policy of a topic has the topic's id and ARN.
         if kind.ends_with("_policy") && texts.contains_key("policy") && !texts.contains_key("name") {
             return;

@@ -234,10 +234,10 @@ fn the_first_screen_says_what_remains_and_never_guesses() {
     let without = database(
         json!({ "skip_final_snapshot": true, "delete_automated_backups": true, "backup_retention_period": 7 }),
     );
-    assert_eq!(first_screen([with_snapshot.clone()]), ["remains of aws_db_instance.x: final snapshot `orders-last`"]);
-    assert_eq!(first_screen([without]), ["🔴 remains of aws_db_instance.x: nothing: its automatic backups go with it"]);
+    assert_eq!(first_screen([with_snapshot.clone()]), ["remains final snapshot `orders-last` (aws_db_instance.x)"]);
+    assert_eq!(first_screen([without]), ["🔴 remains nothing: its automatic backups go with it (aws_db_instance.x)"]);
     let secret = gone("aws_secretsmanager_secret.x", json!({ "recovery_window_in_days": 30 }));
-    assert_eq!(first_screen([secret]), ["remains of aws_secretsmanager_secret.x: recoverable for 30 days"]);
+    assert_eq!(first_screen([secret]), ["remains recoverable for 30 days (aws_secretsmanager_secret.x)"]);
     for unclear in [
         marked("final_snapshot_identifier", with_snapshot.clone()),
         marked("skip_final_snapshot", with_snapshot),
@@ -245,7 +245,7 @@ fn the_first_screen_says_what_remains_and_never_guesses() {
     ] {
         assert_eq!(
             first_screen([unclear]),
-            ["🔴 remains of aws_db_instance.x: the plan cannot tell, so check for a backup"]
+            ["🔴 remains the plan cannot tell, so check for a backup (aws_db_instance.x)"]
         );
     }
     assert_eq!(first_screen([gone("aws_iam_role.x", json!({ "name": "a" }))]), [""; 0]);
@@ -365,4 +365,85 @@ fn an_overwritten_object_needs_the_approvers_of_what_the_plan_cannot_show() {
         judge_by(&plan(rows), policy.clone(), GuardContext::default()).outcome.approvals().len()
     };
     assert_eq!([required("slow"), required("other")], [1, 0]);
+}
+
+#[test]
+fn a_copy_is_no_comfort_if_the_plan_deletes_a_key_or_takes_its_name_twice() {
+    const KEY: &str = "arn:aws:kms:eu-west-1:111122223333:key/1234abcd-12ab-34cd-56ef-1234567890ab";
+    let key = gone("aws_kms_key.k", json!({ "arn": KEY, "deletion_window_in_days": 7 }));
+    let database =
+        |address: &str, key: &str| gone(address, json!({ "final_snapshot_identifier": "last", "kms_key_id": key }));
+    let of_key = "remains recoverable for 7 days (aws_kms_key.k)";
+    let unreadable = "🔴 remains nothing that can be read once its key `aws_kms_key.k` is deleted (aws_db_instance.a)";
+    assert_eq!(first_screen([database("aws_db_instance.a", KEY), key.clone()]), [unreadable, of_key]);
+    for unclear in
+        [database("aws_db_instance.a", "alias/orders"), marked("kms_key_id", database("aws_db_instance.a", "a"))]
+    {
+        assert!(first_screen([unclear, key.clone()])[0].contains("cannot tell"));
+    }
+    assert!(
+        first_screen([database("aws_db_instance.a", &KEY.replace("1234", "9999")), key])[0].contains("final snapshot")
+    );
+    let twice = first_screen([database("aws_db_instance.a", ""), database("aws_db_instance.b", "")]);
+    assert_eq!(
+        twice,
+        ["🔴 remains the plan cannot tell, so check for a backup (aws_db_instance.a, aws_db_instance.b)"]
+    );
+}
+
+#[test]
+fn a_new_policy_overwrites_the_one_that_its_queue_has() {
+    let queue =
+        |policy: &str| kept("aws_sqs_queue.q", json!({ "name": "jobs", "url": "https://q/jobs", "policy": policy }));
+    let policy = |text: &str| json!({ "queue_url": "https://q/jobs", "policy": text });
+    let (statements, created) = (r#"{"Statement":[]}"#, new("aws_sqs_queue_policy.p", policy("a")));
+    assert_eq!(
+        found([queue(statements), created.clone()]),
+        ["same-object aws_sqs_queue_policy.p same as aws_sqs_queue.q"]
+    );
+    assert_eq!(found([queue(""), created]), [""; 0]);
+    // The queue repeats what its policy sets.
+    let changed = at("aws_sqs_queue_policy.p", policy("a"), policy("b"));
+    for own in [changed.clone(), doing(&["delete", "create"], changed), gone("aws_sqs_queue_policy.p", policy("a"))] {
+        assert_eq!(found([queue(statements), own]), [""; 0]);
+    }
+}
+
+#[test]
+fn an_object_that_changes_its_position_or_type_can_end_up_missing() {
+    let name = |name: &str| json!({ "name": name });
+    let replaced =
+        |address: &str, old: &str, new: &str| doing(&["delete", "create"], at(address, name(old), name(new)));
+    for shifted in [gone("aws_iam_role.r[1]", name("b")), replaced("aws_iam_role.r[1]", "b", "c")] {
+        assert!(
+            sentence([replaced("aws_iam_role.r[0]", "a", "b"), shifted]).contains("a `moved` block for each object")
+        );
+    }
+    assert!(sentence([gone("aws_alb.old", name("a")), new("aws_lb.new", name("a"))]).contains("an `import` block"));
+}
+
+#[test]
+fn a_new_name_is_found_beside_a_provider_for_another_account() {
+    for arn in [Value::Null, json!("arn:aws:iam::111122223333:role/deploy")] {
+        let mut plan = plan([
+            gone("aws_iam_role.old", json!({ "name": "deploy", "arn": arn })),
+            new("aws_iam_role.new", json!({ "name": "deploy" })),
+        ]);
+        let role = json!({ "assume_role": [{ "role_arn": { "constant_value": "arn:aws:iam::444455556666:role/a" } }] });
+        let block = json!({ "address": "aws_iam_role.new", "mode": "managed", "type": "aws_iam_role", "provider_config_key": "aws" });
+        plan["configuration"] = json!({
+            "provider_config": { "aws": { "name": "aws" }, "aws.other": { "name": "aws", "expressions": role } },
+            "root_module": { "resources": [block] },
+        });
+        assert_eq!(foreseen(&plan).findings, ["same-object aws_iam_role.new same as aws_iam_role.old"], "{arn}");
+    }
+}
+
+#[test]
+fn a_deleted_secret_keeps_its_name_while_it_can_be_recovered() {
+    let replaced = |days: u32, name: &str| {
+        let secret = |name: &str| json!({ "name": name, "recovery_window_in_days": days });
+        found([doing(&["delete", "create"], at("aws_secretsmanager_secret.x", secret("a"), secret(name)))]).len()
+    };
+    assert_eq!([replaced(30, "a"), replaced(0, "a"), replaced(30, "b")], [1, 0, 0]);
 }
