@@ -13,7 +13,7 @@ import re
 import subprocess
 from typing import Any
 
-from . import DeployError, approvers, changes, dist, errors, readers, receipt_keys, stack_parameters, workspace_access
+from . import DeployError, approvers, changes, dist, errors, readers, receipt_keys, record_format, stack_parameters, workspace_access
 from .account import Account, agreed, say
 from .package import OUT
 from .release import Release
@@ -129,11 +129,15 @@ class Administrator:
         return [json.loads(line) for line in done.stdout.splitlines()] if done.returncode == 0 else []
 
 
-def create_default_policy(administrator, workspace):
+def create_default_policy(administrator, workspace, gate):
     """Creates the policy `default` with the default rules if the workspace names it and the gate has none. Other policies are written by people."""
     if workspace["spec"]["policy"] != "default" or administrator.ask("policy", "get", "default", missing=True) is not None:
         return
-    policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": {"schema": "plangate.policy.v1", "allow_revisions": True}}
+    spec = {"schema": "plangate.policy.v1"}
+    # Older formats of records cannot store this setting.
+    if record_format.of_stack(gate) >= 4:
+        spec["allow_revisions"] = True
+    policy = {"id": "default", "namespace": workspace["namespace"], "owner": workspace["owner"], "spec": spec}
     administrator.ask("policy", "put", "-", "--etag", "none", stdin=json.dumps(policy))
     say("\ncreated the policy `default` with the default rules (docs/guides/policies.md)")
 
@@ -220,7 +224,7 @@ def take_in(account, settings, release, name, program, api=None, yes=False):
         changes.discard(cloudformation, change_set)
         raise DeployError("nothing was changed")
     outputs = changes.outputs(changes.execute(cloudformation, change_set, account.pause))
-    return identity, outputs, register(account, administrator, name, identity, told, outputs)
+    return identity, outputs, register(account, settings, administrator, name, identity, told, outputs)
 
 
 def stack_change(account: Account, settings: Settings, release: Release, gate: dict[str, str], name: str, identity: str, told: dict[str, Any],
@@ -235,12 +239,12 @@ def stack_change(account: Account, settings: Settings, release: Release, gate: d
                         {**settings.gate_tags, NAME: name, ID: identity}, account.pause)
 
 
-def register(account: Account, administrator: Administrator, name: str, identity: str, told: dict[str, Any], outputs: dict[str, str],
+def register(account: Account, settings: Settings, administrator: Administrator, name: str, identity: str, told: dict[str, Any], outputs: dict[str, str],
              quiet: bool = False) -> dict[str, Any]:
     """Tells the control plane of a workspace whose stack is complete. Returns the document that follows from the settings."""
     receipt_keys.store(account, identity, outputs)
     written = document(identity, name, told, outputs, account.region)
-    create_default_policy(administrator, written)
+    create_default_policy(administrator, written, changes.parameters(complete(account, settings)))
     if "approvers" in told:
         approvers.write_first_list(account, administrator, identity, told["approvers"])
     there = administrator.ask("workspace", "get", identity, missing=True)

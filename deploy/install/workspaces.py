@@ -136,7 +136,7 @@ def register(account: Account, settings: Settings, administrator: onboard.Admini
     if _is_unknown(journal, workspace) or (workspace.document and "engine" in workspace.told):
         fields = new_fields(settings, journal, workspace)
         written = not fields or administrator.set_fields(workspace.identity, fields)
-        onboard.register(account, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs, quiet=True)
+        onboard.register(account, settings, administrator, workspace.name, workspace.identity, workspace.told, workspace.outputs, quiet=True)
         if not workspace.document and settings.slack:
             written = administrator.set_fields(workspace.identity, {"slack": {"channel": settings.slack["channel"]}})
         if written:

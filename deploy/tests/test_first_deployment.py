@@ -207,7 +207,7 @@ def test_make_onboard_creates_the_default_policy_if_it_is_missing(
     settings = Settings("eu-central-1", STACK, {}, {}, {}, {"shop": {"engine": {"name": "opentofu", "version": "1.11.6"}, "policy": named}})
     deploy.onboard.onboard(account(cloudformation), settings, release, "shop", "plangate")
     assert [each["id"] for each in written["policy"]] == created
-    assert [each["spec"] for each in written["policy"]] == [{"schema": "plangate.policy.v1", "allow_revisions": True}] * len(created)
+    assert [each["spec"] for each in written["policy"]] == [{"schema": "plangate.policy.v1"}] * len(created), "this stack has the first format of records"
     assert [each["spec"]["policy"] for each in written["workspace"]] == [named]
     assert ("created the policy `default`" in capsys.readouterr().out) == bool(created)
 
@@ -246,3 +246,15 @@ def test_the_status_of_the_update_before_is_not_taken_for_this_one() -> None:
     cloudformation.execute_change_set, cloudformation.describe_change_set = lambda **_: None, describe_change_set
     with pytest.raises(DeployError, match="UPDATE_ROLLBACK_COMPLETE"):
         changes.execute(cloudformation, changes.ChangeSet(STACK, "id", False, [ADDED], {}, {}), 0)
+
+
+def test_the_default_policy_of_a_new_installation_allows_revisions() -> None:
+    written: list[dict[str, Any]] = []
+
+    def ask(*_: str, stdin: str | None = None, missing: bool = False) -> None:
+        if not missing and stdin:
+            written.append(json.loads(stdin)["spec"])
+
+    workspace = {"namespace": "default", "owner": "alice", "spec": {"policy": "default"}}
+    deploy.onboard.create_default_policy(SimpleNamespace(ask=ask), workspace, {"RecordFormat": "4"})
+    assert written == [{"schema": "plangate.policy.v1", "allow_revisions": True}]
