@@ -6,6 +6,7 @@ import grants
 from links import opened
 from mischief import Post, abort, engine_held, hold_in_configuration, kill_runner, swept
 from patience import wait_until
+from test_objects import overlapping
 from test_outputs import LOCATION, NETWORK, OUTPUTS, OWNERS, using
 
 from local.slack import CHANNEL
@@ -204,7 +205,8 @@ def lives(world, workspace, models, slack):
     return shop
 
 
-def test_every_grant_is_used_or_stands_here_with_a_reason_and_every_call_is_granted(world, workspace, models):
+def test_every_grant_is_used_or_stands_here_with_a_reason_and_every_call_is_granted(world, workspace, models, mirror):
     with grants.noted(world) as journal:
         lives(world, workspace, models, world.slack)
+        overlapping(world, workspace, mirror)
     grants.are_used(world, journal, [*world.gate.functions, *MACHINES], NOT_SEEN)

@@ -10,8 +10,8 @@ from runs import ACTIONS
 from test_interrupted_outputs import typed
 
 
-@pytest.mark.story
-def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_readers(world, workspace, mirror):
+def overlapping(world, workspace, mirror):
+    """A workspace with a log group, and the waiting run of another one that creates the same."""
     group = f'resource "aws_cloudwatch_log_group" "app" {{\n  name = "/app/{secrets.token_hex(4)}"\n}}\n'
     owner = workspace(grants={"alice": ACTIONS, "bob": ACTIONS}, spec={"secrets": []})
     other = workspace(grants={"alice": ACTIONS, "carol": ACTIONS}, spec={"secrets": []})
@@ -21,8 +21,12 @@ def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_rea
     with world.runner(provider_mirror=mirror):
         owner.applied().settled()
         wait_until(lambda: world.item(f"DRIFT#{owner.id}", "OBJECTS"), "the index")
-        run = other.waiting()
+        return owner, other.waiting()
 
+
+@pytest.mark.story
+def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_readers(world, workspace, mirror):
+    owner, run = overlapping(world, workspace, mirror)
     finding = {"reason": "same-object", "address": "aws_cloudwatch_log_group.app", "path": "also in another workspace"}
     assert finding in run.record["guardrails"]["findings"]
     assert f"workspace {owner.name}, of aws_cloudwatch_log_group.app" in typed(world.person("alice"), f"plangate show {run.id}")
