@@ -11,7 +11,7 @@ use plangate_plan::projection::{Projection, Redactions};
 use crate::{Outcome, plans};
 
 /// The size of a document with that many resources.
-const BYTES: usize = 52_000_000;
+const BYTES: usize = 59_000_000;
 /// The number of rounds. The shortest one counts.
 const ROUNDS: usize = 9;
 
