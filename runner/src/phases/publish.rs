@@ -1,4 +1,4 @@
-//! Publishes the outputs, addresses and objects of the state after an apply. A plan runs code that nobody has reviewed, so it publishes nothing.
+//! Publishes the outputs, addresses and objects of the state after an apply. A plan runs unreviewed code, so it publishes nothing.
 
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;

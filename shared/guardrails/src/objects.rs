@@ -1,4 +1,4 @@
-//! What a plan does not say about the objects behind its addresses: that two addresses name one object, that the apply will stop halfway,
+//! Effects on the objects of AWS that a plan does not show: that two addresses name one object, that the apply will stop halfway,
 //! and what remains of deleted data.
 //!
 //! The tables in `objects/` are the knowledge about AWS. Everything here reads values as a projection shows them, so a hidden value

@@ -2,7 +2,7 @@
 # `read` is a service, a call of boto3, its arguments, and optionally a path into the answer. Without `read`, the second creation must fail.
 # `either` marks a type that fails with other settings.
 
-# What the others need, each at the address TYPE.base.
+# The resources that the cases depend on, each at the address TYPE.base.
 base:
   aws_s3_bucket: {bucket: base}
   aws_iam_role: {name: base, assume_role_policy: &trust '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRole","Principal":{"Service":"ec2.amazonaws.com"}}]}'}

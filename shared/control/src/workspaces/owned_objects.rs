@@ -40,11 +40,11 @@ async fn list(objects: &dyn Objects, workspace: &WorkspaceId, run: &RunId) -> Re
     Ok(object.and_then(|object| untrusted::parse("objects", &object.bytes, OBJECTS_LIMIT).ok()))
 }
 
-/// The run whose apply has published last.
+/// The run of the last publication.
 async fn last_publisher(objects: &dyn Objects, workspace: &WorkspaceId) -> Result<Option<RunId>, Error> {
     match outputs::head(objects, workspace).await {
         Ok(head) => Ok(head.map(|head| head.current.run)),
-        // A workspace writes this itself, and must not fail the runs of others with it.
+        // A workspace writes this itself, and must not fail the runs of other workspaces with it.
         Err(Error::RecordInvalid { .. } | Error::Objects(ObjectError::TooLarge { .. })) => Ok(None),
         Err(error) => Err(error),
     }

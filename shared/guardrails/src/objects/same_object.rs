@@ -76,7 +76,7 @@ pub(super) fn findings<'d>(rows: &[Row<'d>], namer: &Namer<'_, 'd>, projection: 
     findings
 }
 
-/// Whether an address in `role` gets a finding, if the first of the others has the role `other`.
+/// Whether an address in `role` gets a finding, if the first other holder has the role `other`.
 fn is_reported(role: Role, other: Role) -> bool {
     match role {
         Role::Keeps | Role::Forgets | Role::Shows => false,

@@ -102,7 +102,7 @@ impl Names {
     }
 }
 
-/// Finds the names of objects in the values of others.
+/// Finds the names of objects in the values of other resources.
 pub struct NameSearch {
     automaton: AhoCorasick,
     /// For each pattern of the automaton.

@@ -1,4 +1,4 @@
-//! What a plan does not say: one object at two addresses, applies that fail, what remains, and what is still used.
+//! Effects that a plan does not show: one object at two addresses, applies that fail, what remains, and what is still used.
 
 use plangate_guardrails::objects::{claims, owned};
 use plangate_overview::{Overview, TextStyle};
@@ -6,7 +6,7 @@ use plangate_plan::projection::{Redactions, Secrets};
 
 use super::*;
 
-/// An entry at `address`. Its sides tell the action.
+/// An entry at `address`. The action follows from its sides.
 fn at(address: &str, before: Value, after: Value) -> Value {
     let kind = address.split('.').next().unwrap().strip_prefix("aws_").unwrap();
     let mut entry = row(kind, before, after);
