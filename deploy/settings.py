@@ -14,7 +14,7 @@ OWN = ("GateName", "CodeBucket", "CodePrefix", "Architecture", "EarlierTaskDefin
 _FIELDS = {"region": str, "stack": str, "parameters": dict, "tags": dict, "image": dict, "workspaces": dict,
            "people": dict, "profiles": dict, "slack": dict, "release": str, "trial": bool}
 _PERSON = {"role": str, "session": str, "slack": str, "slack_team": str, "actions": list}
-ACTIONS = ["read", "read-logs", "read-outputs", "propose", "destroy", "urgent", "approve", "administer"]
+ACTIONS = ["read", "read-logs", "read-outputs", "propose", "destroy", "target", "urgent", "approve", "administer"]
 _TYPES = {str: "a text", dict: "an object", list: "a list", int: "a number", bool: "true or false"}
 NAME = "[a-z][a-z0-9-]{0,39}"
 REGION = "[a-z]{2,4}(-[a-z]+)+-[0-9]"

@@ -10,6 +10,7 @@ mod hidden_places;
 mod inputs;
 pub mod local_exec;
 mod new_attributes;
+mod partial;
 mod pinned_providers;
 pub(crate) mod plan;
 pub(crate) mod plan_document;

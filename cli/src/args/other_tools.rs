@@ -31,7 +31,7 @@ const COMMANDS: &[(&[&str], &str)] = &[
 ];
 
 /// Options of the engines that `propose` has under the same name, with two dashes.
-const SAME: [&str; 6] = ["var", "var-file", "destroy", "replace", "refresh-only", "target"];
+const SAME: [&str; 7] = ["var", "var-file", "destroy", "replace", "refresh-only", "target", "exclude"];
 
 /// Options of the engines that plangate does not have.
 const OPTIONS: &[(&[&str], &str)] = &[

@@ -17,15 +17,12 @@ pub(crate) struct PlanArguments {
     /// Change only the state, so that it matches the infrastructure
     #[arg(long)]
     refresh_only: bool,
-    /// Refused. It exists because the engines have it.
-    #[arg(long, hide = true, num_args = 0..=1, default_missing_value = "", value_parser = refuse_target)]
-    #[allow(dead_code, reason = "it never has a value")]
-    target: Option<String>,
-}
-
-fn refuse_target(_: &str) -> Result<String, String> {
-    let reason = "a plan of some resources hides what it leaves out, so plangate has no `--target`";
-    Err(format!("{reason}; propose a smaller configuration"))
+    /// Plan only this module or resource, and what it depends on. Can be repeated. This needs the action `target` in a grant
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["destroy", "refresh_only"])]
+    target: Vec<String>,
+    /// Plan everything except this module or resource, and what depends on it. Like `--target`, but only with OpenTofu
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["destroy", "refresh_only", "target"])]
+    exclude: Vec<String>,
 }
 
 impl PlanArguments {
@@ -34,7 +31,8 @@ impl PlanArguments {
     /// # Errors
     /// They cannot be used.
     pub(crate) fn read(self) -> Result<PlanOptions, CliError> {
-        let options = PlanOptions { destroy: self.destroy, refresh_only: self.refresh_only, replace: self.replace };
+        let Self { destroy, replace, refresh_only, target, exclude } = self;
+        let options = PlanOptions { destroy, refresh_only, replace, target, exclude };
         options.check().map_err(|error| CliError::Usage(error.to_owned()))?;
         Ok(options)
     }

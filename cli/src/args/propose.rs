@@ -26,7 +26,8 @@ pub(crate) struct Propose {
     pub(crate) message: Option<String>,
     /// Propose an ended run again, with its configuration, values, kind and plan options
     #[arg(long, value_name = "RUN", conflicts_with_all = [
-        "folder", "workspace", "var", "var_file", "destroy", "replace", "refresh_only", "plan_only", "derived_from",
+        "folder", "workspace", "var", "var_file", "destroy", "replace", "refresh_only", "target", "exclude", "plan_only",
+        "derived_from",
     ])]
     pub(crate) again: Option<RunName>,
     /// With a run that had no changes: ask for approval to make its configuration the current one, for drift checks and break-glass

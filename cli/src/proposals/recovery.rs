@@ -60,7 +60,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
 }
 
 fn has_set_configuration(run: &Run) -> bool {
-    run.status == Status::Applied && !run.options.destroy && !run.options.refresh_only
+    run.was_fully_applied() && !run.options.destroy && !run.options.refresh_only
 }
 
 fn choose(workspace: &WorkspaceId) -> String {

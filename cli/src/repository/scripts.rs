@@ -32,7 +32,9 @@ impl Blindspot {
             Self::Steps => {
                 "this starts the engine. plangate does not see its other steps, options and variables: run the steps in the pipeline, and move the values to `plangate.yaml`"
             }
-            Self::Targets => "`-target` and `-exclude` are not supported: plangate plans the whole folder",
+            Self::Targets => {
+                "`-target` and `-exclude` belong to single runs: give them to `plangate propose` or `/plangate apply` (docs/guides/partial-plans.md)"
+            }
             Self::ShortLivedWorkspaces => {
                 "this creates or deletes engine workspaces. In plangate, each needs a workspace that is installed beforehand (docs/guides/repositories.md#engine-workspaces)"
             }

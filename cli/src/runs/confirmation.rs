@@ -16,6 +16,12 @@ pub(crate) fn line(view: &RunView) -> Option<(Tone, String)> {
         });
     };
     Some(match confirmation.result {
+        ConfirmationResult::Confirmed if view.run.options.is_partial() => {
+            (Tone::Good, format!("the full plan {run} finds nothing left"))
+        }
+        ConfirmationResult::Changes if view.run.options.is_partial() => {
+            (Tone::Wait, format!("the full plan {run} finds {} left", changes(confirmation)))
+        }
         ConfirmationResult::Pending => (Tone::Busy, format!("{run} checks the apply")),
         ConfirmationResult::Confirmed => (Tone::Good, format!("confirmed by {run}")),
         ConfirmationResult::Changes => (Tone::Bad, format!("{run} still finds {}", changes(confirmation))),

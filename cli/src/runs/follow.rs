@@ -242,7 +242,7 @@ fn is_not_current(api: &Api<'_>, run: &Run) -> bool {
 
 /// The end of a run in one line.
 fn ended(run: &Run, paint: Paint) -> Option<String> {
-    let status = paint.tone(Tone::of(run.status), run.status.as_str());
+    let status = paint.tone(Tone::of(run.status), &run.qualified(run.status.as_str()));
     Some(match run.status {
         Status::Applied => {
             let apply = run.apply.as_ref()?;
@@ -251,6 +251,11 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
                 _ => "none".to_owned(),
             };
             format!("{status}: state {} -> {}", serial(&apply.state_before), serial(&apply.state_after))
+        }
+        Status::NoChanges if run.options.is_partial() => {
+            format!(
+                "{status}: only a part was planned. The engine ignores an address that does not exist, so check the spelling"
+            )
         }
         Status::NoChanges => format!("{status}: the infrastructure matches the configuration"),
         Status::Failed => {

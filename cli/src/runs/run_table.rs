@@ -87,11 +87,12 @@ impl RunTable<'_> {
     fn status(&self, view: &RunView) -> String {
         let status = view.run.status;
         let hours = view.apply_hours.as_ref().filter(|_| status == Status::Queued);
-        match (hours.and_then(|hours| hours.plans_from), confirmation::in_list(view)) {
+        let words = match (hours.and_then(|hours| hours.plans_from), confirmation::in_list(view)) {
             (Some(from), _) => format!("{status} until {}", short_moment(from, self.now)),
             (None, Some((_, result))) => format!("{status}, {result}"),
             (None, None) => status.to_string(),
-        }
+        };
+        view.run.qualified(&words)
     }
 
     fn cells(&self, view: &RunView) -> Vec<String> {

@@ -145,7 +145,7 @@ pub(crate) fn annotations(annotations: &[AnnotationView], paint: Paint) -> Strin
 fn add_status(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     let run = &view.run;
     sheet.heading(run.id.as_str());
-    let status = sheet.tone(Tone::of(run.status), run.status.as_str());
+    let status = sheet.tone(Tone::of(run.status), &run.qualified(run.status.as_str()));
     let since = if run.status.is_terminal() {
         String::new()
     } else {
@@ -230,6 +230,7 @@ fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     add_purge(sheet, view);
 }
 
+/// The addresses of a partial plan are shown with its change, where secret instance keys are hidden.
 fn add_options(sheet: &mut Sheet, run: &Run) {
     if run.options.destroy {
         let text = sheet.tone(Tone::Bad, "destroys everything");

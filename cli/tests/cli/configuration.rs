@@ -22,6 +22,7 @@ fn workspace() -> Document {
         profile: None,
         status: Some(WorkspaceStatus {
             failed_apply: None,
+            partial_apply: None,
             drift: None,
             failed_check: None,
             stops: Vec::new(),

@@ -214,7 +214,7 @@ fn a_store_that_refuses_the_upload_is_told_without_the_signature() {
 }
 
 #[test]
-fn options_of_the_plan_are_sent_and_those_that_hide_resources_refused() {
+fn options_of_the_plan_are_checked_and_sent() {
     let gate = proposing(|request, _| match request.target.as_str() {
         "/v1/bundles" => ok(&BundleAnswer { paths: None, present: true, url: None, headers: Vec::new() }),
         _ => ok(&answer(Status::Proposed)),
@@ -229,6 +229,8 @@ fn options_of_the_plan_are_sent_and_those_that_hide_resources_refused() {
         (["--destroy"].as_slice(), json!({"destroy": true})),
         (&["--refresh-only"], json!({"refresh_only": true})),
         (&["--replace", "a.b[0]", "--replace=a.c"], json!({"replace": ["a.b[0]", "a.c"]})),
+        (&["-target=a.b", "--target", "module.c[\"x y\"]"], json!({"target": ["a.b", "module.c[\"x y\"]"]})),
+        (&["-exclude", "a.b", "--replace=a.c"], json!({"exclude": ["a.b"], "replace": ["a.c"]})),
         (&[], serde_json::Value::Null),
     ] {
         let said = propose(options);
@@ -236,13 +238,13 @@ fn options_of_the_plan_are_sent_and_those_that_hide_resources_refused() {
         assert_eq!(gate.seen_at("POST", "/v1/runs").last().unwrap().json()["options"], sent);
     }
     let proposals = gate.seen_at("POST", "/v1/runs").len();
-    for options in [["-target=a.b"].as_slice(), &["--target", "a.b"], &["-target", "a.b"], &["--target"]] {
-        let said = propose(options);
-        assert_eq!(said.code, 2, "{said:?}");
-        assert!(
-            said.err.contains("hides what it leaves out, so plangate has no `--target`; propose a smaller"),
-            "{said:?}"
-        );
+    for options in [
+        ["--target"].as_slice(),
+        &["--target=a.b,a.c"],
+        &["--target=a.b", "--exclude=a.c"],
+        &["--target=a.b", "--destroy"],
+    ] {
+        assert_eq!(propose(options).code, 2, "{options:?}");
     }
     for options in [["--destroy", "--refresh-only"].as_slice(), &["--replace", "web"], &["--replace=a.b", "--destroy"]]
     {

@@ -60,6 +60,17 @@ fn without_a_safe_default_the_run_must_be_named_and_applied() {
 }
 
 #[test]
+fn a_partial_apply_is_no_configuration_to_go_back_to() {
+    let mut partial = applied(2, 2, "b");
+    partial.options.target.push("a.b".to_owned());
+    let runs = [applied(1, 1, "a"), partial, applied(3, 3, "c")];
+    for runs in [&runs[..], &runs[..2]] {
+        assert_eq!(rollback(runs, &[]).unwrap()["derived_from"], json!(runs[0].id));
+    }
+    assert!(rollback(&runs, &["--to", runs[1].id.as_str()]).unwrap_err().contains("has not applied a configuration"));
+}
+
+#[test]
 fn a_run_that_only_had_the_finding_of_a_rollback_can_be_rolled_back() {
     let mut judged = Run { guardrails: run(Status::AwaitingApproval).guardrails, ..applied(2, 2, "b") };
     judged.guardrails.as_mut().unwrap().findings = serde_json::from_value(json!([{ "reason": "rollback" }])).unwrap();

@@ -94,13 +94,13 @@ fn a_change_with_an_unknown_part_is_not_approved() {
 #[test]
 fn a_run_with_an_unknown_option_is_not_approved() {
     let mut waiting = json!(answer(Status::AwaitingApproval));
-    waiting["run"]["options"] = json!({ "target": ["terraform_data.greeting"] });
+    waiting["run"]["options"] = json!({ "invoke": ["action.a.greeting"] });
     let gate = Gate::answering(move |request, _| match request.path().ends_with("/projection") {
         true => ok(&crate::runs::projection()),
         false => ok(&waiting),
     });
     let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
-    assert!(said.code == 1 && said.err.contains("`run.options.target` is unknown"), "{said:?}");
+    assert!(said.code == 1 && said.err.contains("`run.options.invoke` is unknown"), "{said:?}");
     assert!(gate.seen().iter().all(|request| request.method == "GET"));
 }
 

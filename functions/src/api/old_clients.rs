@@ -1,12 +1,17 @@
 //! The edge of the API: answers get the shapes of the release that the client understands.
 
 use plangate_base::digest::Digest;
-use plangate_control::Refusal;
+use plangate_base::ids::RunId;
+use plangate_control::access::Caller;
 use plangate_control::ports::store::StoredEvent;
+use plangate_control::table::rows::RunRow;
+use plangate_control::{Error, Refusal};
 use plangate_records::audit::{self, Chain};
+use plangate_records::config::grant::Action;
 use plangate_wire::{RELEASE_HEADER, Reason, Release, Shapes};
 use serde_json::Value;
 
+use crate::api::context::RequestContext;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
 impl HttpRequest {
@@ -39,6 +44,29 @@ impl HttpAnswer {
         }
         self
     }
+}
+
+/// Refuses `action` on a partial run for a client whose answers lack its options.
+pub(crate) async fn require_sight_of_options(
+    context: &RequestContext<'_>,
+    request: &HttpRequest,
+    caller: &Caller,
+    action: Action,
+    run: &RunId,
+) -> Result<(), Error> {
+    if request.release(context.oldest_client) >= Release::V0_4 {
+        return Ok(());
+    }
+    let Some(RunRow { run, .. }) = RunRow::find(context.store, run).await? else { return Ok(()) };
+    // Without the right, the caller gets the usual refusal, which reveals nothing about the run.
+    if !run.options.is_partial() || !caller.may(action, Some(&run.workspace)) {
+        return Ok(());
+    }
+    let message = format!(
+        "the plan of {} is partial, which this client cannot show: use the command line of 0.4 or newer, or send `{RELEASE_HEADER}: 0.4`",
+        run.id
+    );
+    Err(Refusal::new(Reason::InvalidRequest, message).into())
 }
 
 /// The refusal in place of an answer that would mislead in the shapes of 0.1.

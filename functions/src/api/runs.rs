@@ -18,13 +18,14 @@ use plangate_control::renewals::{self, Renewed};
 use plangate_control::workspaces::last_applied::{last_applied, offered_paths};
 use plangate_control::workspaces::stops;
 use plangate_records::config::grant::Action;
-use plangate_records::run::{Origin, Proposer, Surface};
+use plangate_records::run::{Choice, Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
     DecisionRequest, DismissAnswer, DismissRequest, ProposeRequest, Reason, RenewAnswer, RunAnswer,
 };
 
 use crate::api::context::RequestContext;
+use crate::api::old_clients;
 use crate::api::{next_steps, waiting};
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 
@@ -78,6 +79,11 @@ pub(crate) async fn propose(
     };
     let store = propose::prefetch(context.store, &request, &proposer, context.now).await?;
     let spec = known_workspace(&store, &request.workspace).await?;
+    propose::require_engine(&spec, &request.options)?;
+    if let Some(first) = request.derived_from.as_ref().filter(|_| !request.options.is_partial()) {
+        // An older client has read that run without its addresses, and would now plan everything.
+        old_clients::require_sight_of_options(context, event, caller, Action::Propose, first).await?;
+    }
     if request.kind == Kind::Applicable {
         propose::require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
     }
@@ -133,6 +139,9 @@ pub(crate) async fn decide(
 ) -> Result<HttpAnswer, Error> {
     let request: DecisionRequest = event.json()?;
     let run = id(run)?;
+    if request.decision == Choice::Approve {
+        old_clients::require_sight_of_options(context, event, caller, Action::Approve, &run).await?;
+    }
     let (run, decision) = decide::decide(&context.step(), caller, &run, &request, Surface::Api).await?;
     Ok(HttpAnswer::of(200, &DecisionAnswer { run: run.into(), decision })?)
 }

@@ -324,6 +324,41 @@ async fn destroying_everything_needs_a_permission_of_its_own() {
 }
 
 #[tokio::test]
+async fn a_partial_plan_needs_its_own_permission_format_4_and_an_engine_with_the_option() {
+    let mut world = World { record_format: 4, ..World::new().await };
+    let bundle = Digest::of(b"bundle");
+    world.objects.replace(&bundle_key(&workspace(), &bundle), b"bundle");
+    let old_engines = [("terraform", "1.15.5"), ("opentofu", "1.8.9")];
+    let proposes = async |world: &World, id: &WorkspaceId, option: &str, address: &str| {
+        let request = json!({
+            "request_id": format!("request-{option}"), "workspace": id, "kind": "plan-only", "bundle": bundle, "options": { option: [address] },
+        });
+        world.ask("ana", "POST", "/v1/runs", Some(request)).await
+    };
+    for option in ["target", "exclude"] {
+        let (status, body) = proposes(&world, &workspace(), option, "a.b").await;
+        assert!(status == 403 && body.contains("the action `target` in a grant"), "{body}");
+    }
+    let grant = json!({ "person": "ana", "workspaces": ["*"], "actions": ["propose", "target"] });
+    world.put(DocumentKind::Grant, "ana-targets", grant).await;
+    for (number, (name, version)) in (8..).zip(old_engines) {
+        let id = WorkspaceId::new([number; 10]);
+        let mut spec = workspace_spec(id.as_str(), name);
+        spec["engine"] = json!({ "name": name, "version": version });
+        world.put(DocumentKind::Workspace, id.as_str(), spec).await;
+        let (status, body) = proposes(&world, &id, "exclude", "a.b").await;
+        assert!(status == 400 && body.contains("needs OpenTofu 1.9"), "{body}");
+    }
+    assert_eq!(proposes(&world, &workspace(), "target", "a.b -destroy").await.0, 400);
+    world.record_format = 3;
+    assert_eq!(proposes(&world, &workspace(), "target", "a.b").await.0, 503);
+    world.record_format = 4;
+    for option in ["target", "exclude"] {
+        assert_eq!(proposes(&world, &workspace(), option, "a.b").await.0, 201);
+    }
+}
+
+#[tokio::test]
 async fn runs_come_newest_first_in_pages_that_lose_none() {
     let world = World::new().await;
     let mut all = Vec::new();

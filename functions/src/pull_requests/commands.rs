@@ -31,6 +31,7 @@ const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` propose
                     cancels that. `/plangate apply --urgent REASON` comes first in the queue, and `/plangate renew` plans an expired \
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
                     `/plangate unlock` frees workspaces that are reserved for this pull request. \
+                    `plan` and `apply` take `--target ADDRESS` or `--exclude ADDRESS` for a part of one workspace. \
                     Each of them takes names of workspaces, and means all affected ones without a name.";
 
 /// A comment or a pressed button that is a command.
@@ -150,6 +151,9 @@ impl Judge<'_> {
         if command.verb == Verb::Renew || command.urgency.is_some() {
             self.format.require(Feature::WaysOut).map_err(|error| sentence(&error.to_string()))?;
         }
+        if command.options.is_partial() {
+            self.format.require(Feature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
+        }
         let known = self.known();
         let one = |workspace: &Named<'_>, action: Action| Response::Accept {
             actions: BTreeMap::from([(workspace.id.clone(), action)]),
@@ -168,9 +172,9 @@ impl Judge<'_> {
                 let projection = projection.ok_or("Its run has no plan to reject yet.")?;
                 Ok(one(&workspace, Action::Reject { run: run.id.clone(), projection, reason }))
             }
-            verb => {
+            _ => {
                 let named = command.workspaces(&known)?;
-                Ok(self.in_each(caller, verb, &named, &known))
+                Ok(self.in_each(caller, &command, &named, &known))
             }
         }
     }
@@ -180,14 +184,17 @@ impl Judge<'_> {
     }
 
     /// Judges a command in the workspaces that it names, or in all that the commit affects.
-    fn in_each(&self, caller: &Caller, verb: Verb, named: &[Named<'_>], known: &[Named<'_>]) -> Response {
+    fn in_each(&self, caller: &Caller, command: &Command, named: &[Named<'_>], known: &[Named<'_>]) -> Response {
         let is_affected = |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id);
         let meant: Vec<&Named<'_>> =
             if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
+        if command.options.is_partial() && meant.len() > 1 {
+            return Response::refuse("Addresses belong to one workspace. Name it before the options.");
+        }
         let mut actions = BTreeMap::new();
         let (mut refused, mut done) = (BTreeMap::<String, Vec<String>>::new(), BTreeMap::new());
         for workspace in meant {
-            match self.in_workspace(caller, verb, workspace.id) {
+            match self.in_workspace(caller, command, workspace.id) {
                 Ok(action) => {
                     actions.insert(workspace.id.clone(), action);
                 }
@@ -213,7 +220,8 @@ impl Judge<'_> {
         format!("The newest commit `{commit}` affects no workspace.")
     }
 
-    fn in_workspace(&self, caller: &Caller, verb: Verb, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
+    fn in_workspace(&self, caller: &Caller, command: &Command, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
+        let verb = command.verb;
         let newest = self.situation.newest_run(workspace);
         let open_apply = newest.filter(|run| run.kind == Kind::Applicable && is_open(run));
         if verb == Verb::Cancel {
@@ -264,6 +272,15 @@ impl Judge<'_> {
             return Ok(Action::Plan { bundle_of: planned.id.clone() });
         }
         let bundle_of = match (newest.kind, newest.status) {
+            _ if command.options.is_partial() => &planned.id,
+            // In other programs, `apply` applies the last plan. So its author may not mean the whole change.
+            (Kind::PlanOnly, _) if newest.options.is_partial() => {
+                return Err("Its newest plan is partial. Repeat the options of that plan, or make a full one with `/plangate plan`.".into());
+            }
+            _ if verb == Verb::Apply && newest.options.is_partial() => match planned.status {
+                Status::Planned | Status::NoChanges => &planned.id,
+                _ => return Err("It has no successful full plan. `/plangate plan` makes a new one.".into()),
+            },
             (Kind::PlanOnly, Status::NoChanges) if verb == Verb::Accept => &newest.id,
             _ if verb == Verb::Accept => {
                 return Err("Only a plan without changes can be accepted. `/plangate plan` makes a new one.".into());

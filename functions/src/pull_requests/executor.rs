@@ -14,7 +14,7 @@ use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, Refusal, StepContext};
 use plangate_records::audit::measure::Measurement;
-use plangate_records::pull_request::accepted::{AcceptedCommand, Action};
+use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
 use plangate_records::pull_request::command::{Command, Verb, listed};
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::lifecycle::Status;
@@ -130,11 +130,11 @@ impl CommandExecutor<'_> {
                 return end_reservation(context, workspace, self.id, Some(caller)).await.map(|()| None);
             }
             Action::Plan { bundle_of } => {
-                let plan = self.plan(bundle_of, situation).await?;
+                let plan = self.plan(bundle_of, command, situation).await?;
                 plan_again(context, bucket, caller, &plan, &request).await
             }
             Action::Apply { bundle_of } => {
-                let plan = &self.plan(bundle_of, situation).await?;
+                let plan = &self.plan(bundle_of, command, situation).await?;
                 let Contents { people, includes, rejected, .. } =
                     self.contents.get(workspace).ok_or(Error::Contended)?;
                 let is_repeated = |run: &&Run| run.kind == Kind::Applicable && run.bundle.digest == plan.bundle.digest;
@@ -196,9 +196,15 @@ impl CommandExecutor<'_> {
         run.map(Some)
     }
 
-    /// A plan with this pull request in its purpose. The job of a merge does not know it.
-    async fn plan(&self, run: &RunId, situation: &Situation) -> Result<Run, Error> {
+    /// A plan with the addresses of the command, and with this pull request in its purpose. The job of a merge does not know it.
+    async fn plan(&self, run: &RunId, command: &AcceptedCommand, situation: &Situation) -> Result<Run, Error> {
         let mut plan = RunRow::load(self.context.store, run).await?.run;
+        if command.source != (Source::Merge {}) {
+            let invalid = |error| Error::RecordInvalid { what: "a command", error };
+            let options = Command::parse(&command.command).map_err(invalid)?.options;
+            plan.options.target = options.target;
+            plan.options.exclude = options.exclude;
+        }
         if let Some(address) = situation.facts.address.as_ref().and_then(|address| address.parse().ok()) {
             plan.purpose.get_or_insert_default().pull_request = Some(address);
         }

@@ -49,6 +49,7 @@ impl Situation {
             let can_renew =
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
             let step = match can_renew {
+                _ if self.has_partial_plan(workspace) => Some(adviser.plan_in(id)),
                 true => Some(adviser.renewable_in(id)),
                 false => adviser.spare(self.survey.last_approver.get(workspace), adviser.unapplied(id, is_alone)).pop(),
             };
@@ -76,7 +77,9 @@ impl Situation {
                 _ if !self.is_unapplied(workspace) => continue,
                 Some(number) => Unapplied::Behind { number: *number },
                 None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
-                None if has_no_approver || is_held_back(workspace) => Unapplied::HeldBack {},
+                None if has_no_approver || is_held_back(workspace) || self.has_partial_plan(workspace) => {
+                    Unapplied::HeldBack {}
+                }
                 // The command for a later workspace is that for all.
                 None if later.contains(workspace) && is_any_stuck => Unapplied::HeldBack {},
                 None => Unapplied::Ready {
@@ -97,6 +100,10 @@ impl Situation {
 
     fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {
         matches!(self.outcome(workspace), Outcome::Run(run) if run.kind == Kind::PlanOnly && run.status == Status::Failed)
+    }
+
+    fn has_partial_plan(&self, workspace: &WorkspaceId) -> bool {
+        self.newest_run(workspace).is_some_and(|run| run.kind == Kind::PlanOnly && run.options.is_partial())
     }
 
     fn is_time_for(&self, workspace: &WorkspaceId) -> bool {

@@ -58,7 +58,7 @@ impl Situation {
     /// Whether the pull request may change a workspace, or has done so since `plan` was proposed.
     fn changes_after(&self, workspace: &WorkspaceId, plan: &Run) -> bool {
         match self.outcome(workspace) {
-            Outcome::Run(run) if run.status == Status::Applied => run.ended_at >= Some(plan.proposed_at),
+            Outcome::Run(run) if run.was_fully_applied() => run.ended_at >= Some(plan.proposed_at),
             _ => !self.is_settled(workspace),
         }
     }
@@ -122,7 +122,7 @@ impl Situation {
     pub(crate) fn awaitable(&self, workspace: &WorkspaceId) -> Option<&Run> {
         let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));
         let run = self.newest_run(workspace).filter(|run| run.kind == Kind::Applicable && is_newest(run));
-        run.filter(|run| is_open(run) || run.has_succeeded())
+        run.filter(|run| is_open(run) && !run.options.is_partial() || run.has_succeeded())
     }
 
     /// The name of a workspace.

@@ -349,6 +349,7 @@ impl Reconciler<'_> {
         let (mut actions, mut ahead) = (BTreeMap::new(), BTreeMap::new());
         for workspace in situation.newest.keys().filter(|workspace| !record.proposed.contains(workspace)) {
             if let Some(plan) = plan(workspace)
+                && !plan.options.is_partial()
                 && situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
                 && situation.is_unapplied(workspace)
                 && situation.obstacles(workspace).is_empty()

@@ -138,9 +138,11 @@ impl Situation {
         }
     }
 
-    /// Whether an apply can follow: the plan has changes, or an earlier apply has not changed everything, or was undone.
+    /// Whether an apply can follow: the plan has changes, or an earlier apply has not changed everything, or was undone. A partial
+    /// run shows nothing about the rest.
     pub(crate) fn is_unapplied(&self, workspace: &WorkspaceId) -> bool {
         match self.outcome(workspace) {
+            Outcome::Run(run) if run.options.is_partial() => run.status.is_terminal(),
             Outcome::Run(run) if run.kind == Kind::PlanOnly => {
                 run.status == Status::Planned
                     || run.status == Status::NoChanges
@@ -223,7 +225,7 @@ impl Situation {
             // Within a second, ids have no order. The recorded run is then the newer one, because a command follows the report.
             let is_newer = |known: &&Run| {
                 // What was applied, and who approved it, says more than that nothing is left.
-                let only_confirms = known.status == Status::Applied && run.status != Status::Planned;
+                let only_confirms = known.was_fully_applied() && run.status != Status::Planned;
                 known.proposed_at < run.proposed_at
                     && !only_confirms
                     && !(known.kind == Kind::Applicable && is_open(known))
@@ -245,7 +247,7 @@ impl Situation {
         if let Some(other) = self.survey.undone_by.get(workspace) {
             return Outcome::Undone(other);
         }
-        if let Some(run) = run.filter(|run| run.status == Status::Applied && self.stage() == Stage::Merged) {
+        if let Some(run) = run.filter(|run| run.was_fully_applied() && self.stage() == Stage::Merged) {
             return Outcome::Run(run);
         }
         if let Some(by) = self.survey.reverted.get(workspace) {

@@ -206,16 +206,16 @@ impl<'a> Surveyor<'a> {
         let Some(mut current) = self.run(history.current.as_ref().or(history.latest())).await? else { return Ok(()) };
         // A run without a commit is taken to build on the one before it, so it does not bring back what that has undone.
         let mut earlier = own.map(|own| history.applied_after(&own.id)).unwrap_or_default();
-        while own.is_some_and(|own| own.status == Status::Applied) && !has_known_content(&current) {
+        while own.is_some_and(Run::was_fully_applied) && !has_known_content(&current) {
             let Some(run) = self.run(earlier.pop()).await? else { break };
-            if run.status == Status::Applied {
+            if run.was_fully_applied() {
                 current = run;
             }
         }
-        if current.status != Status::Applied || self.is_own(&current) {
+        if !current.was_fully_applied() || self.is_own(&current) {
             return Ok(());
         }
-        let (applied, facts) = (own.filter(|run| run.status == Status::Applied), &situation.facts);
+        let (applied, facts) = (own.filter(|run| run.was_fully_applied()), &situation.facts);
         let commit = applied_commit(&current);
         let is_included = self.has_applied(Some(&current), facts).await?;
         if applied.is_some() {
@@ -299,7 +299,10 @@ impl<'a> Surveyor<'a> {
             }
             let run = self.run(record.runs.get(workspace)).await?;
             let still_holds = |run: &Run| current.as_ref().is_none_or(|current| !is_overtaken(run, current));
-            if run.as_ref().is_some_and(|run| run.status == Status::NoChanges && still_holds(run)) {
+            if run
+                .as_ref()
+                .is_some_and(|run| run.status == Status::NoChanges && run.has_succeeded() && still_holds(run))
+            {
                 continue;
             }
             if let Some(rejected) = run.as_ref().map(RepeatedRun::of).filter(|run| run.rejected_by.is_some()) {
@@ -518,6 +521,7 @@ fn has_known_content(run: &Run) -> bool {
 fn is_overtaken(plan: &Run, applied: &Run) -> bool {
     let after = applied.apply.as_ref().and_then(|apply| apply.state_after.as_ref());
     plan.status == Status::NoChanges
+        && !plan.options.is_partial()
         && applied.ended_at >= Some(plan.proposed_at)
         && plan.plan.as_ref().map(|plan| &plan.state) != after
 }

@@ -4,28 +4,20 @@ use plangate_records::config::workspace::{Engine, EngineName};
 
 /// Whether `init` and `show` read variables: OpenTofu for encryption and module sources, Terraform for `const` variables.
 pub(crate) fn reads_variables_early(engine: &Engine) -> bool {
-    engine.name == EngineName::Opentofu || release(engine) >= (1, 15)
+    engine.name == EngineName::Opentofu || engine.release() >= (1, 15)
 }
 
 /// Whether `apply` accepts a variable file together with a plan file.
 pub(crate) fn applies_with_variables(engine: &Engine) -> bool {
     match engine.name {
-        EngineName::Terraform => release(engine) >= (1, 10),
-        EngineName::Opentofu => release(engine) >= (1, 11),
+        EngineName::Terraform => engine.release() >= (1, 10),
+        EngineName::Opentofu => engine.release() >= (1, 11),
     }
 }
 
 /// Whether a destroy that forgets an object ends with an error, unless `apply` gets `-suppress-forget-errors`.
 pub(crate) fn reports_forgetting_as_error(engine: &Engine) -> bool {
-    engine.name == EngineName::Opentofu && release(engine) >= (1, 12)
-}
-
-/// The first two numbers of the version.
-fn release(engine: &Engine) -> (u32, u32) {
-    let mut numbers = engine.version.split('.').map(|number| number.parse().unwrap_or(u32::MAX));
-    let major = numbers.next().unwrap_or_default();
-    let minor = numbers.next().unwrap_or_default();
-    (major, minor)
+    engine.name == EngineName::Opentofu && engine.release() >= (1, 12)
 }
 
 #[cfg(test)]

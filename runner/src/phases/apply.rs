@@ -25,7 +25,7 @@ use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
 use crate::phases::signed_variables::GivenValues;
-use crate::phases::{approvers, hidden_places, new_attributes, secrets, sections, sensitive, written_files};
+use crate::phases::{approvers, hidden_places, new_attributes, partial, secrets, sections, sensitive, written_files};
 use crate::{order, state};
 
 /// How long the engine waits for the state's own lock, which nobody else of the gate holds.
@@ -72,6 +72,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
         let detail = "the lock file of the bundle differs from the lock file of the plan";
         return Err(RunnerError::failed(FailureReason::LockFileInvalid, detail));
     }
+    partial::check_plan_file(&artifact, context)?;
     // Engines apply the configuration in the plan file, which the signature of a bundle does not cover.
     let compared = if is_signed { Some(approvers::check_plan_file(context, &prepared, &artifact)?) } else { None };
     let given = if is_signed { Some(GivenValues::of(context, &prepared)?) } else { None };

@@ -25,7 +25,9 @@ use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
 use crate::phases::sensitive_state;
 use crate::phases::written_files::Snapshots;
-use crate::phases::{approvers, hidden_places, local_exec, new_attributes, secrets, sections, sensitive, tokens};
+use crate::phases::{
+    approvers, hidden_places, local_exec, new_attributes, partial, secrets, sections, sensitive, tokens,
+};
 use crate::providers::new_packages::NewPackages;
 use crate::state;
 
@@ -92,6 +94,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let artifact = hidden_places::added_to(copies.added_to(artifact)?, &former)?;
     let new = new_attributes::of_plan(&stored, &document);
     let artifact = new_attributes::added_to(artifact, &new)?;
+    let artifact = partial::added_to(artifact, &context.order.options)?;
     if artifact.len() as u64 > limits.artifact_bytes {
         let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
         return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
@@ -195,7 +198,11 @@ fn check_engine_workspace(context: &PhaseContext<'_>) -> Result<()> {
 fn option_arguments(options: &PlanOptions) -> impl Iterator<Item = OsString> {
     let modes = [(options.destroy, "-destroy"), (options.refresh_only, "-refresh-only")];
     let modes = modes.into_iter().filter(|(is_set, _)| *is_set).map(|(_, argument)| argument.into());
-    modes.chain(options.replace.iter().map(|address| format!("-replace={address}").into()))
+    let lists = [("replace", &options.replace), ("target", &options.target), ("exclude", &options.exclude)];
+    // Option and address are one argument, so that no address can be read as a further option.
+    let addresses =
+        lists.into_iter().flat_map(|(name, all)| all.iter().map(move |one| format!("-{name}={one}").into()));
+    modes.chain(addresses)
 }
 
 /// Checks that the plan changes the resources that the proposal asks to replace. Engines ignore an address that does not exist.

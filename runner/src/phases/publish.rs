@@ -27,13 +27,10 @@ impl Publisher {
     /// Tells readers that the outputs are about to change, if they are. The mark stays if the apply ends without a publication.
     pub(super) fn announce(&self, context: &mut PhaseContext<'_>, folder: &Folder) {
         let changes = || PlanDocument::parse_untrusted(&self.document).is_ok_and(|plan| plan.changes_outputs());
-        let key = outputs_head_key(&context.order.workspace);
         if is_enabled(context)
             && changes()
-            // The role may not list objects, so the first apply gets an error here.
-            && let Ok(Some(found)) = context.cloud.fetch(Place { bucket: &context.config.exchange_bucket, key: &key }, HEAD_LIMIT as u64)
-            && let Ok(head) = untrusted::parse::<Head>("head", &found.bytes, HEAD_LIMIT)
-            && let Err(error) = write(context, folder, &key, &Head { changing: Some(context.order.run.clone()), ..head })
+            && let Some(head) = head(context)
+            && let Err(error) = mark_changing(context, folder, head)
         {
             context.log.text(&format!("plangate: readers were not told that outputs change: {error}"));
         }
@@ -91,11 +88,34 @@ fn attempt(context: &PhaseContext<'_>, folder: &Folder, state: &[u8], secrets: O
     let (outputs, resources) = secrets
         .and_then(|secrets| published(state, secrets))
         .ok_or_else(|| RunnerError::gate("the state cannot be read"))?;
+    if context.order.options.is_partial() {
+        // Terraform leaves some outputs stale, and OpenTofu changes some that its plan does not show.
+        let withheld = "the plan was partial, so the next full apply publishes the outputs";
+        match head(context) {
+            Some(head) if head.current.digest == outputs.digest() => {}
+            Some(head) => return mark_changing(context, folder, head).map(|()| withheld.to_owned()),
+            None => return Ok(withheld.to_owned()),
+        }
+    }
     write(context, folder, &outputs_key(workspace, run), &outputs)?;
     write(context, folder, &resources_key(workspace, run), &resources)?;
     let current = Publication { run: run.clone(), digest: outputs.digest() };
     write(context, folder, &outputs_head_key(workspace), &Head { current, changing: None })?;
     Ok(format!("outputs: {} published, {} withheld", outputs.values.len(), outputs.withheld.len()))
+}
+
+/// What was published last. The role may not list objects, so the first apply gets an error, which means nothing.
+fn head(context: &PhaseContext<'_>) -> Option<Head> {
+    let key = outputs_head_key(&context.order.workspace);
+    let place = Place { bucket: &context.config.exchange_bucket, key: &key };
+    let found = context.cloud.fetch(place, HEAD_LIMIT as u64).ok()??;
+    untrusted::parse("head", &found.bytes, HEAD_LIMIT).ok()
+}
+
+/// Makes readers wait for the next publication.
+fn mark_changing(context: &PhaseContext<'_>, folder: &Folder, head: Head) -> Result<()> {
+    let marked = Head { changing: Some(context.order.run.clone()), ..head };
+    write(context, folder, &outputs_head_key(&context.order.workspace), &marked)
 }
 
 fn is_enabled(context: &PhaseContext<'_>) -> bool {

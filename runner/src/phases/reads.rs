@@ -162,7 +162,7 @@ impl Reads {
             if let Some(run) = changing.filter(|_| order.kind == Kind::Applicable) {
                 return Err(changed(format!(
                     "{run} changes the outputs of `{name}`, and has not published the new ones; if it has ended, the next \
-                     approved run there publishes them, also one without changes: a correction, `plangate rollback {}`, or \
+                     approved full run there publishes them, also one without changes: a correction, `plangate rollback {}`, or \
                      `/plangate accept` in a pull request",
                     source.workspace
                 )));

@@ -55,6 +55,27 @@ fn an_ephemeral_variable_is_given_to_the_apply_again() {
     assert!(stage.calls().lines().any(|call| call.starts_with("apply") && call.contains("-var-file=")));
 }
 
+#[test]
+fn a_plan_file_is_only_applied_with_the_addresses_that_it_was_made_with() {
+    let (full, one, other) = (json!({}), json!({"target": ["a.b"]}), json!({"exclude": ["a.b"]}));
+    for (planned, ordered) in [(&one, &one), (&one, &full), (&one, &other), (&full, &one)] {
+        let mut planning = Stage::planning();
+        planning.order["options"] = planned.clone();
+        let artifact = planning.run().planned.unwrap().artifact;
+        let bytes = planning.memory.get(SEALED, &artifact.key).unwrap().bytes;
+
+        // The approved projection is the one that the runner computes, so only the plan file has the difference.
+        let mut stage = Stage::applying();
+        let version = stage.memory.put(SEALED, &artifact.key, &bytes, Some(SEALED_KEY));
+        stage.order["approved"]["artifact"] = json!(artifact);
+        stage.order["approved"]["artifact"]["version_id"] = json!(version);
+        stage.order["options"] = ordered.clone();
+        let reason = stage.run().failure.map(|failure| failure.reason);
+        assert_eq!(reason, (planned != ordered).then_some(FailureReason::ProjectionMismatch), "{planned} {ordered}");
+        assert_eq!(applied(&stage), planned == ordered);
+    }
+}
+
 type Change = fn(&mut Stage);
 
 #[test]

@@ -288,6 +288,8 @@ fn options_reach_the_engine_and_the_document() {
         (json!({"destroy": true}), "-destroy "),
         (json!({"refresh_only": true}), "-refresh-only "),
         (json!({"replace": ["terraform_data.a"]}), "-replace=terraform_data.a "),
+        (json!({"target": ["terraform_data.a", "module.b"]}), "-target=terraform_data.a -target=module.b "),
+        (json!({"exclude": ["terraform_data.a[0]"]}), "-exclude=terraform_data.a[0] "),
     ] {
         let mut stage = Stage::planning();
         stage.order["options"] = options.clone();

@@ -11,6 +11,7 @@ pub mod display;
 pub mod ids;
 pub mod ordering;
 pub mod outputs;
+pub mod part_address;
 pub mod pattern;
 pub mod purpose;
 pub mod record_format;

@@ -22,6 +22,7 @@ pub enum RecordFormat {
 pub enum Feature {
     Purpose,
     PlanOptions,
+    PartialPlans,
     UnknownPerson,
     FailedPlan,
     ReviewDetails,
@@ -60,6 +61,7 @@ impl Feature {
         match self {
             Self::Purpose => (RecordFormat::V2, "the purpose of a run"),
             Self::PlanOptions => (RecordFormat::V2, "a plan with options"),
+            Self::PartialPlans => (RecordFormat::V4, "a partial plan"),
             Self::UnknownPerson => (RecordFormat::V2, "an unknown person behind a bot"),
             Self::FailedPlan => (RecordFormat::V2, "the evidence of a failed plan"),
             Self::ReviewDetails => (RecordFormat::V2, "the exact cause of a failed review"),

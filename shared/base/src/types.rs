@@ -4,8 +4,8 @@ use schemars::{JsonSchema, json_schema};
 use serde::{Deserialize, Serialize};
 
 use crate::digest::Digest;
-use crate::schema;
 use crate::untrusted::UntrustedError;
+use crate::{part_address, schema};
 
 /// Whether a run may be applied. Fixed when the run is proposed (`R7`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -148,7 +148,11 @@ impl TryFrom<u8> for PlanExit {
 /// How a plan is made, apart from its configuration and its values.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(rename = "common.v1.plan_options", extend("maxProperties" = 1))]
+#[schemars(rename = "common.v1.plan_options", extend("anyOf" = [
+    { "maxProperties": 1 },
+    { "maxProperties": 2, "required": ["replace", "target"] },
+    { "maxProperties": 2, "required": ["replace", "exclude"] },
+]))]
 pub struct PlanOptions {
     /// Whether everything is destroyed (`-destroy`).
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
@@ -163,6 +167,14 @@ pub struct PlanOptions {
     #[schemars(length(max = 100))]
     #[schemars(inner(length(max = 1024), pattern(schema::expand(r"^([A-Za-z_]|[^\u0000-\u009f])<text>\.<text>$"))))]
     pub replace: Vec<String>,
+    /// The modules and resources to which the plan is limited, with what they depend on (`-target`). See docs/guides/partial-plans.md.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 100), inner(length(max = 1024), pattern(part_address::pattern())))]
+    pub target: Vec<String>,
+    /// The modules and resources that the plan leaves out, with what depends on them (`-exclude` of OpenTofu).
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    #[schemars(length(max = 100), inner(length(max = 1024), pattern(part_address::pattern())))]
+    pub exclude: Vec<String>,
 }
 
 impl PlanOptions {
@@ -170,6 +182,17 @@ impl PlanOptions {
     #[must_use]
     pub fn is_default(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Whether the plan covers only a part of the configuration.
+    #[must_use]
+    pub const fn is_partial(&self) -> bool {
+        !self.target.is_empty() || !self.exclude.is_empty()
+    }
+
+    /// The addresses that are targeted or excluded.
+    pub fn parts(&self) -> impl Iterator<Item = &str> {
+        self.target.iter().chain(&self.exclude).map(String::as_str)
     }
 
     /// Checks that an engine accepts the options together, and that each address can be one.
@@ -191,7 +214,21 @@ impl PlanOptions {
         } else if !self.replace.iter().all(is_address) {
             Err("the address of a resource to replace is like `aws_instance.web` or `module.app.aws_instance.web[0]`")
         } else {
-            Ok(())
+            self.check_parts()
+        }
+    }
+
+    fn check_parts(&self) -> Result<(), &'static str> {
+        if !self.target.is_empty() && !self.exclude.is_empty() {
+            Err("a plan can target or exclude addresses, not both")
+        } else if self.is_partial() && (self.destroy || self.refresh_only) {
+            Err(
+                "a partial plan cannot destroy everything or only refresh; to destroy a resource, remove it from the configuration and target it",
+            )
+        } else if self.parts().count() > 100 {
+            Err("a plan can target or exclude at most 100 addresses")
+        } else {
+            self.parts().try_for_each(part_address::check)
         }
     }
 }
@@ -323,7 +360,23 @@ mod tests {
         }
         assert!(PlanOptions { destroy: true, ..replace("a.b") }.check().is_err());
         assert!(PlanOptions { refresh_only: true, ..replace("a.b") }.check().is_err());
-        assert!(PlanOptions { destroy: true, refresh_only: true, replace: Vec::new() }.check().is_err());
+        assert!(PlanOptions { destroy: true, refresh_only: true, ..PlanOptions::default() }.check().is_err());
         assert!(PlanOptions { replace: vec!["a.b".to_owned(); 101], ..PlanOptions::default() }.check().is_err());
+    }
+
+    #[test]
+    fn a_partial_plan_can_only_be_combined_with_replacements() {
+        let one = || vec!["a.b".to_owned()];
+        let targeted = PlanOptions { target: one(), ..PlanOptions::default() };
+        assert_eq!(PlanOptions { replace: one(), ..targeted.clone() }.check(), Ok(()));
+        for bad in [
+            PlanOptions { exclude: one(), ..targeted.clone() },
+            PlanOptions { destroy: true, ..targeted.clone() },
+            PlanOptions { refresh_only: true, ..targeted.clone() },
+            PlanOptions { target: vec!["a.b".to_owned(); 101], ..PlanOptions::default() },
+            PlanOptions { exclude: vec!["a.b -destroy".to_owned()], ..PlanOptions::default() },
+        ] {
+            assert!(bad.check().is_err(), "{bad:?}");
+        }
     }
 }

@@ -46,7 +46,8 @@ pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
 fn head(view: &RunView, findings: &[Explained], overview: Option<&Overview>) -> String {
     let run = &view.run;
     let name = inert(run.workspace_name());
-    let mut text = format!("{}\n### plangate: {}, {}\n\n", marker(run), code(&name), run.status.in_words());
+    let mut text =
+        format!("{}\n### plangate: {}, {}\n\n", marker(run), code(&name), run.qualified(run.status.in_words()));
     if let Some(overview) = overview {
         let summary = overview.summary.trim_start_matches("Plan: ").trim_end_matches('.');
         let tally = overview.tally(Tense::of(run));

@@ -123,6 +123,8 @@ fn may_hide(found: Reason, missed: Reason, policy: &Policy) -> bool {
         Reason::AccessNotUnderstood => missed == Reason::AccessWidened,
         // The plan does not show what is overwritten, such as a denial in a bucket's policy.
         Reason::SameObject => missed == Reason::AccessWidened || missed.is_harm(),
+        // The resources that are left out are not compared, and one of them may have the same object.
+        Reason::PartialPlan => missed == Reason::SameObject || may_hide(Reason::SameObject, missed, policy),
         Reason::CustomRuleError => missed == Reason::CustomRuleDenied,
         // The custom rules do not get such a projection.
         Reason::ProjectionOverBudget => missed == Reason::CustomRuleDenied && policy.own_rules.is_some(),
@@ -176,6 +178,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
             | Reason::StoppedChange
             | Reason::MadeCurrent
             | Reason::RefreshOnly
+            | Reason::PartialPlan
             | Reason::CheckFailed
     )
 }
@@ -257,6 +260,7 @@ mod tests {
             (&[(AccessWidened, "a.b"), (ChangeCountExceeded, "")], "security 3"),
             // What the guardrails cannot determine counts as what it may hide.
             (&[(AccessNotUnderstood, "a.b")], "anybody 2"),
+            (&[(PartialPlan, "")], "anybody 2"),
             (&[(UnknownAction, "aws_db_instance.a")], "security 3"),
             (&[(GuardrailError, "")], "security 3"),
         ] {

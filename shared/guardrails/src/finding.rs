@@ -85,6 +85,8 @@ coded_enum! {
         ReplacementRequested = "replacement-requested" => None,
         /// The apply writes to the state what was changed outside the configuration.
         RefreshOnly = "refresh-only" => None,
+        /// The plan targets or excludes addresses, so it covers only a part of the configuration. See docs/guides/partial-plans.md.
+        PartialPlan = "partial-plan" => None,
         /// A check of the configuration failed.
         CheckFailed = "check-failed" => None,
         /// The change widens access.

@@ -46,11 +46,17 @@ fn check_options(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
     if options.refresh_only {
         findings.push(Finding::plan(Reason::RefreshOnly));
     }
+    if options.is_partial() {
+        findings.push(Finding::plan(Reason::PartialPlan));
+    }
     findings.extend(options.replace.iter().map(|address| Finding::at(Reason::ReplacementRequested, address)));
 }
 
 /// Whether no resource of the state is left, whatever the plan creates instead. An excerpt of a plan, which has no state, cannot tell.
 fn destroys_everything(document: &PlanDocument<'_>) -> bool {
+    if document.is_partial() && document.leaves_out_resources() {
+        return false;
+    }
     let actions = document.planned().rows.iter().map(|row| &row.actions);
     let mut existing = actions.filter(|actions| **actions != Actions::Create && !actions.only_reads()).peekable();
     document.facts().has_state && existing.peek().is_some() && existing.all(|actions| *actions == Actions::Delete)

@@ -98,8 +98,9 @@ pub fn summary(view: &ProjectionView<'_>) -> String {
     }
     // The old object of such a replacement stays, so that it is no replacement in the counts of the projection.
     let beside_old = count(|r| matches!(r.actions, Actions::ForgetThenCreate | Actions::CreateThenForget));
+    let title = if plan.options.is_partial() { "Partial plan" } else { "Plan" };
     let mut line = format!(
-        "Plan: {} to add, {} to change, {} to destroy, {} to replace",
+        "{title}: {} to add, {} to change, {} to destroy, {} to replace",
         counts.create + beside_old as u64,
         counts.update,
         counts.delete,

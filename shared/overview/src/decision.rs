@@ -43,7 +43,8 @@ pub struct Waiting {
 #[must_use]
 pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
-    let mut facts = Vec::from_iter(run.urgent().map(urgent));
+    let mut facts = Vec::from_iter(partial(run));
+    facts.extend(run.urgent().map(urgent));
     let hidden = overview.and_then(Overview::unreadable_access);
     facts.extend(hidden.map(|text| Fact::new("hidden", text, Weight::Danger)));
     facts.extend(dangers(run, overview, findings));
@@ -185,6 +186,18 @@ fn provenance(run: &Run) -> Vec<Fact> {
         ));
     }
     facts
+}
+
+/// That the plan is partial. The addresses are in the notes of the overview, because only a projection hides instance keys.
+fn partial(run: &Run) -> Option<Fact> {
+    let text = match (run.options.target.len(), run.options.exclude.len()) {
+        (0, 0) => return None,
+        (1, _) => "the plan targets 1 address".to_owned(),
+        (_, 1) => "the plan excludes 1 address".to_owned(),
+        (0, count) => format!("the plan excludes {count} addresses"),
+        (count, _) => format!("the plan targets {count} addresses"),
+    };
+    Some(Fact::new("partial", format!("{text}, so it does not bring the whole configuration"), Weight::Danger))
 }
 
 fn named(difference: &PlanDifference) -> String {

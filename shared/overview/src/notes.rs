@@ -14,14 +14,26 @@ use crate::model::{Invocation, Line, Mark};
 /// What a reader must know before the changes.
 pub(super) fn before(plan: &PlanWide<'_, Value<'_>>) -> Vec<String> {
     let mut notes = Vec::new();
+    let listed = |addresses: &[String]| Vec::from_iter(addresses.iter().map(|address| inert(address))).join(", ");
+    if !plan.options.target.is_empty() {
+        notes.push(format!(
+            "This plan is partial. It has only these, and what they depend on: {}",
+            listed(&plan.options.target)
+        ));
+    }
+    if !plan.options.exclude.is_empty() {
+        notes.push(format!(
+            "This plan is partial. It leaves out these, and what depends on them: {}",
+            listed(&plan.options.exclude)
+        ));
+    }
     let mut add = |applies: bool, note: &str| notes.extend(applies.then(|| note.to_owned()));
     add(plan.errored, "This plan failed. It contains only what was planned before the error.");
     add(plan.incomplete || !plan.deferred.is_empty(), "This plan is incomplete. Another run is necessary afterwards.");
     add(plan.options.destroy, "This run destroys everything in the workspace.");
     add(plan.options.refresh_only, "This run changes only the state, so that it matches the infrastructure.");
     if !plan.options.replace.is_empty() {
-        let addresses: Vec<String> = plan.options.replace.iter().map(|address| inert(address)).collect();
-        notes.push(format!("This run replaces on request: {}", addresses.join(", ")));
+        notes.push(format!("This run replaces on request: {}", listed(&plan.options.replace)));
     }
     notes
 }

@@ -14,7 +14,7 @@ use crate::{Page, RunPart};
 pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
     html.raw("<header>\n<h1>").text(&inert(page.heading)).raw("</h1>\n");
     if let Some(RunPart { run, .. }) = &page.run {
-        html.raw("<p class=").raw(tone(run.status)).raw(">").text(run.status.in_words()).raw("\n");
+        html.raw("<p class=").raw(tone(run.status)).raw(">").text(&run.qualified(run.status.in_words())).raw("\n");
     }
     html.raw("<p class=tally>").text(&page.tally()).raw("\n");
     for note in &page.overview.notes {

@@ -16,12 +16,14 @@ mod references;
 mod rows;
 mod sources;
 
+use std::collections::HashSet;
 use std::fmt;
 
 use plangate_base::types::{PlanExit, PlanOptions};
 use serde::Serialize;
 
 use crate::actions::Actions;
+use crate::address::is_managed;
 use crate::json::{JsonKind, ReadError, ReadResult, Reader};
 use crate::provider_target::account_of;
 use crate::setup::PlanSetup;
@@ -353,6 +355,20 @@ impl<'a> PlanDocument<'a> {
         let outputs = self.planned.outputs.iter().any(|output| !output.actions.is_no_op());
         let refreshed = self.only_refreshes() && self.additions.drift.iter().any(|row| changes(&row.actions));
         rows || outputs || refreshed || !self.additions.invocations.is_empty()
+    }
+
+    /// Whether the plan targets or excludes addresses. It then has no rows for the other resources and outputs.
+    #[must_use]
+    pub fn is_partial(&self) -> bool {
+        self.options().is_some_and(PlanOptions::is_partial)
+    }
+
+    /// Whether the state has a managed resource for which the plan has no row.
+    #[must_use]
+    pub fn leaves_out_resources(&self) -> bool {
+        let planned: HashSet<&str> = self.planned.rows.iter().map(|row| row.address.as_ref()).collect();
+        let mut stored = self.sources.stored.iter().map(|object| object.address.as_ref());
+        stored.any(|address| is_managed(address) && !planned.contains(address))
     }
 
     /// Whether the apply would only write to the state what is different in the infrastructure.

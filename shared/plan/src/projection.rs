@@ -157,7 +157,9 @@ impl Projection {
         let previous =
             planned.rows.iter().filter(|_| since_v2).filter_map(|row| row.details.as_ref()?.previous.as_deref());
         let checks = document.facts().failed_checks.iter().map(AsRef::as_ref);
-        let addresses = DisplayedAddresses::of(rows.chain(previous).chain(additions.addresses()).chain(checks), echoes);
+        let parts = document.options().into_iter().flat_map(|options| options.parts());
+        let all = rows.chain(previous).chain(additions.addresses()).chain(parts).chain(checks);
+        let addresses = DisplayedAddresses::of(all, echoes);
 
         let counts = count(planned.rows.iter().map(|row| &row.actions));
         let assembler = Assembler { echoes, redactions, addresses: &addresses };

@@ -308,6 +308,12 @@ impl<'a> Adviser<'a> {
         self.comment(id, Verb::Renew, false)
     }
 
+    /// To make a full plan of a pull request, from its comment.
+    #[must_use]
+    pub fn plan_in(&self, id: &PullRequestId) -> NextStep {
+        self.comment(id, Verb::Plan, true)
+    }
+
     /// A new pull request, whose apply brings all that the target branch has.
     #[must_use]
     pub fn open_pull_request(&self) -> NextStep {
@@ -356,6 +362,8 @@ impl<'a> Adviser<'a> {
     /// Proposes the bundle of a run again, on the way that it came.
     fn again(&self, run: &Run) -> Vec<NextStep> {
         match (run.pull_request_id().filter(|_| self.rules.is_some()), run.kind) {
+            // The command would lack the addresses, and bring the whole change.
+            (Some(_), _) if run.is_from_forge() && run.options.is_partial() => Vec::new(),
             (Some(id), Kind::Applicable) if run.is_from_forge() => self.unapplied(&id, run.after.is_empty()),
             (Some(id), Kind::PlanOnly) => self.proposing([self.comment(&id, Verb::Plan, true)]),
             (_, Kind::Applicable) if self.takes_only_pull_requests() => vec![self.open_pull_request()],

@@ -666,7 +666,13 @@ impl Run {
     /// Whether the infrastructure matched the configuration when the run ended.
     #[must_use]
     pub const fn has_succeeded(&self) -> bool {
-        matches!(self.status, Status::Applied | Status::NoChanges)
+        matches!(self.status, Status::Applied | Status::NoChanges) && !self.options.is_partial()
+    }
+
+    /// Whether the run was applied, and its plan was not partial.
+    #[must_use]
+    pub fn was_fully_applied(&self) -> bool {
+        self.status == Status::Applied && !self.options.is_partial()
     }
 
     /// The recorded findings of the guardrails.

@@ -76,7 +76,7 @@ impl Message {
         let facts = about(subject, &findings, overview.as_ref(), waiting);
         let head = |shown: String| {
             let facts = [facts.as_slice(), &[Fact::new("shown", shown, Weight::Plain)]].concat();
-            let title = header(&format!("{}: {}", subject.workspace, headline(run.status)));
+            let title = header(&format!("{}: {}", subject.workspace, headline(run)));
             [vec![title], decided(run), crate::facts::blocks(&facts, page)].concat()
         };
         let whole = overview.as_ref().and_then(|overview| {
@@ -98,7 +98,7 @@ impl Message {
             blocks
         });
         let place = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
-        let text = format!("{place}: {}. {tally}", headline(run.status));
+        let text = format!("{place}: {}. {tally}", headline(run));
         Self { text, blocks }
     }
 
@@ -126,12 +126,9 @@ pub(crate) fn fits(blocks: &[Value]) -> bool {
 }
 
 /// The status after the name of a workspace. In a channel, a request for approval says what it is about.
-pub(crate) fn headline(status: Status) -> String {
-    if status == Status::AwaitingApproval {
-        format!("a change {}", status.in_words())
-    } else {
-        status.in_words().to_owned()
-    }
+pub(crate) fn headline(run: &Run) -> String {
+    let subject = if run.status == Status::AwaitingApproval { "a change " } else { "" };
+    run.qualified(&format!("{subject}{}", run.status.in_words()))
 }
 
 /// How much is changed, in one line.

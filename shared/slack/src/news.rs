@@ -69,7 +69,7 @@ impl Message {
         let fields = [
             workspace(subject),
             field("Proposed by", &run.proposer.to_string()),
-            field("Run", &format!("{}, {}", run.id, run.status_in_words())),
+            field("Run", &format!("{}, {}", run.id, run.qualified(&run.status_in_words()))),
         ];
         let reason = section(&format!("Urgent: {}", cut(&inert(run.urgent()?.subject()), 600)));
         let headline = "An urgent change needs an approver soon";

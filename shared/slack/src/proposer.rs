@@ -34,6 +34,7 @@ impl Message {
             }
             _ => return None,
         };
+        let headline = run.qualified(headline);
         let mut fields = vec![field("Workspace", subject.workspace)];
         let purpose = run.purpose.as_ref().and_then(|purpose| purpose.message.as_ref());
         fields.extend(purpose.map(|message| field("Why", message.subject())));

@@ -28,7 +28,7 @@ impl Listed<'_> {
 
     /// The status, and below it the gravest finding.
     fn lines(&self) -> String {
-        let mut text = format!("{}: {}", cut(&inert(self.subject.workspace), 100), headline(self.subject.run.status));
+        let mut text = format!("{}: {}", cut(&inert(self.subject.workspace), 100), headline(self.subject.run));
         if let Some(fact) = self.findings.first().map(Explained::fact) {
             text += &format!("\n{}{}: {}", fact.sign(), capital(fact.label), cut(&fact.text, 160));
         }
@@ -94,7 +94,11 @@ fn whole(title: &str, runs: &[Listed<'_>]) -> Option<Vec<Value>> {
             |fact: &Fact| fact.weight == Weight::Plain && SHARED.contains(&fact.label) && previous.contains(fact);
         let facts: Vec<Fact> = all.iter().filter(|fact| !is_repeated(fact)).cloned().collect();
         previous = all;
-        blocks.push(header(&format!("{}: {}", subject.workspace, overview.tally(Tense::Planned))));
+        blocks.push(header(&format!(
+            "{}: {}",
+            subject.workspace,
+            subject.run.qualified(&overview.tally(Tense::Planned))
+        )));
         blocks.extend(crate::facts::blocks(&facts, None));
         blocks.extend(change(&overview)?);
         blocks.push(footer(subject.run, findings));

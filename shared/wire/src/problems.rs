@@ -93,6 +93,10 @@ impl WorkspaceStatus {
             let steps = unless_proposed(Run::is_rollback, adviser.failed_apply(!self.cannot_roll_back));
             found.push(Problem::of_run("apply-failed", run, &text, adviser, steps));
         }
+        if let Some(run) = &self.partial_apply {
+            let text = "the last apply was partial; propose the whole configuration";
+            found.push(Problem::of_run("partial", run, text, adviser, Vec::new()));
+        }
         let is_merge = |run: &RunId| self.unapplied.iter().any(|merge| merge.run == *run);
         let failed = self
             .last_run

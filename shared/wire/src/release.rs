@@ -16,8 +16,10 @@ impl Release {
     pub const V0_2: Self = Self(0, 2);
     /// Release 0.3.
     pub const V0_3: Self = Self(0, 3);
+    /// Release 0.4.
+    pub const V0_4: Self = Self(0, 4);
     /// The release of this program.
-    pub const CURRENT: Self = Self(0, 4);
+    pub const CURRENT: Self = Self::V0_4;
 
     /// Reads `0.3`, or a version such as `0.3.1`.
     #[must_use]

@@ -32,6 +32,9 @@ pub struct WorkspaceStatus {
     /// The last apply, if it has failed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failed_apply: Option<RunId>,
+    /// The last apply, if it has succeeded with a partial plan.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub partial_apply: Option<RunId>,
     /// The check that has found drift, unless a run was applied since the last check.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub drift: Option<RunId>,

@@ -30,11 +30,16 @@ struct Waiting {
 
 impl Waiting {
     fn of(resources: &[Value]) -> Self {
-        let document = json!({"format_version": "1.2", "resource_changes": resources}).to_string();
+        Self::of_document(&json!({"format_version": "1.2", "resource_changes": resources}))
+    }
+
+    fn of_document(document: &Value) -> Self {
+        let document = document.to_string();
         let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
         let (projection, policy) = (Projection::of(&document, &Redactions::nothing()), Policy::default());
         let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
         let mut record = run(Status::AwaitingApproval);
+        record.options = document.options().cloned().unwrap_or_default();
         record.guardrails = Some(outcome.record(policy.digest(), None));
         let purpose = json!({"message": "Move the orders", "pull_request": "https://forge.example/acme/shop/pull/2"});
         record.purpose = serde_json::from_value(purpose).unwrap();
@@ -165,6 +170,29 @@ fn every_changed_value_is_shown_or_no_approval_is_offered() {
     }
     for limited in ["Slack", "comment", "pull request"] {
         assert_eq!(outcomes[limited].len(), 2, "the plans are on both sides of the limit of {limited}");
+    }
+}
+
+#[test]
+fn each_surface_begins_with_the_word_partial_and_hides_a_secret_key() {
+    const SECRET: &str = "Vq7Zk2Lw9Xp4Rt8B";
+    for option in ["target", "exclude"] {
+        let waiting = Waiting::of_document(&json!({
+            "format_version": "1.2",
+            "plangate_plan": {"projection": 4, "options": {option: [format!("module.users[\"{SECRET}\"]")]}},
+            "resource_changes": [open_ssh()],
+            "prior_state": {"values": {"outputs": {"key": {"sensitive": true, "value": SECRET}}}},
+        }));
+        for (surface, text, _) in waiting.surfaces() {
+            let text = text.rsplit("</style>").next().unwrap().to_lowercase();
+            let first = text.find("partial").unwrap_or_else(|| panic!("{surface}: {text}"));
+            for later in ["approval", "to add", "to create", "port 22", "move the orders"] {
+                assert!(text.find(later).is_none_or(|at| first < at), "{surface}: `{later}` comes first in\n{text}");
+            }
+            assert!(text.contains("module.users[") && text.contains("(sensitive 1)"), "{surface}: {text}");
+            assert!(!text.contains(&SECRET.to_lowercase()), "{surface}: {text}");
+        }
+        assert!(!waiting.show(&["--record"]).contains(SECRET));
     }
 }
 

@@ -54,6 +54,7 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         cannot_roll_back: false,
         destroyed: false,
         failed_apply: None,
+        partial_apply: None,
         drift: None,
         failed_check: None,
         stops: Vec::new(),

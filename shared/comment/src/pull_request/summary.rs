@@ -130,7 +130,10 @@ fn state(section: &Section<'_>) -> (State, String) {
             (State::Waiting, format!("replaced by {}, which lacks this commit", run.short_name()))
         }
         SectionContent::Run { view, change } => {
-            state_of_run(&view.run, *change, section.folder, section.next.is_some())
+            let run = &view.run;
+            let (state, text) = state_of_run(run, *change, section.folder, section.next.is_some());
+            let has_more_to_do = state == State::Passed && run.options.is_partial();
+            (if has_more_to_do { State::Waiting } else { state }, run.qualified(&text))
         }
     }
 }
@@ -205,8 +208,14 @@ fn next(section: &Section<'_>) -> Vec<String> {
         let by = by.as_ref().map(|by| format!(" It has to come from {}.", sentences(by))).unwrap_or_default();
         let command = code(&inert(command));
         // A failure has its own next step, which comes first.
-        let has_failed = matches!(section.content, SectionContent::Run { view, .. } if view.run.kind == Kind::Applicable && view.run.failure.is_some());
-        next.push(if has_failed { format!("{command} repeats it.{by}") } else { format!("Next: {command}.{by}") });
+        let has_failed = |run: &Run| run.kind == Kind::Applicable && run.failure.is_some();
+        next.push(match section.content {
+            SectionContent::Run { view, .. } if view.run.options.is_partial() => {
+                format!("For the whole change: {command}.{by}")
+            }
+            SectionContent::Run { view, .. } if has_failed(&view.run) => format!("{command} repeats it.{by}"),
+            _ => format!("Next: {command}.{by}"),
+        });
     }
     next
 }

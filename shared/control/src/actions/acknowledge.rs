@@ -57,12 +57,13 @@ pub async fn acknowledge(
         };
         let checked = shown.workspace == *workspace
             && shown.kind == Kind::PlanOnly
+            && !shown.options.is_partial()
             && matches!(shown.status, Status::Planned | Status::NoChanges)
             && shown.proposed_at >= since
             && shown.plan.is_some();
         if !checked {
             return Err(refuse(
-                "the run must be a successful plan-only run of this workspace, proposed after the quarantine began",
+                "the run must be a successful plan-only run of this workspace, not a partial one, proposed after the quarantine began",
             ));
         }
         let mut writes = grant_to_next(store, &mut lock, actor, now).await?;

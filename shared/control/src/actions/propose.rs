@@ -43,7 +43,25 @@ pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -
         let message = "a plan that destroys everything needs the action `destroy` in a grant, besides `propose`";
         return Err(Refusal::new(Reason::NotPermitted, message));
     }
+    if options.is_partial() && !caller.may(Action::Target, Some(workspace)) {
+        let message =
+            "a plan that targets or excludes addresses needs the action `target` in a grant, besides `propose`";
+        return Err(Refusal::new(Reason::NotPermitted, message));
+    }
     Ok(())
+}
+
+/// Requires that the engine of a workspace has these options.
+///
+/// # Errors
+/// It does not.
+pub fn require_engine(spec: &WorkspaceSpec, options: &PlanOptions) -> Result<(), Refusal> {
+    if options.exclude.is_empty() || spec.engine.can_exclude() {
+        return Ok(());
+    }
+    let message =
+        format!("`--exclude` needs OpenTofu 1.9 or newer, and this workspace has {}: use `--target`", spec.engine);
+    Err(Refusal::new(Reason::InvalidRequest, message))
 }
 
 /// Requires that `caller` may propose the run as urgent, if it is. A second person must approve it, so the first has to be known.
@@ -166,6 +184,9 @@ pub(crate) async fn propose_as(
     run: &RunId,
 ) -> Result<Run, Error> {
     let StepContext { store, workflow, now, .. } = *context;
+    if request.options.is_partial() {
+        context.format.require(Feature::PartialPlans)?;
+    }
     let idempotent = idempotent(request, proposer, now)?;
     let proposed = commit(store, run.as_str(), async || {
         let store: &dyn Store = &PrefetchedStore::of(store, &keys(&idempotent, &request.workspace)).await?;

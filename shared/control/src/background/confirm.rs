@@ -121,7 +121,7 @@ async fn attempt(
     };
     row.confirmation.runs.push(run.clone());
     let mut with = vec![row.put()?];
-    if options.is_default() {
+    if options.is_default() && !applied.options.is_partial() {
         // The run is a drift check, too, so the next one is not due before its interval has passed.
         let check = DriftCheckRow::load(store, workspace).await?;
         with.push(check.put(workspace, &LastLook { run: run.clone(), at: now })?);

@@ -14,7 +14,7 @@ use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
-use crate::actions::propose::{earlier, permit, permit_urgent, propose_as};
+use crate::actions::propose::{earlier, permit, permit_urgent, propose_as, require_engine};
 use crate::approvals::candidates::Candidates;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
@@ -78,9 +78,9 @@ pub async fn apply(
 ) -> Result<Run, Error> {
     context.format.require(Feature::PullRequestCommands)?;
     let plan = request.plan;
-    if plan.kind != Kind::PlanOnly
-        || !(matches!(plan.status, Status::Planned | Status::NoChanges) || plan.lacks_outputs())
-    {
+    let is_finished = matches!(plan.status, Status::Planned | Status::NoChanges) || plan.lacks_outputs();
+    // A partial apply is the way out if the full plan fails.
+    if plan.kind != Kind::PlanOnly || !(is_finished || plan.options.is_partial()) {
         let message = format!("`{}` is no finished plan-only run: it is `{}`", plan.id, plan.status);
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
@@ -130,6 +130,7 @@ async fn propose_bundle_of(
         let message = format!("the workspace `{}` has no `pull_requests` in its document any more", workspace.name);
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
+    require_engine(&workspace, &plan.options)?;
     let needs_second_person = workspace.distinct_approver && !workspace.approves_automatically();
     if kind == Kind::Applicable && (needs_second_person || provenance.urgent.is_some()) {
         let people = Candidates::load(context.store, context.now).await?.of(context.store, &plan.workspace).await?;

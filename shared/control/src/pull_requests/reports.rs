@@ -244,8 +244,12 @@ async fn require_runs(store: &dyn Store, report: &PullRequestReport) -> Result<(
         }
         for ((workspace, run), item) in planned.iter().zip(store.get_all(&keys).await?) {
             let record = item.as_ref().map(RunRow::from_item).transpose()?.map(|row| row.run);
-            if !record.is_some_and(|record| record.workspace == **workspace && record.kind == Kind::PlanOnly) {
+            let Some(record) = record.filter(|record| record.workspace == **workspace && record.kind == Kind::PlanOnly)
+            else {
                 return Err(invalid(format!("`{run}` is not a plan-only run of the workspace `{workspace}`")).into());
+            };
+            if record.options.is_partial() {
+                return Err(invalid(format!("`{run}` is partial, and a report needs a full plan")).into());
             }
         }
     }

@@ -7,7 +7,9 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::policy::{CustomRules, Policy};
 use plangate_guardrails::record::{GuardrailRecord, RequiredApproval};
-use plangate_guardrails::{GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, objects, providers};
+use plangate_guardrails::{
+    Finding, GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, objects, providers,
+};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::Projection;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
@@ -256,6 +258,10 @@ async fn evaluate(
     let stops = Stops::load(store, &run.workspace).await?;
     history_findings.extend(stops::findings(store, context.objects, &stops, run).await?);
     history_findings.extend(impact.findings);
+    // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
+    if run.options.is_partial() {
+        history_findings.push(Finding { reason: Reason::PartialPlan, address: None, path: None });
+    }
     let mut matches = Vec::new();
     if let (Ok(document), Some(projection), Ok(withhold)) = (&parsed, &projection, redactions(pinned, &policy))
         && context.format.allows(Feature::Objects)

@@ -28,6 +28,7 @@ use crate::runs::terminate::{Termination, terminate};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
+use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::outputs;
 
 /// The most bytes of a plan document that a function reads.
@@ -71,7 +72,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
         Some(first) => Some(RunRow::load(&store, first).await?.run),
         None => None,
     };
-    if has_to_publish(&StepContext { store: &store, ..*context }, &row.run).await? {
+    if has_to_be_applied(&StepContext { store: &store, ..*context }, &row.run).await? {
         row.run.provenance.get_or_insert_default().makes_current = true;
     }
     let makes_current = row.run.makes_current();
@@ -140,10 +141,14 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
     projected.ok_or(Error::Ended { status: Status::Failed })
 }
 
-/// Whether a run without changes has to be applied, because readers wait for outputs. Only an approved apply publishes them.
-async fn has_to_publish(context: &StepContext<'_>, run: &Run) -> Result<bool, Error> {
+/// Whether a run without changes has to be applied, because readers wait for outputs, or the last apply was partial. Only an approved
+/// full apply publishes outputs, and makes its configuration the current one.
+async fn has_to_be_applied(context: &StepContext<'_>, run: &Run) -> Result<bool, Error> {
     let is_empty = run.plan.as_ref().is_some_and(|plan| plan.exit_code == PlanExit::NoChanges);
     let could = is_empty && run.kind == Kind::Applicable && run.options.is_default();
+    if could && ApplyHistory::load(context.store, &run.workspace).await?.is_latest_partial(context.store).await? {
+        return Ok(true);
+    }
     match run.pinned.as_ref().filter(|_| could && context.format.allows(Feature::Layers)) {
         Some(pinned) => outputs::are_awaited(context.store, context.objects, &run.workspace, &pinned.spec).await,
         None => Ok(false),

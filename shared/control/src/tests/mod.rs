@@ -18,6 +18,7 @@ mod limits;
 mod logs;
 mod metered;
 mod owned_objects;
+mod partial_plans;
 mod providers;
 mod pull_requests;
 mod queue;

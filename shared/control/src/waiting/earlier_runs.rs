@@ -65,6 +65,9 @@ pub(crate) async fn named(
         let Some(run) = row.map(|row| row.run).filter(|run| run.kind == Kind::Applicable && is_known(run)) else {
             return Err(invalid(format!("`{id}` in `after` is no applicable run that you may read")));
         };
+        if run.options.is_partial() {
+            return Err(invalid(format!("`{id}` in `after` is partial, and a later workspace needs the whole change")));
+        }
         let name = find_workspace(store, &run.workspace).await?.map_or(run.workspace.to_string(), |spec| spec.name);
         named.push(EarlierRun { run: run.id, name });
     }

@@ -80,12 +80,20 @@ impl ApplyHistory {
         !self.stored.inherited
     }
 
-    /// The last run that may have changed something. Unlike the current one, it can have failed or destroyed everything.
+    /// The last run that may have changed something. Unlike the current one, it can have failed, destroyed everything, or been partial.
     #[must_use]
     pub fn latest(&self) -> Option<&RunId> {
         let applies = &self.stored.applies;
         let unlisted = self.current.as_ref().filter(|current| applies.iter().all(|one| one.run != **current));
         applies.last().map(|last| &last.run).max(unlisted)
+    }
+
+    /// Whether the plan of that run was partial.
+    pub(crate) async fn is_latest_partial(&self, store: &dyn Store) -> Result<bool, Error> {
+        let Some(latest) = self.latest().filter(|latest| self.current.as_ref() != Some(latest)) else {
+            return Ok(false);
+        };
+        Ok(RunRow::find(store, latest).await?.is_some_and(|row| row.run.options.is_partial()))
     }
 
     /// The applies that are known to have come after that of `run`, the oldest first.

@@ -13,7 +13,7 @@ use plangate_records::run::state_tracker::StateComparison;
 use crate::error::Error;
 use crate::ports::store::{Item, Store, Write};
 use crate::table::keys::{drift_check_key, drift_key};
-use crate::table::rows::{read, write};
+use crate::table::rows::{RunRow, read, write};
 use crate::workspaces::state_tracker::StateTrackerRow;
 
 /// The last drift check of a workspace in the table.
@@ -68,10 +68,17 @@ pub(crate) struct DriftResult {
 }
 
 /// Records what `run`, which ends now, has found of drift, and stores in `run` what is new about it. The result is empty for a
-/// run that is no drift check or ended too early, and for the check of an apply that has destroyed everything or changed only the state.
+/// run that is no drift check or ended too early, and for the check of an apply that has destroyed everything, changed only the state,
+/// or was partial.
 pub(crate) async fn record_result(store: &dyn Store, run: &mut Run, now: Timestamp) -> Result<DriftResult, Error> {
     let looks = run.looks_for_drift() && run.options.is_default();
     if !looks || !matches!(run.status, Status::Planned | Status::NoChanges | Status::Failed) {
+        return Ok(DriftResult::default());
+    }
+    // What a partial apply has left is no drift, because its configuration is not the current one.
+    if let Some(applied) = &run.derived_from
+        && RunRow::find(store, applied).await?.is_some_and(|row| row.run.options.is_partial())
+    {
         return Ok(DriftResult::default());
     }
     let item = store.get(&drift_key(&run.workspace)).await?;

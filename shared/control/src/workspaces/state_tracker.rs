@@ -114,7 +114,7 @@ pub(crate) async fn record_apply(
         history.add(run);
         writes.push(history.put(&run.workspace)?);
     }
-    if run.status == Status::Applied && !run.options.refresh_only {
+    if run.was_fully_applied() && !run.options.refresh_only {
         // A drift check plans the configuration of this run. After everything was destroyed, there is nothing to compare.
         row.tracker.applied = (!run.options.destroy).then(|| run.id.clone());
         if run.options.destroy {

@@ -65,6 +65,7 @@ pub(crate) async fn statuses(
     for workspace in workspaces {
         let Problems {
             failed_apply,
+            partial_apply,
             drift,
             failed_check,
             stops,
@@ -94,6 +95,7 @@ pub(crate) async fn statuses(
             frozen: own.into_iter().chain(gate_is_frozen.then_some(FreezeScope::Gate)).collect(),
             last_run: last_runs.get(workspace).cloned(),
             failed_apply,
+            partial_apply,
             drift,
             failed_check,
             stops: stops.open().iter().map(|stop| view(stop, &stops, workspace, caller)).collect(),
@@ -144,6 +146,7 @@ fn view(stop: &Stop, all: &Stops, workspace: &WorkspaceId, caller: &Caller) -> O
 #[derive(Default)]
 struct Problems {
     failed_apply: Option<RunId>,
+    partial_apply: Option<RunId>,
     drift: Option<RunId>,
     failed_check: Option<RunId>,
     stops: Stops,
@@ -181,11 +184,13 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
         let (looked_at, finding, failing) =
             drift.map_or((None, None, None), |one| (one.looked_at, one.finding, one.failing));
         let failed = latest.as_ref().filter(|run| run.status == Status::Failed);
+        let partial = latest.as_ref().filter(|run| run.status == Status::Applied && run.options.is_partial());
         let drift = finding.filter(|_| applied_at <= looked_at).map(|finding| finding.run);
         let problems = Problems {
             failed_apply: failed.map(|run| run.id.clone()),
+            partial_apply: partial.map(|run| run.id.clone()),
             cannot_roll_back: failed.is_some_and(|failed| !can_roll_back(failed, current.as_ref())),
-            destroyed: current.is_none() && latest.as_ref().is_some_and(|run| run.status == Status::Applied),
+            destroyed: current.is_none() && latest.as_ref().is_some_and(Run::was_fully_applied),
             current_pull_request: drift.as_ref().and(current).and_then(|run| Some(run.pull_request()?.id.clone())),
             reserved_for,
             drift,

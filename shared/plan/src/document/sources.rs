@@ -17,6 +17,7 @@ pub struct Sources<'a> {
     pub(super) configuration: &'a str,
     /// The part of it that declares the variables of the root module.
     pub(super) declared_variables: &'a str,
+    pub(super) state: &'a str,
     /// The objects in the state before the plan. Only there is what data sources have read.
     pub(crate) stored: Vec<StoredObject<'a>>,
 }
@@ -59,7 +60,15 @@ impl<'a> StoredObject<'a> {
 impl<'a> Sources<'a> {
     /// Reads `prior_state`.
     pub(super) fn read_state(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
-        reader.skip_with(|r| read_objects(r, &mut self.stored))
+        self.state = reader.source_of(|reader| reader.skip_with(|r| read_objects(r, &mut self.stored)))?;
+        Ok(())
+    }
+
+    /// The sensitive outputs in the state before the plan, with their values.
+    pub(crate) fn sensitive_outputs(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
+        let outputs = entries(self.state, &["values", "outputs"]).into_iter();
+        let sensitive = outputs.filter(|(_, output)| output.field("sensitive") == Some(&Value::Bool(true)));
+        sensitive.filter_map(|(name, output)| Some((name, output.field("value")?.clone()))).collect()
     }
 
     /// The JSON of `configuration`.

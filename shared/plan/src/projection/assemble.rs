@@ -142,8 +142,14 @@ impl<'s> Assembler<'s> {
     }
 
     fn options(self, options: &PlanOptions) -> PlanOptions {
-        let replace = options.replace.iter().map(|address| self.addresses.displayed(address).to_owned());
-        PlanOptions { replace: replace.collect(), ..options.clone() }
+        let displayed = |all: &[String]| all.iter().map(|one| self.addresses.displayed(one).to_owned()).collect();
+        PlanOptions {
+            destroy: options.destroy,
+            refresh_only: options.refresh_only,
+            replace: displayed(&options.replace),
+            target: displayed(&options.target),
+            exclude: displayed(&options.exclude),
+        }
     }
 
     fn address(self, address: &'s str) -> Cow<'s, str> {

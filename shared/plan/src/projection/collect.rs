@@ -113,6 +113,27 @@ pub(super) fn marked_strings<'d>(document: &PlanDocument<'d>, redactions: &Redac
     if rules >= Rules::V3 {
         collect_from_variables(document, redactions, masked);
     }
+    if document.is_partial() {
+        collect_left_out(document, redactions, masked);
+    }
+}
+
+/// The secrets that a full plan has in the rows of unchanged resources and outputs. A partial plan has them only in its state.
+fn collect_left_out<'d>(document: &PlanDocument<'d>, redactions: &Redactions, masked: &mut MaskedStrings<'d>) {
+    for object in &document.sources().stored {
+        let redacted = redactions.paths_for(&object.kind);
+        if !redacted.is_empty() {
+            let change = object.change(|_| true);
+            masked.at(&object.address);
+            masked.within(&object.kind, is_plain_parameter(&object.kind, &change.before));
+            collect_masked_strings(&change, &redacted, masked);
+        }
+    }
+    for (name, value) in document.sources().sensitive_outputs() {
+        masked.within(&name, false);
+        masked.at(&format!("output.{name}"));
+        masked.add_at("", &value);
+    }
 }
 
 /// By rules 3, what secrets replace is secret too, wherever else the plan repeats it. If nothing is added, this returns the search for

@@ -136,6 +136,7 @@ impl<'a> ProjectionView<'a> {
             || self.resources.iter().any(relocated)
             || !self.plan.invocations.is_empty()
             || writes_drift
+            || self.plan.options.is_partial()
     }
 }
 

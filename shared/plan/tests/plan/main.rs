@@ -11,4 +11,5 @@
 
 mod echoes;
 mod older_rules;
+mod partial;
 mod planted;

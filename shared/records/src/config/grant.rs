@@ -33,6 +33,8 @@ pub enum Action {
     Propose,
     /// Propose runs that destroy everything. It needs [`Self::Propose`] too.
     Destroy,
+    /// Propose partial plans, which target or exclude addresses. It needs [`Self::Propose`] too.
+    Target,
     /// Propose urgent runs, which come first and ignore the hours of applies. It needs [`Self::Propose`] too.
     Urgent,
     /// Approve and reject runs (`R45`).
@@ -101,7 +103,7 @@ pub struct GrantSpec {
     #[schemars(length(max = MOST_NAMESPACES), inner(length(max = 128), pattern(schema::LINE)), extend("uniqueItems" = true))]
     pub namespaces: Vec<String>,
     /// The actions.
-    #[schemars(length(min = 1, max = 9))]
+    #[schemars(length(min = 1, max = 10))]
     pub actions: Vec<Action>,
     /// The last day of the grant in UTC, or the time at which it ends. Without it, the grant has no end.
     #[serde(skip_serializing_if = "Option::is_none", default, deserialize_with = "time_or_last_day")]
@@ -156,7 +158,7 @@ impl GrantSpec {
         require("namespaces", namespaces.len() == self.namespaces.len(), "names each namespace once")?;
         let is_name = |name: &&String| plain(name, 128);
         require("namespaces", namespaces.iter().all(is_name), "has names of 1 to 128 characters")?;
-        require("actions", (1..=9).contains(&self.actions.len()), "has 1 to 9 entries")?;
+        require("actions", (1..=10).contains(&self.actions.len()), "has 1 to 10 entries")?;
         let configures = self.actions.contains(&Action::Configure);
         let Some(limits) = &self.limits else {
             return require("limits", !configures, "is needed by the action `configure`");

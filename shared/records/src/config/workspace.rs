@@ -379,6 +379,23 @@ fn variable_name(text: &str) -> bool {
         && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_' || b == b'-')
 }
 
+impl Engine {
+    /// The first two numbers of the version.
+    #[must_use]
+    pub fn release(&self) -> (u32, u32) {
+        let mut numbers = self.version.split('.').map(|number| number.parse().unwrap_or(u32::MAX));
+        let major = numbers.next().unwrap_or_default();
+        let minor = numbers.next().unwrap_or_default();
+        (major, minor)
+    }
+
+    /// Whether `plan` has the option `-exclude`.
+    #[must_use]
+    pub fn can_exclude(&self) -> bool {
+        self.name == EngineName::Opentofu && self.release() >= (1, 9)
+    }
+}
+
 impl WorkspaceSpec {
     /// Whether runs of this workspace may be approved automatically (`R34`, `R35`).
     #[must_use]

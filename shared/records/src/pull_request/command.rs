@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use plangate_base::coded_enum;
 use plangate_base::digest::Digest;
-use plangate_base::display::inert;
+use plangate_base::display::{capital, inert};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::Message;
 use plangate_base::suggestion::nearest;
+use plangate_base::types::PlanOptions;
 
 /// What each command begins with.
 const PREFIX: &str = "/plangate";
@@ -66,6 +67,8 @@ pub struct Command {
     pub verb: Verb,
     /// What `--urgent` asks for.
     pub urgency: Option<Urgency>,
+    /// What `--target` and `--exclude` ask for.
+    pub options: PlanOptions,
     /// Everything after the verb, up to the options.
     rest: String,
 }
@@ -79,12 +82,52 @@ pub struct Urgency {
     pub cancels_waiting: bool,
 }
 
-/// Splits what follows `apply` into the names and the options. Phones turn two hyphens into a dash.
-fn urgency(rest: &str) -> Result<(String, Option<Urgency>), String> {
-    let is_option = |word: &str, name: &str| {
-        let plain = word.trim_start_matches(['-', '–', '—']);
-        plain.len() < word.len() && plain.eq_ignore_ascii_case(name)
+/// Phones turn two hyphens into a dash.
+fn is_option(word: &str, name: &str) -> bool {
+    let plain = word.trim_start_matches(['-', '–', '—']);
+    plain.len() < word.len() && plain.eq_ignore_ascii_case(name)
+}
+
+/// Takes `--target ADDRESS` and `--exclude ADDRESS` out of what follows the verb. They also count behind the reason of `--urgent`,
+/// because otherwise everything would be applied.
+fn partial_plan(mut text: &str) -> Result<(String, PlanOptions), String> {
+    let mut options = PlanOptions::default();
+    let mut others = Vec::new();
+    while !text.is_empty() {
+        let (name, operand) = text.split_once([' ', '=']).unwrap_or((text, ""));
+        if is_option(name, "target") {
+            text = take_address(operand, &mut options.target);
+        } else if is_option(name, "exclude") {
+            text = take_address(operand, &mut options.exclude);
+        } else {
+            let (word, after) = text.split_once(' ').unwrap_or((text, ""));
+            others.push(word);
+            text = after;
+        }
+    }
+    options.check().map_err(|error| format!("{}.", capital(error)))?;
+    Ok((others.join(" "), options))
+}
+
+/// Adds the address at the beginning of `text` to `addresses`, and returns what follows it. A key can have spaces: `a.b["x y"]`.
+fn take_address<'t>(text: &'t str, addresses: &mut Vec<String>) -> &'t str {
+    let (mut is_in_key, mut is_escaped) = (false, false);
+    let ends = |c: char| {
+        match c {
+            _ if is_escaped => is_escaped = false,
+            '\\' => is_escaped = true,
+            '"' => is_in_key = !is_in_key,
+            _ => {}
+        }
+        c == ' ' && !is_in_key
     };
+    let (address, after) = quoted(text).or_else(|| text.split_once(ends)).unwrap_or((text, ""));
+    addresses.push(address.to_owned());
+    after
+}
+
+/// Splits what follows `apply` into the names and the options.
+fn urgency(rest: &str) -> Result<(String, Option<Urgency>), String> {
     let rest = rest.replacen("urgent=", "urgent ", 1);
     let (cancels, words): (Vec<&str>, Vec<&str>) = rest.split(' ').partition(|word| is_option(word, "cancel-waiting"));
     let usage = || format!("An urgent apply needs a reason: `{PREFIX} apply WORKSPACE --urgent REASON`.");
@@ -120,8 +163,14 @@ impl Command {
         let rest = words.next().unwrap_or_default().to_owned();
         let plain = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
         if let Some(verb) = Verb::of_code(&plain) {
+            let plans = matches!(verb, Verb::Plan | Verb::Apply);
+            let (rest, options) = if plans { partial_plan(&rest)? } else { (rest, PlanOptions::default()) };
+            if options.is_partial() && line.chars().count() >= LONGEST {
+                // The line may have been cut, and `a.bc` would be `a.b`.
+                return Err(format!("A command with addresses has fewer than {LONGEST} characters."));
+            }
             let (rest, urgency) = if verb == Verb::Apply { urgency(&rest)? } else { (rest, None) };
-            return Ok(Self { verb, urgency, rest });
+            return Ok(Self { verb, urgency, options, rest });
         }
         let other = OTHER_WORDS.iter().find(|(other, _)| *other == plain).map(|(_, verb)| verb.code());
         let hint = match other.or_else(|| nearest(&plain, Verb::ALL.iter().map(|verb| verb.code()))) {
@@ -272,6 +321,39 @@ mod tests {
     use proptest::test_runner::RngSeed;
 
     use super::*;
+
+    #[test]
+    fn addresses_are_taken_from_anywhere_in_a_plan_or_an_apply() {
+        for (line, names, target) in [
+            ("/plangate plan shop --target a.b", "shop", ["a.b"].as_slice()),
+            (
+                r#"/plangate plan -target=a.b["x \" y"] —target `module.c` shop"#,
+                "shop",
+                &[r#"a.b["x \" y"]"#, "module.c"],
+            ),
+            (r#"/plangate apply --target='a.b["x"]'"#, "", &[r#"a.b["x"]"#]),
+            ("/plangate apply shop --urgent it is down --target a.b", "shop", &["a.b"]),
+        ] {
+            let command = Command::parse(line).unwrap();
+            assert_eq!(
+                (command.rest.as_str(), Vec::from_iter(command.options.parts())),
+                (names, target.into()),
+                "{line}"
+            );
+            assert!(command.options.exclude.is_empty());
+        }
+        assert_eq!(Command::parse("/plangate apply --exclude a.b").unwrap().options.exclude, ["a.b"]);
+        let long = format!("/plangate apply --target a.{0} --target a.{0}", "b".repeat(1000));
+        for (line, hint) in [
+            ("/plangate apply --target", "is like"),
+            ("/plangate apply --target shop", "is like"),
+            ("/plangate apply --target --urgent it is down", "is like"),
+            ("/plangate plan --target a.b --exclude a.c", "not both"),
+            (&command_line(&long).unwrap(), "fewer than 2000"),
+        ] {
+            assert!(Command::parse(line).unwrap_err().contains(hint), "{line}");
+        }
+    }
 
     #[test]
     fn an_urgent_apply_has_names_before_its_reason() {

@@ -77,6 +77,7 @@ pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Sum
             Summary::new(State::Waiting, format!("Replaced by {}, which lacks this commit", run.short_name()))
         }
         Outcome::Reverted(by) => Summary::new(State::Passed, format!("Reverted by {by}, and not applied")),
+        Outcome::Run(run) if run.options.is_partial() => of_partial_run(run, apply, stage),
         Outcome::Run(run) => of_run(run, apply, stage),
     }
 }
@@ -101,6 +102,19 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
         _ => words,
     };
     Summary::new(run.status.state(), text)
+}
+
+/// A partial run never passes.
+fn of_partial_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
+    let Summary { state, text } = of_run(run, apply, stage);
+    let text = match run.status {
+        Status::Planned => format!("{}. A full plan has to follow", changes(run)),
+        Status::NoChanges if run.kind == Kind::PlanOnly => format!("{text}. A full plan has to follow"),
+        Status::NoChanges | Status::Applied => format!("{text}. A full apply has to follow"),
+        _ => text,
+    };
+    let state = if state == State::Passed { State::Waiting } else { state };
+    Summary::new(state, capital(&run.qualified(&text)))
 }
 
 /// A plan with changes, which an apply has to follow.

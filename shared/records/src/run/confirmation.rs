@@ -71,17 +71,18 @@ fn has_same_values(applied: &Run, check: &Run) -> bool {
 }
 
 impl Run {
-    /// Whether a plan-only run has to check the apply of this run: the workspace asked for it when the run was planned, or approvals are signed
-    /// there.
+    /// Whether a plan-only run has to check the apply of this run: the workspace asked for it when the run was planned, approvals are signed
+    /// there, or the plan was partial.
     #[must_use]
     pub fn needs_confirmation(&self) -> bool {
-        self.pinned.as_ref().is_some_and(|pinned| pinned.spec.confirm_applies) || self.approvers().is_some()
+        let is_asked_for = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.confirm_applies);
+        is_asked_for || self.approvers().is_some() || self.options.is_partial()
     }
 
-    /// The options of the plan that checks the apply of this run. A replacement would be planned again each time.
+    /// The options of the plan that checks the apply of this run. It is a full one, and a replacement would be planned again each time.
     #[must_use]
     pub fn options_of_check(&self) -> PlanOptions {
-        PlanOptions { replace: Vec::new(), ..self.options.clone() }
+        PlanOptions { destroy: self.options.destroy, refresh_only: self.options.refresh_only, ..PlanOptions::default() }
     }
 }
 

@@ -141,7 +141,11 @@ impl Run {
     /// Whether the run was proposed as an exception from routine work, which is never approved automatically.
     #[must_use]
     pub fn is_exception(&self) -> bool {
-        self.urgent().is_some() || self.is_proposed_as_rollback() || self.undoes_drift() || self.renewal().is_some()
+        self.urgent().is_some()
+            || self.is_proposed_as_rollback()
+            || self.undoes_drift()
+            || self.renewal().is_some()
+            || self.options.is_partial()
     }
 
     /// Whether the whole configuration of the run was applied, and a person who is not behind it has approved that.
@@ -151,7 +155,7 @@ impl Run {
         let mut approvers = decisions.filter_map(|decision| decision.by.person());
         // Somebody without a principal could be any approver.
         let has_second_person = !self.proposer.unknown_person && approvers.any(|one| !self.proposer.includes(one));
-        self.status == Status::Applied && !self.options.destroy && !self.options.refresh_only && has_second_person
+        self.was_fully_applied() && !self.options.destroy && !self.options.refresh_only && has_second_person
     }
 
     /// Whether the run is approved, and its forge has to be asked again before the apply.

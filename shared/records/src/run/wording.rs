@@ -56,6 +56,12 @@ impl Status {
 }
 
 impl Run {
+    /// Words about the run, which begin with `partial: ` if its plan targets or excludes addresses.
+    #[must_use]
+    pub fn qualified(&self, words: &str) -> String {
+        if self.options.is_partial() { format!("partial: {words}") } else { words.to_owned() }
+    }
+
     /// As [`Status::in_words`], except for a run that waits for capacity or for earlier runs. The text is not escaped.
     #[must_use]
     pub fn status_in_words(&self) -> String {

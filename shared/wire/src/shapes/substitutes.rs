@@ -31,6 +31,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("stopped-change", "drift-present"),
     ("rollback", "drift-present"),
     ("made-current", "drift-present"),
+    ("partial-plan", "plan-incomplete"),
     ("budget-used", "automatic-approval-off"),
     ("interrupted", "unavailable"),
     ("address-forbidden", "unavailable"),

@@ -145,6 +145,12 @@ impl Repository {
         self.pulls.iter().filter(|(number, _)| *number % 3 == 0).flat_map(|(_, pull)| pull.own.clone()).collect()
     }
 
+    /// Whether the status for all workspaces has passed.
+    pub(super) fn passes(&self, number: u64) -> bool {
+        let key = (self.pulls[&number].facts.head.clone(), "plangate".to_owned());
+        self.statuses[&key].state == plangate_records::run::wording::State::Passed
+    }
+
     /// The line of the workspace's status.
     pub(super) fn status(&self, number: u64) -> String {
         let key = (self.pulls[&number].facts.head.clone(), "plangate/test".to_owned());

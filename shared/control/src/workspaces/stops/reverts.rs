@@ -24,7 +24,7 @@ pub async fn revert(objects: &dyn Objects, plan: &Run, later: &Run) -> Option<Re
         Some((run.plan.as_ref()?.state.clone(), outputs))
     };
     let has_ended = matches!(later.status, Status::Planned | Status::NoChanges);
-    if !has_ended || !is_full(later) || start(plan)? != start(later)? {
+    if !has_ended || !is_full(later) || plan.options.is_partial() || start(plan)? != start(later)? {
         return None;
     }
     let (wanted, left) = (Touched::by_run(objects, plan).await, Touched::by_run(objects, later).await);

@@ -174,7 +174,7 @@ pub(crate) fn permit_approver(caller: &Caller, workspace: &WorkspaceId) -> Resul
 
 /// Whether a run brings the whole configuration.
 pub(super) fn is_full(run: &Run) -> bool {
-    !run.options.refresh_only && !run.options.destroy
+    !run.options.refresh_only && !run.options.destroy && !run.options.is_partial()
 }
 
 /// For example `#42, which ben rejected (2026-12-01, run-01…)`.

@@ -10,9 +10,10 @@ use crate::config::grant::{Action, ConfigureLimits, GrantSpec, Scope};
 use crate::config::loosening::listed;
 
 /// The actions with which people change infrastructure or configuration. Reading loosens nothing.
-const CONTROL: [(Action, &str); 6] = [
+const CONTROL: [(Action, &str); 7] = [
     (Action::Propose, "propose runs"),
     (Action::Destroy, "propose to destroy everything"),
+    (Action::Target, "propose partial plans"),
     (Action::Urgent, "propose urgent runs"),
     (Action::Approve, "approve runs"),
     (Action::Administer, "change the configuration"),

@@ -1,0 +1,136 @@
+//! The addresses of `--target` and `--exclude`: a module, a resource, or one instance of either.
+
+/// The most characters of an address.
+pub const LONGEST: usize = 1024;
+
+/// What a projection shows in place of a hidden instance key begins with this.
+const HIDDEN_KEY: &str = "[\"(sensitive ";
+
+/// The grammar of [`check`] as a pattern for schemas. The engine decides which letters beyond ASCII a name may have.
+#[must_use]
+pub fn pattern() -> String {
+    let name = r"([A-Za-z_]|[^\u0000-\u009f])([A-Za-z0-9_-]|[^\u0000-\u009f])*";
+    let key = r#"(\[([0-9]+|"([^"\\\u0000-\u001f\u007f-\u009f]|\\["\\nrt]|\\u[0-9a-fA-F]{4})*")\])?"#;
+    format!(r"^(module\.{name}{key}\.)*((data|ephemeral)\.)?{name}\.{name}{key}$")
+}
+
+/// Checks an address such as `module.app["eu"].aws_instance.web[0]`.
+///
+/// # Errors
+/// What is wrong, for the proposer. It does not repeat the address, because a key can be a secret.
+pub fn check(address: &str) -> Result<(), &'static str> {
+    let is_plain = address.chars().count() <= LONGEST && !address.chars().any(char::is_control);
+    if !is_plain || !steps(address).is_some_and(|steps| is_module_or_resource(&steps)) {
+        return Err(
+            r#"an address to target or exclude is like `aws_instance.web`, `aws_instance.web["a"]` or `module.app[0]`"#,
+        );
+    }
+    if address.contains(HIDDEN_KEY) {
+        // The engine would find no such instance, and go on without a word.
+        return Err(
+            "a hidden instance key cannot be targeted or excluded: leave the key out, which means all instances",
+        );
+    }
+    Ok(())
+}
+
+/// A name between the points of an address.
+struct Step<'a> {
+    name: &'a str,
+    has_key: bool,
+}
+
+fn is_module_or_resource(steps: &[Step<'_>]) -> bool {
+    match steps {
+        // `module.app` has the form of a resource.
+        [kind, _] => !kind.has_key,
+        [mode, kind, _] => matches!(mode.name, "data" | "ephemeral") && !mode.has_key && !kind.has_key,
+        [module, _, rest @ ..] => module.name == "module" && !module.has_key && is_module_or_resource(rest),
+        _ => false,
+    }
+}
+
+fn steps(address: &str) -> Option<Vec<Step<'_>>> {
+    let is_letter = |c: char| c.is_ascii_alphabetic() || c == '_' || !c.is_ascii();
+    let mut steps = Vec::new();
+    let mut rest = address;
+    loop {
+        let end = rest.find(|c: char| !(is_letter(c) || c.is_ascii_digit() || c == '-')).unwrap_or(rest.len());
+        let (name, tail) = rest.split_at(end);
+        if !name.starts_with(is_letter) {
+            return None;
+        }
+        let key = tail.strip_prefix('[');
+        steps.push(Step { name, has_key: key.is_some() });
+        rest = match key {
+            Some(key) => after_key(key)?.strip_prefix(']')?,
+            None => tail,
+        };
+        if rest.is_empty() {
+            return Some(steps);
+        }
+        rest = rest.strip_prefix('.')?;
+    }
+}
+
+/// What follows the number or the quoted text at the beginning of `text`.
+fn after_key(text: &str) -> Option<&str> {
+    let Some(quoted) = text.strip_prefix('"') else {
+        let rest = text.trim_start_matches(|c: char| c.is_ascii_digit());
+        return if rest.len() < text.len() { Some(rest) } else { None };
+    };
+    let mut chars = quoted.chars();
+    loop {
+        match chars.next()? {
+            '"' => return Some(chars.as_str()),
+            '\\' => match chars.next()? {
+                '"' | '\\' | 'n' | 'r' | 't' => {}
+                'u' if chars.by_ref().take(4).filter(char::is_ascii_hexdigit).count() == 4 => {}
+                _ => return None,
+            },
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_address_names_a_module_a_resource_or_an_instance() {
+        for good in [
+            "aws_instance.web",
+            "aws_instance.web-2[12]",
+            "data.aws_ami.web",
+            "module.app",
+            r#"module.app["a.b] \" \u00e9"].module.db[0]"#,
+            r#"module.app.data.a.größe["x -destroy"]"#,
+        ] {
+            assert_eq!(check(good), Ok(()), "{good}");
+        }
+        for bad in [
+            "",
+            "web",
+            "-destroy.x",
+            "a.b -destroy",
+            "a.b,a.c",
+            "a.b.c",
+            "a[0].b",
+            "a.*",
+            "a.b[*]",
+            "a.b[]",
+            "a.b[x]",
+            "a.b[0][1]",
+            "a.b[\"x]",
+            "a.b[\"x\ny\"]",
+            r#"a.b["\u12"]"#,
+            "a.b.",
+            "module.app.web",
+            &format!("a.{}", "b".repeat(LONGEST)),
+        ] {
+            assert!(check(bad).is_err_and(|error| error.contains("is like")), "{bad}");
+        }
+        assert!(check(r#"a.b["(sensitive 1)"]"#).is_err_and(|error| error.contains("leave the key out")));
+    }
+}
