@@ -41,7 +41,8 @@ const OPTIONS: &[(&[&str], &str)] = &[
     (&["lock", "lock-timeout"], "runs of a workspace wait for each other in a queue"),
     (&["state", "state-out", "backend-config", "backend"], "the state belongs to the workspace"),
     (&["no-color"], "set NO_COLOR=1"),
-    (&["input", "parallelism", "compact-warnings"], "the runner sets this itself"),
+    (&["parallelism"], "set `parallelism` with `plangate workspace edit`"),
+    (&["input", "compact-warnings"], "the runner sets this itself"),
 ];
 
 /// The arguments, with two dashes before the options that `propose` shares with the engines, which have one.

@@ -20,6 +20,10 @@ pub(super) fn with_values(
     let engine = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
     let mut found = EnvironmentValues::of(&source, secrets.unwrap_or_default(), engine, &Limits::default())?;
     note_unset(&found.unset, console);
+    if found.has_parallelism {
+        console
+            .note("note: the runner does not get `-parallelism` of `TF_CLI_ARGS`, but `parallelism` of the workspace");
+    }
     if workspace.is_none() {
         found.refusals.drain(..).for_each(|refusal| console.note(&format!("note: {}", inert(&refusal))));
     }

@@ -79,6 +79,16 @@ fn a_value_that_the_plan_would_lack_is_refused_with_what_to_write() {
 }
 
 #[test]
+fn a_parallelism_in_the_environment_leads_to_the_field_of_the_workspace() {
+    let top = repository(&json!({}));
+    for (value, is_noted) in [("-parallelism 2", true), ("-no-color", false)] {
+        let said = propose(top.path(), json!({}), &[], &[("TF_CLI_ARGS_apply", value)]);
+        assert!(is_uploaded(&said), "{said:?}");
+        assert_eq!(said.err.contains("`parallelism` of the workspace"), is_noted, "{said:?}");
+    }
+}
+
+#[test]
 fn an_engine_workspace_under_env_counts_like_one_of_the_process() {
     let top = repository(&json!({"folders": {"app": {"workspace": workspace_id(), "env": {"TF_WORKSPACE": "live"}}}}));
     let said = propose(top.path(), json!({}), &[], &[]);

@@ -169,6 +169,7 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
         // The approved plan shows each object that is forgotten.
         arguments.push("-suppress-forget-errors".into());
     }
+    arguments.extend(prepared.parallelism_argument());
     arguments.extend(variables.as_deref().map(variable_argument));
     arguments.push(plan.into());
     context.log.text("plangate: apply");

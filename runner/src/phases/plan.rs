@@ -136,6 +136,7 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
         // after, tells what a lock would have prevented.
         ["plan", "-input=false", "-json", "-lock=false", "-detailed-exitcode"].map(OsString::from).into();
     arguments.extend(option_arguments(&context.order.options));
+    arguments.extend(prepared.parallelism_argument());
     arguments.extend(prepared.variable_arguments());
     arguments.push(out);
     context.log.hold_diagnostics();

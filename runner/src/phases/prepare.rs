@@ -58,6 +58,8 @@ pub(crate) struct Prepared {
     pub(crate) platform: String,
     /// The warnings of `plan`, once it has run.
     pub(crate) warnings: EngineWarnings,
+    /// How many resources the engine works on at once, unless it has its own default.
+    parallelism: Option<u16>,
 }
 
 impl Prepared {
@@ -134,12 +136,18 @@ impl Prepared {
             kept,
             platform,
             warnings: EngineWarnings::default(),
+            parallelism: source.parallelism(order)?,
         };
         prepared.platform = prepared.check_version(context, &binary)?;
         let lock = prepared.pinned.lock();
         prepared.kept = KeptPackages::fetch(context, lock, &prepared.platform, &prepared.folder)?;
         prepared.folder.give_anew(CLI_CONFIG, cli_config(&prepared.kept).as_bytes())?;
         Ok(prepared)
+    }
+
+    /// The argument of `plan` and `apply`, if the workspace or the unit has a limit. A plan file does not keep it.
+    pub(crate) fn parallelism_argument(&self) -> Option<OsString> {
+        self.parallelism.map(|most| format!("-parallelism={most}").into())
     }
 
     /// Asks the binary itself for its version (`R10`) and gives its platform.

@@ -76,6 +76,21 @@ fn a_plan_file_is_only_applied_with_the_addresses_that_it_was_made_with() {
     }
 }
 
+#[test]
+fn plan_and_apply_get_the_parallelism_of_the_order() {
+    for (stage, command) in [(Stage::planning as fn() -> Stage, "plan "), (Stage::applying, "apply ")] {
+        for parallelism in [None, Some(3)] {
+            let mut stage = stage();
+            stage.order["parallelism"] = json!(parallelism);
+            assert_eq!(stage.run().failure, None);
+            let calls = stage.calls();
+            let call = calls.lines().find(|call| call.starts_with(command)).unwrap();
+            let given = call.split(' ').find_map(|argument| argument.strip_prefix("-parallelism="));
+            assert_eq!(given, parallelism.map(|_| "3"), "{call}");
+        }
+    }
+}
+
 type Change = fn(&mut Stage);
 
 #[test]

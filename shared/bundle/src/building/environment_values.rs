@@ -30,6 +30,8 @@ pub struct EnvironmentValues {
     pub refusals: Vec<String>,
     /// The names in `public_env` that the folder could use, and that are not set.
     pub unset: Vec<String>,
+    /// Whether the arguments have `-parallelism`, which only a workspace or a unit can give to the runner.
+    pub has_parallelism: bool,
 }
 
 impl EnvironmentValues {
@@ -152,7 +154,11 @@ impl Reader<'_> {
             match option.trim_start_matches('-') {
                 "var" => self.read_assignment(name, &operand(), is_taken),
                 "var-file" => self.read_file(name, &operand(), is_taken),
-                "out" | "parallelism" | "lock-timeout" => drop(operand()),
+                "parallelism" => {
+                    drop(operand());
+                    self.found.has_parallelism = true;
+                }
+                "out" | "lock-timeout" => drop(operand()),
                 "auto-approve" | "json" | "show-sensitive" | "consolidate-warnings" | "consolidate-errors" => {}
                 _ if is_harmless(&word) => {}
                 // The other commands make no plan.

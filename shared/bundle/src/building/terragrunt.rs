@@ -9,6 +9,7 @@ mod inputs;
 mod mirror;
 mod obstacles;
 mod origin;
+mod parallelism;
 pub(crate) mod program;
 mod references;
 mod rendering;

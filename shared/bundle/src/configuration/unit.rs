@@ -1,6 +1,7 @@
 //! The notes for the runner in the bundle of a Terragrunt unit.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroU16;
 
 use plangate_base::digest::Digest;
 use plangate_base::outputs::{Output, Outputs};
@@ -30,6 +31,12 @@ pub(crate) struct UnitNotes {
     /// The inputs that are left out, each with the cause and what to do.
     pub(crate) secrets: BTreeMap<String, String>,
     pub(crate) prevent_destroy: bool,
+    /// What `-parallelism` the unit gives to `plan`. Only such a unit has the field, because older runners refuse it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) plan_parallelism: Option<NonZeroU16>,
+    /// The same for `apply`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) apply_parallelism: Option<NonZeroU16>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

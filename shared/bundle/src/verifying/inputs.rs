@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::outputs::{Offered, Outputs};
-use plangate_base::types::{Kind, VariableSource};
+use plangate_base::types::{Kind, Phase, VariableSource};
+use plangate_records::config::workspace::MOST_PARALLELISM;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::{Source, WorkOrder};
 use serde_json::Value;
@@ -30,6 +31,20 @@ pub struct Inputs {
 }
 
 impl VerifiedBundle {
+    /// The `-parallelism` for the phase of `order`. If both the workspace and the unit have one, the lower one counts.
+    ///
+    /// # Errors
+    /// The notes of the unit are damaged.
+    pub fn parallelism(&self, order: &WorkOrder) -> Result<Option<u16>, BundleError> {
+        let notes = UnitNotes::read(&self.tree, &self.limits)?.unwrap_or_default();
+        let of_unit = match order.phase {
+            Phase::Plan => notes.plan_parallelism,
+            Phase::Apply => notes.apply_parallelism,
+        };
+        let of_unit = of_unit.map(|most| most.get().min(MOST_PARALLELISM));
+        Ok(of_unit.into_iter().chain(order.parallelism).min())
+    }
+
     /// Writes the inputs that have outputs into a variable file which the engine finds by itself.
     ///
     /// # Errors

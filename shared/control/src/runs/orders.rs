@@ -116,6 +116,7 @@ fn without_outputs(
         state: spec.state.clone(),
         secrets: spec.secrets.clone(),
         phase_seconds: spec.phase_seconds(phase),
+        parallelism: spec.parallelism,
         engine_workspace: spec.engine_workspace.clone(),
         variables: spec.variables.clone(),
         var_files: spec.var_files.clone(),

@@ -31,6 +31,9 @@ pub const LONGEST_REVIEW_POLICY: usize = 8000;
 const LONGEST_PHASE: u16 = 720;
 /// The most minutes that a task waits for the order of its apply.
 pub const LONGEST_WAIT: u16 = 60;
+
+/// The highest `parallelism`.
+pub const MOST_PARALLELISM: u16 = 256;
 /// How long the state machine lets every task exist, in seconds.
 const SHORTEST_TASK: u32 = 3600;
 /// How much longer than its phase a task may exist, in seconds.
@@ -284,6 +287,11 @@ pub struct WorkspaceSpec {
     /// Without it, the parameters `RunnerCpu` and `RunnerMemory` apply. See docs/operate/costs.md#the-size-of-a-task.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub task_size: Option<TaskSize>,
+    /// How many resources the engine works on at once (`-parallelism`), in plans and applies. Without it, the engine takes 10. See
+    /// docs/operate/costs.md#parallelism.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = MOST_PARALLELISM))]
+    pub parallelism: Option<u16>,
     /// The lifetime of a plan in seconds. An older plan can be neither approved nor applied (`R13`).
     #[serde(default = "default_plan_expiry")]
     #[schemars(range(min = 60, max = LONGEST_PLAN_EXPIRY))]
@@ -501,6 +509,8 @@ impl WorkspaceSpec {
         }
         let fits = self.apply_ahead_minutes.is_none_or(|minutes| (1..=LONGEST_WAIT).contains(&minutes));
         require("apply_ahead_minutes", fits, "is between 1 and 60")?;
+        let fits = self.parallelism.is_none_or(|most| (1..=MOST_PARALLELISM).contains(&most));
+        require("parallelism", fits, "is between 1 and 256")?;
         if let Some(size) = self.task_size {
             size.validate()?;
         }

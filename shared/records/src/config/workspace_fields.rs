@@ -58,6 +58,7 @@ const FIELDS: &[(&str, Choice)] = &[
     ("apply_ahead_minutes", Settable),
     ("task_size.cpu", Settable),
     ("task_size.memory", Settable),
+    ("parallelism", Settable),
     ("plan_expiry_seconds", Fixed),
     ("automatic_approval", Fixed),
     ("automatic_approval_budget.runs", Fixed),

@@ -109,6 +109,10 @@ pub struct WorkOrder {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(range(min = 1, max = 43_200))]
     pub phase_seconds: Option<u32>,
+    /// How many resources the engine works on at once, if the workspace limits that.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(range(min = 1, max = 256))]
+    pub parallelism: Option<u16>,
     /// The engine's own workspace, if it is not `default`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub engine_workspace: Option<String>,

@@ -32,7 +32,7 @@ pub(super) fn is_backend(name: &str, content: &[u8]) -> bool {
 }
 
 /// Whether a block can be meant for this command.
-fn is_for(block: &Value, command: &str) -> bool {
+pub(super) fn is_for(block: &Value, command: &str) -> bool {
     block.get("commands").texts().is_none_or(|commands| commands.iter().any(|one| one == command))
 }
 

@@ -10,6 +10,7 @@ use tempfile::TempDir;
 use super::dependencies::Published;
 use super::inputs::Inputs;
 use super::mirror::Mirror;
+use super::parallelism;
 use super::program::Terragrunt;
 use super::staging::Staging;
 use super::unit::Unit;
@@ -45,6 +46,8 @@ impl Unit {
         let cache = at.join("cache");
         let call = terragrunt.plan(self, &mirror, &at, &cache)?;
         self.refuse_written_files(&mirror)?;
+        notes.plan_parallelism = parallelism::in_arguments(&call.arguments)?;
+        notes.apply_parallelism = parallelism::of_apply(self, notes.plan_parallelism)?;
 
         let top = at.join("staged").join(self.source.own_top_folder());
         let mut staging = Staging::new(self, &mirror, (&cache, &call.folder), top, limits)?;

@@ -117,6 +117,7 @@ fn weaker_spec(before: &WorkspaceSpec, after: &WorkspaceSpec) -> Vec<(EffectKind
         plan_minutes: _,
         apply_minutes: _,
         task_size: _,
+        parallelism: _,
         shadow_review: _,
         slack: _,
         drift_hours: _,
