@@ -1,4 +1,4 @@
-"""One story with a current Terraform: `const` variables that the workspace sets, and an ephemeral resource of a real provider."""
+"""Stories with a current Terraform: `const` variables that the workspace sets, an ephemeral resource of a real provider, and partial plans."""
 
 import json
 import os
@@ -8,6 +8,7 @@ import pytest
 from gate import gate_of_its_own
 from local import deploy
 from people import Person
+from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
 
 TERRAFORM, MIRROR = os.environ.get("PLANGATE_TERRAFORM"), os.environ.get("PLANGATE_PROVIDER_MIRROR")
 pytestmark = pytest.mark.skipif(not (TERRAFORM and MIRROR), reason="PLANGATE_TERRAFORM is not set: use `make test-real`")
@@ -71,3 +72,11 @@ def test_const_variables_and_an_ephemeral_resource_from_the_plan_to_the_next_one
     shop.applied().settled()
     assert queue(shop) == "live-3"
     shop.propose("--refresh-only").ended_well("no_changes")
+
+
+def test_partial_plans_and_parallelism(world, workspace):
+    targets_then_applies_the_rest(world, workspace)
+    shop = workspace(grants=GRANTS, spec={"secrets": []})
+    assert "needs OpenTofu 1.9" in shop.propose("--exclude", "terraform_data.each", expect=None).json["error"]["message"]
+    gets_past_an_unknown_for_each(shop, "--target", "terraform_data.first")
+    applies_one_at_a_time(workspace)

@@ -18,6 +18,7 @@ from people import Person
 from pull_requests import PIPELINE
 from runs import ACTIONS
 from signers import Signers
+from test_partial_plans import ONE_AT_A_TIME
 from test_stolen_roles import Thief
 
 TERRAGRUNT = os.environ.get("PLANGATE_TERRAGRUNT")
@@ -548,3 +549,24 @@ def test_one_pull_request_brings_three_layers_of_units_into_two_environments(wor
     cluster = "modules/cluster/main.tf"
     too_large = {**files, cluster: files[cluster].replace("nodes = 3", "nodes = 30")}
     Layers(world, "units", tmp_path, settings).tell_story(too_large, {cluster: files[cluster]})
+
+
+@pytest.mark.parametrize(("commands", "arguments", "of_workspace"), [
+    ("get_terraform_commands_that_need_parallelism()", '["-parallelism=1"]', 8),
+    ('["apply"]', '["-parallelism=1"]', None),
+    ('["plan", "apply"]', '["-parallelism", "8"]', 1),
+])
+def test_the_lower_parallelism_of_unit_and_workspace_counts(checkout, commands, arguments, of_workspace):
+    block = f'extra_arguments "slow" {{\ncommands = {commands}\narguments = {arguments}\n}}'
+    checkout.write({
+        "modules/network/main.tf": ONE_AT_A_TIME, "live/network/terragrunt.hcl": f'terraform {{\nsource = "../../modules//network"\n{block}\n}}'})
+    if of_workspace:
+        checkout.network.change(parallelism=of_workspace)
+    checkout.network.applied().ended_well("applied")
+
+
+def test_a_parallelism_that_cannot_be_read_is_refused(checkout):
+    for argument, advice in (("-parallelism=0", "is no number"), ('-parallelism=${run_cmd("echo", "1")}', "`slow` is computed")):
+        block = f'{SOURCE}\nextra_arguments "slow" {{\ncommands = ["apply"]\narguments = ["{argument}"]\n}}'
+        checkout.write({"live/app/terragrunt.hcl": f"terraform {{\n{block}\n}}\ninputs = {{ tags = {{}} }}\n"})
+        assert advice in checkout.refusal()

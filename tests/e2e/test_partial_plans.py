@@ -1,0 +1,174 @@
+"""`--target`, `--exclude` and `parallelism`, judged by the engine. `test_terraform.py` repeats the stories with Terraform."""
+
+import json
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from gate import wait_until
+from mischief import order_key
+from people import Person
+from runs import ACTIONS
+from signers import Signers
+from test_interrupted_outputs import typed
+from test_outputs import fails, reading
+
+GRANTS = {"alice": (*ACTIONS, "read-outputs", "target"), "bob": ACTIONS}
+ODD = 'terraform_data.zone["a -destroy \\"b\\""]'
+NETWORK = """variable "size" { default = 1 }
+resource "terraform_data" "vpc" { input = var.size }
+resource "terraform_data" "zone" {
+  for_each = toset(["a -destroy \\"b\\"", "plain"])
+  input    = var.size
+}
+output "vpc" { value = "${terraform_data.vpc.output}-${terraform_data.zone["plain"].output}" }
+"""
+UNKNOWN_KEYS = """resource "terraform_data" "first" {}
+resource "terraform_data" "each" { for_each = toset([terraform_data.first.id]) }
+"""
+# Like an API that refuses a second request while it works on one.
+ONE_AT_A_TIME = """resource "terraform_data" "rule" {
+  count = 3
+  provisioner "local-exec" { command = "mkdir busy && sleep 0.5 && rmdir busy" }
+}
+"""
+SECRET_OF_ANOTHER = """resource "terraform_data" "key" { input = "%s" }
+output "key" {
+  value     = terraform_data.key.output
+  sensitive = true
+}
+"""
+
+
+def sizes(shop: Any) -> dict[str, int]:
+    """The input of each instance in the state, by its key or else its name."""
+    resources = json.loads(shop.state()[0])["resources"]
+    return {one.get("index_key", each["name"]): int(one["attributes"]["input"]["value"]) for each in resources for one in each["instances"]}
+
+
+def reasons(run: Any) -> set[str]:
+    return {finding["reason"] for finding in run.record["guardrails"]["findings"]}
+
+
+def approved(run: Any) -> Any:
+    run.wait("awaiting_approval").approve()
+    return run.ended_well("applied")
+
+
+def full_plan_after(run: Any) -> Any:
+    """The ended plan-only run that follows a partial apply."""
+    def checks() -> list[Any]:
+        return [each for each in run.workspace.drift_runs() if each.record["derived_from"] == run.id]
+
+    wait_until(checks, "the full plan")
+    check, = checks()
+    check.end()
+    return check
+
+
+def known(shop: Any) -> dict[str, Any]:
+    found: dict[str, Any] = shop.world.person("bob").cli("workspace", "get", shop.id).json["document"]["known"]
+    return found
+
+
+def targets_then_applies_the_rest(world: Any, workspace: Callable[..., Any]) -> None:
+    bob = world.person("bob")
+    network = workspace(grants=GRANTS, spec={"secrets": []})
+    network.configure(NETWORK)
+    app = reading(workspace, network)
+    full = network.applied().settled()
+    network.edit("default = 1", "default = 2")
+    assert network.propose("--target", ODD, by="bob", expect=3).reason == "not-permitted"
+
+    # No output depends on this instance, so readers go on.
+    run = network.propose("--target", ODD).wait("awaiting_approval")
+    assert json.loads(world.object(order_key(run, "plan")))["options"] == {"target": [ODD]}
+    assert "partial-plan" in reasons(run) and "destroy-requested" not in reasons(run)
+    assert f"This plan is partial. It has only these, and what they depend on: {ODD}" in typed(bob, f"plangate show {run.id}")
+    approved(run)
+    assert sizes(network) == {"vpc": 1, 'a -destroy "b"': 2, "plain": 1}
+    check = full_plan_after(run)
+    assert f"the full plan {check.id} finds 2 changes left" in typed(bob, f"plangate show {run.id}")
+    assert known(network)["current"]["run"] == full.id
+    app.waiting().cancel()
+
+    # An output that changes is published by the next full apply, also by one without changes.
+    full_plan_after(approved(network.propose("--target", "terraform_data.vpc", "--target", 'terraform_data.zone["plain"]')))
+    assert json.loads(network.state()[0])["outputs"]["vpc"]["value"] == "2-2"
+    assert world.person("alice").cli("output", network.id, "vpc").json == "1-1"
+    fails(app.propose(), "outputs-changed")
+
+    rest = approved(network.propose())
+    assert reasons(rest) == {"made-current"} and known(network)["current"]["run"] == rest.id
+    assert world.person("alice").cli("output", network.id, "vpc").json == "2-2"
+
+
+def gets_past_an_unknown_for_each(shop: Any, *option: str) -> None:
+    shop.configure(UNKNOWN_KEYS)
+    shop.propose().ended_well("failed", "plan-errored")
+    assert full_plan_after(approved(shop.propose(*option))).record["projection"]["counts"]["create"] == 1
+    shop.applied().settled()
+    assert [each["name"] for each in json.loads(shop.state()[0])["resources"]] == ["each", "first"]
+
+
+def applies_one_at_a_time(workspace: Callable[..., Any]) -> None:
+    shop = workspace(spec={"secrets": [], "parallelism": 1})
+    shop.configure(ONE_AT_A_TIME)
+    approved(shop.propose())
+
+
+@pytest.mark.story
+def test_a_targeted_apply_changes_only_its_part_and_the_rest_follows(world: Any, workspace: Callable[..., Any]) -> None:
+    targets_then_applies_the_rest(world, workspace)
+
+
+def test_the_advice_of_the_engine_for_an_unknown_for_each_can_be_followed(world: Any, workspace: Callable[..., Any]) -> None:
+    option = ("--exclude", "terraform_data.each") if world.gate.engine.name == "opentofu" else ("--target", "terraform_data.first")
+    gets_past_an_unknown_for_each(workspace(grants=GRANTS, spec={"secrets": []}), *option)
+
+
+def test_the_engine_applies_one_resource_at_a_time(workspace: Callable[..., Any]) -> None:
+    applies_one_at_a_time(workspace)
+
+
+def test_a_targeted_deletion_needs_the_right_to_destroy_only_if_nothing_is_left(workspace: Callable[..., Any]) -> None:
+    shop = workspace(grants=GRANTS, spec={"secrets": []})
+    shop.configure('resource "terraform_data" "a" {}\nresource "terraform_data" "b" {}\n')
+    shop.applied().settled()
+    shop.configure("locals {}\n")
+    shop.propose("--target", "terraform_data.a", "--target", "terraform_data.b").ended_well("failed", "destroy-not-permitted")
+    full_plan_after(approved(shop.propose("--target", "terraform_data.a")))
+    assert [each["name"] for each in json.loads(shop.state()[0])["resources"]] == ["b"]
+
+
+def test_the_secret_of_a_resource_that_is_left_out_stays_hidden(workspace: Callable[..., Any]) -> None:
+    shop, secret = workspace(grants=GRANTS, spec={"secrets": []}), "Vq7Zk2Lw9Xp4Rt8B"
+    shop.configure(SECRET_OF_ANOTHER % secret)
+    shop.applied().settled()
+    shop.configure(f'resource "terraform_data" "copy" {{\n  for_each = toset(["{secret}"])\n  input = "of ${{each.key}}"\n}}\n', "copy.tf")
+    run = shop.propose("--plan-only", "--target", f'terraform_data.copy["{secret}"]').ended_well("planned")
+    shown = typed(shop.world.person("bob"), f"plangate show {run.id}")
+    assert secret not in shown and 'depend on: terraform_data.copy["(sensitive 1)"]' in shown
+    assert secret not in json.dumps(run.log("plan"))
+
+
+def test_only_a_client_that_shows_the_addresses_approves_or_repeats_a_signed_partial_run(world: Any, workspace: Callable[..., Any], tmp_path: Any) -> None:
+    shop = workspace(grants=GRANTS, spec={"secrets": []})
+    shop.configure(NETWORK)
+    signers = Signers(shop, tmp_path, ["alice", "bob"])
+    run = shop.propose("--target", "terraform_data.vpc").wait("awaiting_approval")
+    assert not run.record["projection"]["format_1"]["whole"]
+    again = {"request_id": "once-more", "workspace": shop.id, "kind": "applicable", "bundle": run.record["bundle"]["digest"], "derived_from": run.id}
+    for header in ({"plangate-release": "0.3"}, {}):
+        old = Person(world, "bob")
+        old.release = header
+        for path, body in ((f"/v1/runs/{run.id}/decision", {"decision": "approve", "projection": run.digest}), ("/v1/runs", again)):
+            status, answer = old.call("POST", path, body)
+            assert status == 400 and "which this client cannot show" in answer["error"]["message"], answer
+
+    world.person("bob").cli("approve", run.id, "--yes", "--key", signers.key("bob"))
+    full_plan_after(run.ended_well("applied"))
+    assert sizes(shop) == {"vpc": 1}
+    repeated = shop.run(world.person("alice").cli("propose", "--again", run.id).json["run"]["id"])
+    assert repeated.ended_well("no_changes").record["options"] == {"target": ["terraform_data.vpc"]}
