@@ -718,8 +718,14 @@ Resources:
           Effect: Deny
           Principal: "*"
           Action: s3:PutObject
-          Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply*"
+          Resource: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.sig.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.approvals.json"]
           Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"}}
+        - Sid: ApiAloneInterrupts
+          Effect: Deny
+          Principal: "*"
+          Action: s3:PutObject
+          Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
+          Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"}}
         - Sid: ProjectAloneProjects
           Effect: Deny
           Principal: "*"
@@ -1644,6 +1650,10 @@ Resources:
             Effect: Allow
             Action: [s3:PutObject, s3:GetObject]
             Resource: !Sub "${ExchangeBucket.Arn}/bundles/*"
+          - Sid: AskRunnersToInterrupt
+            Effect: Allow
+            Action: s3:PutObject
+            Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
           - Sid: TryPolicies # on past runs; only few functions open plan documents, and guard records nothing then
             Effect: Allow
             Action: lambda:InvokeFunction

@@ -110,7 +110,7 @@ pub(crate) enum Command {
     Approve(Approve),
     /// Reject a run
     Reject(Reject),
-    /// Cancel a run that is not being applied yet
+    /// Cancel a run, or interrupt its apply
     Cancel(Cancel),
     /// Plan an expired run again, without becoming its proposer
     Renew(Renew),

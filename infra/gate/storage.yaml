@@ -139,8 +139,14 @@ ExchangeBucketPolicy:
         Effect: Deny
         Principal: "*"
         Action: s3:PutObject
-        Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply*"
+        Resource: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.sig.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.approvals.json"]
         Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"}}
+      - Sid: ApiAloneInterrupts
+        Effect: Deny
+        Principal: "*"
+        Action: s3:PutObject
+        Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
+        Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"}}
       - Sid: ProjectAloneProjects
         Effect: Deny
         Principal: "*"

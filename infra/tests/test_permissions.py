@@ -20,6 +20,7 @@ WRITERS = {
     f"orders/{OURS}/%/apply.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.sig.json": {"plangate-authorize"},
     f"orders/{OURS}/%/apply.approvals.json": {"plangate-authorize"},
+    f"orders/{OURS}/%/apply.interrupt.json": {"plangate-api"},
     f"receipts/{OURS}/%/plan.json": {f"plangate-{OURS}-plan"},
     f"receipts/{OURS}/%/apply.json": {f"plangate-{OURS}-apply"},
     f"documents/{OURS}/%.json": {f"plangate-{OURS}-plan"},

@@ -37,6 +37,9 @@ const TICK: Duration = Duration::from_millis(25);
 /// How long the streams of an engine that has ended are waited for: something that left its group may hold them.
 const STREAMS_END: Duration = Duration::from_secs(5);
 
+/// How long an interrupt waits for an engine that begins no resource. It is longer than the engine waits for the lock of the state.
+const SILENT_START: Duration = Duration::from_secs(90);
+
 /// How the engine is started, whatever it is to do.
 #[derive(Debug, Clone)]
 pub struct Engine {
@@ -73,6 +76,8 @@ pub enum Output {
 pub enum Stopped {
     /// The task was told to stop.
     Signal,
+    /// A person asked for it.
+    Interrupted,
     /// It took too long.
     Deadline,
     /// It wrote more than it may.
@@ -128,15 +133,17 @@ impl Engine {
     /// # Errors
     /// It cannot be started or watched. An exit code is no error here.
     pub fn run<A: AsRef<OsStr>>(&self, arguments: &[A], output: Output, log: &mut Log) -> Result<Ended> {
-        self.run_while(arguments, output, log, &|_| {})
+        self.run_while(arguments, output, log, &Stop::default(), &|_| {})
     }
 
-    /// The same, and calls `meanwhile` again and again until the engine has ended.
+    /// The same, and calls `meanwhile` again and again until the engine has ended. After an `interruption`, the engine has until its
+    /// deadline to finish its calls.
     pub(crate) fn run_while<A: AsRef<OsStr>>(
         &self,
         arguments: &[A],
         output: Output,
         log: &mut Log,
+        interruption: &Stop,
         meanwhile: &dyn Fn(&mut Log),
     ) -> Result<Ended> {
         let mut command = Command::new(&self.binary);
@@ -159,7 +166,20 @@ impl Engine {
         if let Some(err) = child.stderr.take() {
             drop(std::thread::spawn(move || read_lines(Stream::Err, err, &send)));
         }
-        self.watch(child, &receive, log, meanwhile)
+        self.watch(child, &receive, log, interruption, meanwhile)
+    }
+
+    /// Why the engine has to end within its grace period, if it has to.
+    fn reason_to_end(&self, has_written_too_much: bool, now: Instant) -> Option<Stopped> {
+        if has_written_too_much {
+            Some(Stopped::Output)
+        } else if self.stop.requested() {
+            Some(Stopped::Signal)
+        } else if now >= self.deadline {
+            Some(Stopped::Deadline)
+        } else {
+            None
+        }
     }
 
     fn watch(
@@ -167,8 +187,10 @@ impl Engine {
         mut child: Child,
         receive: &Receiver<Message>,
         log: &mut Log,
+        interruption: &Stop,
         meanwhile: &dyn Fn(&mut Log),
     ) -> Result<Ended> {
+        let started = Instant::now();
         let pid = Pid::from_child(&child);
         let mut heard = CapturedOutput::default();
         let mut stopped = None;
@@ -178,21 +200,23 @@ impl Engine {
             meanwhile(log);
             heard.listen(receive, Instant::now() + TICK, log);
             let now = Instant::now();
+            let forced = self.reason_to_end(heard.too_much, now);
+            // Terraform ignores an interrupt that comes before its first resource, and applies everything.
+            let heeds_interrupt = heard.renderer.has_begun || now >= started + SILENT_START;
+            // The engine gets one signal in all, because a second one ends it before it has saved its state.
             if stopped.is_none() {
-                stopped = if heard.too_much {
-                    Some(Stopped::Output)
-                } else if self.stop.requested() {
-                    Some(Stopped::Signal)
-                } else {
-                    (now >= self.deadline).then_some(Stopped::Deadline)
-                };
+                let is_interrupted = interruption.requested() && heeds_interrupt;
+                stopped = if is_interrupted { Some(Stopped::Interrupted) } else { forced };
                 if stopped.is_some() {
                     // To the engine's pid alone: its group holds the providers that it needs to save what it did.
                     log.text("plangate: asked the engine to stop; it saves its state first");
                     let _ = kill_process(pid, Signal::TERM);
-                    kill_at = Some(now + self.grace);
                 }
-            } else if !killed && kill_at.is_some_and(|at| now >= at) {
+            }
+            if forced.is_some() && kill_at.is_none() {
+                kill_at = Some(now + self.grace);
+            }
+            if !killed && kill_at.is_some_and(|at| now >= at) {
                 log.text("plangate: the engine did not stop in time; killing it");
                 let _ = kill_process_group(pid, Signal::KILL);
                 killed = true;

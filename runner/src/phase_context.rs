@@ -30,7 +30,7 @@ pub(crate) struct PhaseContext<'p> {
     pub(crate) user: Option<EngineUser>,
     /// Whether all child processes belong to the engine and are ended with it.
     pub(crate) end_leftovers: bool,
-    /// The first pause between attempts to record a result.
+    /// The first pause between attempts to record a result, and the pause between two looks for an interruption.
     pub(crate) retry_pause: Duration,
     /// Where providers were unpacked while the task waited for its order.
     pub(crate) early: Option<&'p Folder>,

@@ -8,6 +8,7 @@ mod copies;
 mod ephemeral;
 mod hidden_places;
 mod inputs;
+mod interruption;
 pub mod local_exec;
 mod new_attributes;
 mod partial;

@@ -154,7 +154,7 @@ def with_real_ones(estate, draw, case):
     """Puts what there is in the place of what was drawn, mostly."""
     among = lambda values: draw(strategies.sampled_from(values))  # noqa: E731
     parameters = dict(case.path_parameters or {})
-    runs = {"cancel": estate.open, "renew": estate.expired}.get(case.operation.path.rpartition("/")[2], estate.runs)
+    runs = {"cancel": estate.open, "interrupt": estate.open, "renew": estate.expired}.get(case.operation.path.rpartition("/")[2], estate.runs)
     for name, real in (("run", runs), ("workspace", estate.workspaces), ("id", ["spare", "default"]), ("change", [estate.change["id"]])):
         if name in parameters and among([True, True, False]):
             parameters[name] = among(real)

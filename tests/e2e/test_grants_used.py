@@ -179,6 +179,14 @@ def lives(world, workspace, models, slack):
         post.reached()
         kill_runner(run)
         run.ended_well("failed", "plan-task-failed")
+    # Interrupted by an approver while it applies.
+    slow, post = workspace(), Post(world, "slow")
+    slow.configure((slow.folder / "main.tf").read_text() + HELD.format(hold=hold_in_configuration(post)))
+    run = slow.waiting()
+    run.approve()
+    post.reached()
+    bob.cli("cancel", run.id, "--interrupt", "--reason", "too slow")
+    run.ended_well("failed", "apply-errored")
     # Aborted from outside while it applies: the sweeper ends it.
     broken, post = workspace(), Post(world, "broken")
     broken.configure((broken.folder / "main.tf").read_text() + HELD.format(hold=hold_in_configuration(post)))

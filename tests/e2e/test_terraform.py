@@ -1,4 +1,4 @@
-"""Stories with a current Terraform: `const` variables that the workspace sets, an ephemeral resource of a real provider, and partial plans."""
+"""Stories with a current Terraform: `const` variables, an ephemeral resource of a real provider, partial plans, and stopping the engine."""
 
 import json
 import os
@@ -9,6 +9,7 @@ from gate import gate_of_its_own
 from local import deploy
 from people import Person
 from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
+from test_interruptions import a_request_while_the_engine_starts_is_not_lost, an_interrupted_apply_finishes_its_call
 
 TERRAFORM, MIRROR = os.environ.get("PLANGATE_TERRAFORM"), os.environ.get("PLANGATE_PROVIDER_MIRROR")
 pytestmark = pytest.mark.skipif(not (TERRAFORM and MIRROR), reason="PLANGATE_TERRAFORM is not set: use `make test-real`")
@@ -47,6 +48,11 @@ def world(monkeypatch):
     with gate_of_its_own("terraform") as world, world.runner(provider_mirror=MIRROR):
         yield world
         world.scan_for_secrets()
+
+
+def test_terraform_is_interrupted_as_opentofu_is(world, workspace, mirror):
+    an_interrupted_apply_finishes_its_call(world, workspace, mirror)
+    a_request_while_the_engine_starts_is_not_lost(world, workspace)
 
 
 def queue(shop):

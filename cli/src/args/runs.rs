@@ -48,6 +48,9 @@ pub(crate) struct Cancel {
     /// The reason; it is recorded
     #[arg(long)]
     pub(crate) reason: Option<String>,
+    /// Also stop a running apply, as one Ctrl-C does. For approvers and administrators (docs/operate/recovery.md#interrupt-an-apply)
+    #[arg(long, requires = "reason")]
+    pub(crate) interrupt: bool,
 }
 
 /// `renew`

@@ -56,7 +56,7 @@ pub(crate) fn summary(
         let text = format!("{} by {}, {}{reason}", sheet.tone(tone, choice), decision.by.name(), moment(decision.at));
         sheet.row("decided", &text);
     }
-    if let Some(cancel) = run.cancel.as_ref().filter(|cancel| cancel.by.person().is_some()) {
+    if let Some(cancel) = run.cancel.as_ref().or(run.interruption()).filter(|cancel| cancel.by.person().is_some()) {
         cancel.reason.iter().for_each(|reason| sheet.row("reason", &inert(reason)));
     }
     if let Some(plan) =
@@ -99,8 +99,8 @@ pub(crate) fn record(view: &RunView, now: Timestamp, paint: Paint) -> String {
         add_apply(&mut sheet, apply);
         add_remaining_lock(&mut sheet, run, now);
     }
-    if let Some(cancel) = &run.cancel {
-        sheet.heading("Cancellation");
+    if let Some(cancel) = run.cancel.as_ref().or(run.interruption()) {
+        sheet.heading(if run.cancel.is_some() { "Cancellation" } else { "Interruption" });
         sheet.row("requested by", &actor(&cancel.by));
         sheet.row("at", &moment(cancel.at));
         if let Some(reason) = &cancel.reason {

@@ -71,6 +71,7 @@ async fn route(context: &RequestContext<'_>, event: &HttpRequest, caller: &Calle
         Route::ReadAudit => reading::audit(context, event, caller, id).await,
         Route::Decide => runs::decide(context, event, caller, id).await,
         Route::CancelRun => runs::cancel(context, event, caller, id).await,
+        Route::InterruptRun => runs::interrupt(context, event, caller, id).await,
         Route::RenewRun => runs::renew(context, caller, id).await,
         Route::DismissStop => runs::dismiss(context, event, caller, id).await,
         Route::AnnotateRun => runs::annotate(context, event, caller, id).await,

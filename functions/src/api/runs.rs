@@ -1,4 +1,4 @@
-//! The routes that change runs: bundles, proposals, decisions, renewals, cancellations, dismissals and notes.
+//! The routes that change runs: bundles, proposals, decisions, renewals, cancellations, interruptions, dismissals and notes.
 
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
@@ -10,6 +10,7 @@ use plangate_control::access::{Caller, not_permitted};
 use plangate_control::actions::annotate;
 use plangate_control::actions::cancel;
 use plangate_control::actions::decide;
+use plangate_control::actions::interrupt;
 use plangate_control::actions::propose;
 use plangate_control::configuration::principals::person_named;
 use plangate_control::documents::known_workspace;
@@ -21,7 +22,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::{Choice, Origin, Proposer, Surface};
 use plangate_wire::{
     AnnotateRequest, AnnotationAnswer, BUNDLE_LIMIT, BundleAnswer, BundleRequest, CancelRequest, DecisionAnswer,
-    DecisionRequest, DismissAnswer, DismissRequest, ProposeRequest, Reason, RenewAnswer, RunAnswer,
+    DecisionRequest, DismissAnswer, DismissRequest, InterruptRequest, ProposeRequest, Reason, RenewAnswer, RunAnswer,
 };
 
 use crate::api::context::RequestContext;
@@ -155,6 +156,18 @@ pub(crate) async fn cancel(
 ) -> Result<HttpAnswer, Error> {
     let request: CancelRequest = event.json()?;
     let run = cancel::cancel(&context.step(), caller, &id(run)?, &request).await?;
+    Ok(HttpAnswer::of(200, &RunAnswer { run: run.into() })?)
+}
+
+/// `POST /v1/runs/{id}/interrupt`.
+pub(crate) async fn interrupt(
+    context: &RequestContext<'_>,
+    event: &HttpRequest,
+    caller: &Caller,
+    run: &str,
+) -> Result<HttpAnswer, Error> {
+    let request: InterruptRequest = event.json()?;
+    let run = Box::pin(interrupt::interrupt(&context.step(), caller, &id(run)?, &request.reason)).await?;
     Ok(HttpAnswer::of(200, &RunAnswer { run: run.into() })?)
 }
 

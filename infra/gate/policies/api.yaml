@@ -40,6 +40,10 @@
   Effect: Allow
   Action: [s3:PutObject, s3:GetObject]
   Resource: !Sub "${ExchangeBucket.Arn}/bundles/*"
+- Sid: AskRunnersToInterrupt
+  Effect: Allow
+  Action: s3:PutObject
+  Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
 - Sid: TryPolicies # on past runs; only few functions open plan documents, and guard records nothing then
   Effect: Allow
   Action: lambda:InvokeFunction

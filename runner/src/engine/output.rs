@@ -23,6 +23,9 @@ const DENIED: &str = "StatusCode: 403";
 /// What they print instead of a state that they could save neither where it belongs nor in a file.
 const STATE_DUMP: &str = "Emergency state dump";
 
+/// The field of each line about the work on one resource.
+const HOOK: &str = r#""hook":{"#;
+
 /// Which of the engine's streams.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Stream {
@@ -41,6 +44,8 @@ pub(crate) struct Renderer {
     lock_error: bool,
     pub(super) lock_inconsistent: bool,
     state_dumped: bool,
+    /// Whether the engine has begun to work on a resource.
+    pub(super) has_begun: bool,
     remote_state_denied: bool,
     provider_denied: bool,
     denied_action: Option<String>,
@@ -105,6 +110,7 @@ impl Renderer {
                 self.lock_error |= text.contains(LOCK_FILE) && is_error(&text);
                 self.lock_inconsistent |= text.contains(LOCK_INCONSISTENT);
                 self.state_dumped |= text.contains(STATE_DUMP);
+                self.has_begun |= text.contains(HOOK);
                 self.remote_state_denied |= is_remote_state_denied(&text);
                 if self.denied_action.is_none() && is_provider_denied(&text) {
                     self.provider_denied = true;

@@ -21,6 +21,7 @@ use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
+use crate::phases::interruption::{INTERRUPTED, Interruption};
 use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
@@ -112,6 +113,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     }
     prepared.reads.verify(context)?;
     context.check_stop()?;
+    Interruption::of(context).check()?;
     let of_configuration = sensitive::of_configuration(&prepared.configuration);
     let publisher = Publisher { document, redactions: withhold, of_configuration };
     Ok(Ready { prepared, plan, variables, before: now, copies, publisher })
@@ -176,7 +178,8 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     context.evidence.engine_ran = true;
     context.log.hold_diagnostics();
     // No early return from here on, because the result must be recorded after any failure.
-    let ended = prepared.run_engine(context, &arguments, Output::Log);
+    let ended = Interruption::of(context)
+        .poll_during(|requested| prepared.run_engine(context, &arguments, Output::Log, requested));
     if let Ok(ended) = &ended {
         context.log.text(&format!("plangate: apply ended with exit code {}", ended.code));
     }
@@ -401,6 +404,7 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
         Ok(ended) => {
             let why = match ended.stopped {
                 Some(Stopped::Signal) => TASK_STOPPED,
+                Some(Stopped::Interrupted) => INTERRUPTED,
                 Some(Stopped::Deadline) => "the apply exceeded its time limit",
                 _ => "`apply` failed",
             };

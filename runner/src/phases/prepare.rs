@@ -17,6 +17,7 @@ use crate::credentials::Credentials;
 use crate::engine::{Ended, Engine, Output, PATH, Stopped, abilities};
 use crate::error::{Result, RunnerError};
 use crate::folder::{Folder, read_plain, system_temporary};
+use crate::log::Log;
 use crate::phase_context::PhaseContext;
 use crate::phases::pinned_providers::PinnedProviders;
 use crate::phases::reads::Reads;
@@ -27,6 +28,7 @@ use crate::providers;
 use crate::providers::Installed;
 use crate::providers::kept_packages::{KeptPackages, label};
 use crate::providers::package_hash::file_digest;
+use crate::stop::Stop;
 
 /// The name of the engine's own configuration file.
 const CLI_CONFIG: &str = "engine.tfrc";
@@ -257,7 +259,7 @@ impl Prepared {
         context.check_stop()?;
         context.log.text(&format!("plangate: {name}"));
         context.evidence.engine_ran = true;
-        let ended = self.run_engine(context, arguments, output)?;
+        let ended = self.run_engine(context, arguments, output, &Stop::default())?;
         context.log.text(&format!("plangate: {name} ended with exit code {}", ended.code));
         Ok(ended)
     }
@@ -268,10 +270,11 @@ impl Prepared {
         context: &mut PhaseContext<'_>,
         arguments: &[OsString],
         output: Output,
+        interruption: &Stop,
     ) -> Result<Ended> {
         let (cloud, order) = (context.cloud, context.order);
-        self.engine
-            .run_while(arguments, output, context.log, &|log| self.credentials.renew(cloud, order, &self.folder, log))
+        let renew = |log: &mut Log| self.credentials.renew(cloud, order, &self.folder, log);
+        self.engine.run_while(arguments, output, context.log, interruption, &renew)
     }
 
     /// The arguments that name the variable files.
@@ -300,7 +303,7 @@ pub(crate) fn variable_argument(file: &Path) -> OsString {
 pub(crate) fn check_stopped(ended: &Ended, context: &PhaseContext<'_>) -> Result<()> {
     match ended.stopped {
         None | Some(Stopped::Output) => Ok(()),
-        Some(Stopped::Signal) => Err(context.stopped()),
+        Some(Stopped::Signal | Stopped::Interrupted) => Err(context.stopped()),
         Some(Stopped::Deadline) => Err(context.timed_out()),
     }
 }

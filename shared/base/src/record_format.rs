@@ -52,6 +52,7 @@ pub enum Feature {
     WaysOut,
     TokenExpiry,
     CutPrompts,
+    Interruptions,
     Objects,
 }
 
@@ -78,6 +79,7 @@ impl Feature {
             Self::Stops => (RecordFormat::V4, "a stop"),
             Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
             Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
+            Self::Interruptions => (RecordFormat::V4, "interrupting an apply"),
             Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
             Self::Objects => (RecordFormat::V4, "the objects of a workspace, or a finding about them"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),

@@ -1,4 +1,4 @@
-//! The actions of people: propose, decide, cancel, annotate, freeze, acknowledge, adopt and purge.
+//! The actions of people: propose, decide, cancel, interrupt, annotate, freeze, acknowledge, adopt and purge.
 
 pub mod acknowledge;
 pub mod adopt;
@@ -7,5 +7,6 @@ pub mod callbacks;
 pub mod cancel;
 pub mod decide;
 pub mod freeze;
+pub mod interrupt;
 pub mod propose;
 pub mod purge;

@@ -49,6 +49,7 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
     facts.extend(hidden.map(|text| Fact::new("hidden", text, Weight::Danger)));
     facts.extend(dangers(run, overview, findings));
     facts.extend(run.cancel.as_ref().map(canceled));
+    facts.extend(interruption(run));
     facts.extend(provenance(run));
     if let Some(overview) = overview {
         for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
@@ -140,6 +141,13 @@ fn canceled(cancel: &CancelRecord) -> Fact {
         (Some(person), _) => format!("by {person}"),
     };
     Fact::new("canceled", text, Weight::Notice)
+}
+
+/// Who has asked to interrupt the apply.
+fn interruption(run: &Run) -> Option<Fact> {
+    let by = run.interruption()?.by.name();
+    let effect = if run.status == Status::Applied { ", too late to stop anything" } else { "" };
+    Some(Fact::new("interruption", format!("requested by {by}{effect}"), Weight::Notice))
 }
 
 /// What the run repeats, and whether it is what people have reviewed.

@@ -408,6 +408,9 @@ pub struct ApplyRecord {
     /// The log, if the runner stored it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub log: Option<StoredObject>,
+    /// Who has asked to interrupt the apply, and why. The apply may have ended before the request reached it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub interruption: Option<CancelRecord>,
 }
 
 impl ApplyRecord {
@@ -523,6 +526,9 @@ pub struct Run {
     /// The decision.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub decision: Option<DecisionRecord>,
+    /// Whether the runner of this run looks for a request to interrupt its apply. Those before release 0.4 do not.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub interruptible: bool,
     /// The apply.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub apply: Option<ApplyRecord>,
@@ -556,7 +562,7 @@ pub struct EarlierRun {
     pub name: String,
 }
 
-/// A request to cancel a run.
+/// A request to cancel a run, or to interrupt its apply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "run.v1.cancel")]
@@ -607,6 +613,12 @@ impl Run {
     #[must_use]
     pub fn looks_for_drift(&self) -> bool {
         self.origin == Origin::Drift && self.proposer == Proposer::drift()
+    }
+
+    /// The request to interrupt the apply, if a person has made one.
+    #[must_use]
+    pub fn interruption(&self) -> Option<&CancelRecord> {
+        self.apply.as_ref()?.interruption.as_ref()
     }
 
     /// The name of the workspace, or its id while the run has not begun.

@@ -61,7 +61,9 @@ plangate_base::coded_enum! {
         /// The decision names another projection than the run's.
         ProjectionMismatch = "projection-mismatch" => (409, "read the projection of the run and decide on that"),
         /// The run is being applied and can no longer be canceled.
-        AlreadyApplying = "already-applying" => (409, "wait until the apply has ended"),
+        AlreadyApplying = "already-applying" => (409, "wait until the apply has ended, or ask an approver for `plangate cancel --interrupt`"),
+        /// The runner of this run is too old to look for a request to interrupt its apply.
+        NotInterruptible = "not-interruptible" => (409, "wait until the apply has ended, or ask the account's administrator to stop its task"),
         /// The control plane or the workspace is frozen, so no run is admitted, approved or started.
         Frozen = "frozen" => (409, "wait until the freeze is lifted; `plangate workspace get` shows its author and its reason"),
         /// The plan expires before the workspace's policy allows an apply.

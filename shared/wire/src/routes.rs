@@ -77,6 +77,12 @@ plangate_base::coded_enum! {
             .takes(of::<runs::CancelRequest>)
             .answers(200, of::<runs::RunAnswer>)
             .refuses(&[NoSuchRoute, RunEnded, AlreadyApplying]),
+        /// Interrupts the apply of a run, or cancels the run if its apply is not ordered yet. See
+        /// docs/operate/recovery.md#interrupt-an-apply.
+        InterruptRun = "POST /v1/runs/{run}/interrupt" => |_| iam("runs", "approve or administer")
+            .takes(of::<runs::InterruptRequest>)
+            .answers(200, of::<runs::RunAnswer>)
+            .refuses(&[NoSuchRoute, RunEnded, NotInterruptible]),
         /// Plans an expired run again, with its first proposers. The same request again returns the same run. See
         /// docs/guides/approving.md#renew-an-expired-plan.
         RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "propose or approve")

@@ -260,6 +260,16 @@ pub struct CancelRequest {
     pub reason: Option<String>,
 }
 
+/// `POST /v1/runs/{id}/interrupt`.
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "api.InterruptRequest")]
+pub struct InterruptRequest {
+    /// Why.
+    #[schemars(with = "schema::Words")]
+    pub reason: String,
+}
+
 schema_type!(struct RunFields = "RunFields", |generator| generator.subschema_for::<Run>());
 
 schema_type!(struct AnyProjection = "AnyProjection", |_| json_schema!({

@@ -14,6 +14,7 @@ const NOTHING: Left = Left {
     stolen: 0,
     decisions: 0,
     cancels: 0,
+    interrupts: 0,
     freezes: 0,
     hours: 0,
 };
@@ -37,6 +38,9 @@ pub const TEAM: Bounds = Bounds { left: Left { decisions: 1, cancels: 1, hours: 
 
 /// One run whose execution dies and is redriven, while somebody starts a second apply task by hand.
 pub const TASKS: Bounds = Bounds { left: Left { decisions: 1, aborts: 1, redrives: 1, strays: 1, ..NOTHING }, ..ONE };
+
+/// One run that is interrupted twice, at any moments, while its execution dies.
+pub const INTERRUPTED: Bounds = Bounds { left: Left { decisions: 1, interrupts: 2, aborts: 1, ..NOTHING }, ..ONE };
 
 /// One run whose execution dies, wherever it is, and is redriven, with nobody else about.
 pub const REDRIVEN: Bounds = Bounds { left: Left { decisions: 1, aborts: 1, redrives: 1, ..NOTHING }, ..ONE };

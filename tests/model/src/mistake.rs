@@ -53,6 +53,14 @@ pub enum Mistake {
     IntakeIgnoresCancel,
     /// `cancel` withdraws a run that is being applied.
     CancelWhileApplying,
+    /// `interrupt` ends the run, as `cancel` does.
+    InterruptEndsTheRun,
+    /// `interrupt` writes the object for the runner, and records nothing.
+    InterruptIsNotRecorded,
+    /// The runner looks for the request only while its engine runs.
+    RunnerLooksTooLate,
+    /// The runner signals its engine for each reason that it finds.
+    RunnerSignalsAgain,
     /// The sweeper wakes nobody.
     SweeperWakesNobody,
     /// The sweeper concludes nothing.

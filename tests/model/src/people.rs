@@ -1,4 +1,4 @@
-//! What people ask for: a decision, a withdrawal, an acknowledgement.
+//! What people ask for: a decision, a withdrawal, an interruption, an acknowledgement.
 
 use plangate_base::types::Kind;
 use plangate_records::run::Choice;
@@ -108,6 +108,34 @@ impl Turn<'_> {
                 woken.send_wake(self.process.run, self.process.row.token);
                 self.ends_as("cancel cannot stop the execution, and wakes it", Class::Fault, woken, Outcome::Done);
             }
+        }
+    }
+
+    /// Before the apply is ordered, it is the ordinary cancellation.
+    pub(crate) fn interrupt(&mut self) {
+        let row = self.process.row;
+        match self.process.pc {
+            Pc::Load if self.state.runs[self.run()].status == Status::Applying => {
+                let loaded = self.load(false);
+                if self.made(Mistake::InterruptEndsTheRun) {
+                    self.finishing("interrupt reads, to end the run", loaded, ended(Status::Canceled));
+                } else if loaded.row.interrupted || self.made(Mistake::InterruptIsNotRecorded) {
+                    self.goes("interrupt: recorded already", Process { pc: Pc::PutInterruption, ..loaded });
+                } else {
+                    self.goes("interrupt reads an applying run", Process { pc: Pc::Commit, ..loaded });
+                }
+            }
+            Pc::Commit if row.status == Status::Applying && self.process.ending.is_none() => {
+                let mut state = self.state.clone();
+                state.put_run(self.model, self.process.run, RunRow { interrupted: true, ..row });
+                self.wrote("interrupt: recorded", state, Pc::PutInterruption);
+            }
+            Pc::PutInterruption => {
+                let mut state = self.state.clone();
+                state.objects[self.run()].interruption = true;
+                self.ends("interrupt writes the request", state, Outcome::Done);
+            }
+            _ => self.cancel(),
         }
     }
 

@@ -36,6 +36,9 @@ const TERMINAL_STAYS: &str = "a terminal status is never left, and its record st
 const DECIDED_ONCE: &str = "a run is decided once";
 const BY_ENOUGH: &str = "a run is approved by as many different people as its policy asks for";
 const WITHDRAWN_STAYS: &str = "a run that was withdrawn is never applied";
+const SIGNALED_ONCE: &str = "an engine gets at most one signal";
+const INTERRUPTED_ON_RECORD: &str = "the runner is asked to interrupt only after the request is recorded";
+const INTERRUPTED_STAYS: &str = "a task that begins after an interruption starts no engine";
 const UNKNOWN_CLOSES: &str = "an unknown outcome closes the lock";
 const AUTOMATIC_IF_ELIGIBLE: &str = "a run is approved without a person only where the guardrails found it eligible";
 const OPENED_BY_A_PERSON: &str = "a quarantined lock is opened by a person alone";
@@ -71,6 +74,9 @@ pub const PROPERTIES: &[&str] = &[
     BY_ENOUGH,
     AUTOMATIC_IF_ELIGIBLE,
     WITHDRAWN_STAYS,
+    SIGNALED_ONCE,
+    INTERRUPTED_ON_RECORD,
+    INTERRUPTED_STAYS,
     UNKNOWN_CLOSES,
     OPENED_BY_A_PERSON,
     FROZEN_STAYS,
@@ -105,6 +111,12 @@ impl Protocols {
             }
             if tasks.engines > 1 {
                 return Some(ONCE);
+            }
+            if tasks.signals > 1 {
+                return Some(SIGNALED_ONCE);
+            }
+            if state.objects[r].interruption && !row.interrupted {
+                return Some(INTERRUPTED_ON_RECORD);
             }
             if tasks.apply.iter().any(|task| task.may_apply()) && !holds {
                 return Some(NOT_WHILE_APPLYING);
@@ -170,6 +182,11 @@ impl Protocols {
         }
         if before.cancel && after.status == Status::Applying {
             return Some(WITHDRAWN_STAYS);
+        }
+        let mut steps_of_tasks = from.tasks[run].apply.into_iter().zip(to.tasks[run].apply);
+        let goes_on = steps_of_tasks.any(|step| matches!(step, (ApplyTask::Started, ApplyTask::Checked { .. })));
+        if from.objects[run].interruption && goes_on {
+            return Some(INTERRUPTED_STAYS);
         }
         if to.tasks[run].engines > from.tasks[run].engines {
             let in_time = from.tasks[run].apply.contains(&ApplyTask::Claimed { late: false });
@@ -275,6 +292,7 @@ impl Model for Protocols {
                     Step::Conclude => turn.conclude(),
                     Step::Decide(choice, digest_right, person) => turn.decide(choice, digest_right, person),
                     Step::Cancel => turn.cancel(),
+                    Step::Interrupt => turn.interrupt(),
                     Step::CancelWaiting => turn.cancel_waiting(),
                     Step::Renew => turn.renew(),
                     Step::Acknowledge => turn.acknowledge(),

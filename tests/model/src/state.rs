@@ -50,6 +50,8 @@ pub struct RunRow {
     pub token: Token,
     /// Whether somebody withdrew it while it was planned.
     pub cancel: bool,
+    /// Whether a request to interrupt its apply is recorded.
+    pub interrupted: bool,
     /// Whether the plan order is recorded.
     pub plan_order: bool,
     /// Whether there is a projection.
@@ -88,6 +90,7 @@ impl RunRow {
         queued_as: 0,
         token: Token::None,
         cancel: false,
+        interrupted: false,
         plan_order: false,
         projection: false,
         guardrails: false,
@@ -207,6 +210,8 @@ pub struct Objects {
     pub order: bool,
     /// Its signature.
     pub signature: bool,
+    /// The request to interrupt the apply.
+    pub interruption: bool,
     /// The claim.
     pub claim: Option<ClaimHolder>,
     /// The result: whether the engine succeeded.
@@ -280,6 +285,8 @@ pub struct Tasks {
     pub apply: [ApplyTask; 2],
     /// How often an engine was started with the plan.
     pub engines: u8,
+    /// How many signals that engine has got. After a second one it ends without saving its state.
+    pub signals: u8,
 }
 
 /// A state of the state machine, by its name there.
@@ -373,6 +380,8 @@ pub enum Step {
     Decide(Choice, bool, u8),
     /// `cancel::cancel`.
     Cancel,
+    /// `interrupt::interrupt`.
+    Interrupt,
     /// What `admit` does after it has queued an urgent run with `cancel_waiting`.
     CancelWaiting,
     /// The proposal of a renewal.
@@ -400,6 +409,8 @@ pub enum Pc {
     PutOrder,
     /// Signs it.
     Sign,
+    /// Writes the request to interrupt.
+    PutInterruption,
     /// Stops the execution.
     StopExecution,
     /// Reads receipt and result.
@@ -553,6 +564,8 @@ pub struct Left {
     pub decisions: u8,
     /// Withdrawals.
     pub cancels: u8,
+    /// Requests to interrupt.
+    pub interrupts: u8,
     /// Freezes.
     pub freezes: u8,
     /// How often the hours of applies end or begin.

@@ -327,6 +327,8 @@ impl World<'_> {
         let objects = self.state.objects[r];
         let expired = self.state.expired[r];
         let mistake = self.model.mistake;
+        let is_signaled = self.state.tasks[r].signals > 0 && mistake != Some(Mistake::RunnerSignalsAgain);
+        let may_be_stopped = self.model.bounds.left.interrupts > 0;
         let mut on = |what: &'static str, class, next: ApplyTask, change: &dyn Fn(&mut State)| {
             self.with("apply task", run, what, class, |state| {
                 state.tasks[r].apply[which] = next;
@@ -345,6 +347,13 @@ impl World<'_> {
                     on("finds no signature", Class::Plain, refuse(FailureReason::OrderInvalid), &nothing);
                 } else if expired && !blind {
                     on("is too late", Class::Plain, refuse(FailureReason::PlanExpired), &nothing);
+                } else if objects.interruption && mistake != Some(Mistake::RunnerLooksTooLate) {
+                    on(
+                        "finds the request to interrupt",
+                        Class::Plain,
+                        refuse(FailureReason::ApplyNotStarted),
+                        &nothing,
+                    );
                 } else {
                     on("has checked all", Class::Plain, ApplyTask::Checked { late: expired }, &nothing);
                     let refused = refuse(FailureReason::StateIdentityMismatch);
@@ -370,6 +379,16 @@ impl World<'_> {
                 on("starts the engine", Class::Plain, ApplyTask::Engine, &|state| state.tasks[r].engines += 1);
             }
             ApplyTask::Engine => {
+                let signal = |state: &mut State| state.tasks[r].signals += 1;
+                if objects.interruption && !is_signaled {
+                    on("finds the request, and signals its engine", Class::Plain, task, &signal);
+                }
+                if may_be_stopped && !is_signaled {
+                    on("is stopped or too slow, and signals its engine", Class::Fault, task, &signal);
+                }
+                if is_signaled {
+                    on("has applied a part", Class::Plain, ApplyTask::Ended(false), &nothing);
+                }
                 on("has applied", Class::Plain, ApplyTask::Ended(true), &nothing);
                 on("has failed to apply", Class::Fault, ApplyTask::Ended(false), &nothing);
                 let unknown = ApplyTask::Refusing(FailureReason::ApplyOutcomeUnknown);
@@ -431,6 +450,12 @@ impl World<'_> {
             self.with("person", run, "withdraws", Class::Person, |state| {
                 state.left.cancels -= 1;
                 ask(state, Step::Cancel);
+            });
+        }
+        if row.open() && self.state.left.interrupts > 0 {
+            self.with("person", run, "interrupts", Class::Person, |state| {
+                state.left.interrupts -= 1;
+                ask(state, Step::Interrupt);
             });
         }
         if row.status.is_terminal() && self.model.next_renewal(self.state).is_some() {

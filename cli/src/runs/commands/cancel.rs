@@ -2,7 +2,7 @@
 
 use http::Method;
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{CancelRequest, RunAnswer};
+use plangate_wire::{CancelRequest, InterruptRequest, RunAnswer};
 
 use crate::api::{Api, RetryPolicy};
 use crate::args::runs::Cancel;
@@ -11,17 +11,27 @@ use crate::exit::Exit;
 use crate::output::console::Console;
 use crate::runs::find_run::{Candidates, find};
 
-/// Cancels a run that is not being applied yet.
+/// Cancels a run that is not being applied yet, or interrupts its apply.
 ///
 /// # Errors
 /// The API refuses or does not respond.
 pub(crate) fn cancel(api: &Api<'_>, console: &Console, args: Cancel) -> Result<Exit, CliError> {
     let run = find(api, console, args.run.as_ref(), Candidates::Open)?;
-    let path = ["v1", "runs", run.as_str(), "cancel"];
-    let request = CancelRequest { reason: args.reason };
-    let answer: RunAnswer = api.send(&Method::POST, &path, &request, RetryPolicy::OnlyIfNotReceived)?;
+    let answer: RunAnswer = match args.reason {
+        Some(reason) if args.interrupt => {
+            let path = ["v1", "runs", run.as_str(), "interrupt"];
+            api.send(&Method::POST, &path, &InterruptRequest { reason }, RetryPolicy::Idempotent)?
+        }
+        reason => {
+            let path = ["v1", "runs", run.as_str(), "cancel"];
+            api.send(&Method::POST, &path, &CancelRequest { reason }, RetryPolicy::OnlyIfNotReceived)?
+        }
+    };
     console.note(&match answer.run.run.status {
         Status::Canceled => format!("{run} is canceled"),
+        Status::Applying => format!(
+            "the engine is asked to finish its calls and to save the state; `plangate watch {run}` then shows what was applied"
+        ),
         status => format!("{run} is being canceled; it is still {status} and ends as soon as that has stopped"),
     });
     if console.json {

@@ -376,6 +376,7 @@ pub(crate) async fn record_with(
         required_approvals: Vec::new(),
         agreements: Vec::new(),
         decision: None,
+        interruptible: false,
         apply: None,
         drift: None,
         failure: None,

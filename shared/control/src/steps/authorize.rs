@@ -133,6 +133,7 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
             errored_state: None,
             state_lock: None,
             log: None,
+            interruption: None,
         });
         row.token = None;
         let (artifact, projection) = approved_digests(&row.run)?;

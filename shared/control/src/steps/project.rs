@@ -49,7 +49,8 @@ pub enum Projected {
 /// What the plan document has become.
 enum Rendered {
     NoChanges(Option<EngineWarnings>),
-    Projection(Box<ProjectionRecord>),
+    /// The projection, and the newest rules that the runner of the plan knows.
+    Projection(Box<ProjectionRecord>, Rules),
     /// There is no projection. If the document was readable, the guardrails record why.
     Failed(PhaseFailure, Option<Box<GuardrailRecord>>),
 }
@@ -94,7 +95,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
         };
         match (row.run.status, &rendered) {
             // An earlier attempt was committed, and its answer was lost.
-            (Status::Evaluating, Rendered::Projection(record)) if row.run.projection.as_ref() == Some(&**record) => {
+            (Status::Evaluating, Rendered::Projection(record, _)) if row.run.projection.as_ref() == Some(&**record) => {
                 return Ok(Attempt::Done(Some(Projected::Changes)));
             }
             (Status::NoChanges, Rendered::NoChanges(_)) => return Ok(Attempt::Done(Some(Projected::NoChanges))),
@@ -102,9 +103,13 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             (status, _) => return Err(Error::not_ready(status)),
         }
         match &rendered {
-            Rendered::Projection(record) => {
+            Rendered::Projection(record, rules) => {
                 let StoredObject { digest, bytes, .. } = record.object;
                 row.run.projection = Some(ProjectionRecord::clone(record));
+                // Both came with release 0.4, and a run has one image for both phases.
+                let runner_polls = *rules >= Rules::V4;
+                row.run.interruptible =
+                    runner_polls && row.run.kind == Kind::Applicable && context.format.allows(Feature::Interruptions);
                 if makes_current {
                     row.run.provenance.get_or_insert_default().makes_current = true;
                 }
@@ -167,7 +172,7 @@ async fn compare(
     earlier: Option<&RunId>,
     rendered: &Rendered,
 ) -> Result<Option<PlanDifference>, Error> {
-    let (Some(earlier), Rendered::Projection(record)) = (earlier, rendered) else { return Ok(None) };
+    let (Some(earlier), Rendered::Projection(record, _)) = (earlier, rendered) else { return Ok(None) };
     Ok(difference(objects, &RunRow::load(store, earlier).await?.run, record).await)
 }
 
@@ -200,6 +205,7 @@ async fn render(
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
+    let rules = parsed.as_ref().map_or(Rules::V1, |document| Projection::rules_of_runner(format, document));
     let projection = match parsed.and_then(|document| Ok((document.outcome(plan.exit_code)?, document))) {
         Ok((PlanOutcome::Changes, _)) if run.makes_current() => return Ok(moved("the infrastructure has changed")),
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
@@ -207,7 +213,7 @@ async fn render(
         }
         // No runner confirms the digest of a run that is never applied.
         Ok((_, document)) if run.kind == Kind::PlanOnly => Projection::by(Rules::NEWEST, format, &document, &withhold),
-        Ok((_, document)) if needs_newer_runner(&pinned.spec, Projection::rules_of_runner(format, &document)) => {
+        Ok(_) if needs_newer_runner(&pinned.spec, rules) => {
             return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None));
         }
         Ok((_, document)) => match Projection::for_runner(format, &document, &withhold) {
@@ -233,7 +239,7 @@ async fn render(
     };
     let key = projection_key(&run.workspace, &run.id);
     let object = store_projection(objects, run, key, projection.bytes()).await?;
-    Ok(Rendered::Projection(Box::new(ProjectionRecord { object, counts: projection.counts(), format_1 })))
+    Ok(Rendered::Projection(Box::new(ProjectionRecord { object, counts: projection.counts(), format_1 }), rules))
 }
 
 /// What the policy and the workspace add to the marks of a plan.

@@ -13,6 +13,7 @@ mod crashes;
 mod current_configuration;
 mod freeze;
 mod interrupted_outputs;
+mod interruptions;
 mod layer;
 mod limits;
 mod logs;

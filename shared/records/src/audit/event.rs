@@ -189,7 +189,7 @@ pub enum EventKind {
         /// The stable code of the problem.
         problem: String,
     },
-    /// A person canceled the run while its plan was being made. The run ends when the plan task has stopped.
+    /// A person canceled the run while its plan was being made, or asked to interrupt its apply. The run ends when its task has stopped.
     CancelRequested {
         /// The reason.
         #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -48,6 +48,12 @@ pub fn approvals_key(workspace: &WorkspaceId, run: &RunId) -> String {
     format!("orders/{workspace}/{run}/apply.approvals.json")
 }
 
+/// The key of the empty object that asks the runner to interrupt the apply. The apply roles of all releases may read `apply*.json`.
+#[must_use]
+pub fn interruption_key(workspace: &WorkspaceId, run: &RunId) -> String {
+    format!("orders/{workspace}/{run}/apply.interrupt.json")
+}
+
 /// The name of the SSM parameter with a version of the workspace's list of approvers. Versions count from 1.
 #[must_use]
 pub fn approvers_parameter(workspace: &WorkspaceId, version: u32) -> String {

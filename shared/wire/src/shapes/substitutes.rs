@@ -18,6 +18,7 @@ const RELATIVES: &[(&str, &str)] = &[
     ("provider-role-unconfirmed", "provider-not-allowed"),
     ("approvals-missing", "distinct-approver-required"),
     ("outside-hours", "plan-expired"),
+    ("not-interruptible", "already-applying"),
     ("approvals-lapsed", "apply-not-started"),
     ("approval-not-signed", "apply-not-started"),
     ("approvers-invalid", "apply-not-started"),

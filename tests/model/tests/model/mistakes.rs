@@ -4,8 +4,8 @@
 
 use plangate_model::bounds::{
     CANCELING, CANCELING_FROZEN, CANCELING_LINE, CANCELING_URGENT, FROZEN, FROZEN_BESIDE, FROZEN_LINE, FUNCTIONS,
-    HOURS_LINE, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT, SURFACES, TASKS,
-    TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
+    HOURS_LINE, INTERRUPTED, ONE, PEOPLE, REDRIVEN, RENEWED_BESIDE, RENEWED_PEOPLE, RENEWED_TWICE, RENEWED_URGENT,
+    SURFACES, TASKS, TEAM, THREE_IN_LINE, TWO, TWO_IN_LINE, URGENT, URGENT_FROZEN, URGENT_LINE, URGENT_NIGHT,
 };
 use plangate_model::{Bounds, Mistake, PROPERTIES, Protocols, check};
 
@@ -73,6 +73,13 @@ mistakes! {
     a_withdrawal_is_lost: IntakeIgnoresCancel in FUNCTIONS breaks "a run that was withdrawn is never applied";
     an_apply_is_withdrawn: CancelWhileApplying in FUNCTIONS
         breaks "no lock is freed while an engine may apply";
+    an_interruption_frees_the_lock: InterruptEndsTheRun in INTERRUPTED
+        breaks "no lock is freed while an engine may apply";
+    an_interruption_has_no_event: InterruptIsNotRecorded in INTERRUPTED
+        breaks "the runner is asked to interrupt only after the request is recorded";
+    an_early_interruption_is_missed: RunnerLooksTooLate in INTERRUPTED
+        breaks "a task that begins after an interruption starts no engine";
+    an_engine_is_interrupted_twice: RunnerSignalsAgain in INTERRUPTED breaks "an engine gets at most one signal";
     nobody_is_woken: SweeperWakesNobody in ONE
         breaks "an approval whose execution waits for it is never slept through";
     nobody_concludes: SweeperConcludesNothing in FUNCTIONS

@@ -56,6 +56,7 @@ fn the_steps_are_functions_of_the_code() {
         ("Conclude", "steps/conclude.rs", "conclude"),
         ("Decide", "actions/decide.rs", "decide"),
         ("Cancel", "actions/cancel.rs", "cancel"),
+        ("Interrupt", "actions/interrupt.rs", "interrupt"),
         ("CancelWaiting", "actions/cancel.rs", "make_way"),
         ("Renew", "renewals.rs", "renew"),
         ("Acknowledge", "actions/acknowledge.rs", "acknowledge"),

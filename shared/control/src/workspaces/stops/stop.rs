@@ -24,7 +24,7 @@ pub enum Cause {
     Rejected,
     /// A person has canceled its run.
     Canceled,
-    /// Its task or its execution was stopped.
+    /// Its apply was interrupted, or its task or its execution was stopped.
     Interrupted,
     /// Its run came after one that has not succeeded.
     EarlierRunFailed,
@@ -48,6 +48,7 @@ impl Cause {
             (Status::Canceled, _) => by.person().map(|_| Self::Canceled),
             (_, Some(FailureReason::EarlierRunFailed)) => Some(Self::EarlierRunFailed),
             (_, Some(FailureReason::ApplyOutcomeUnknown | FailureReason::ExecutionAborted)) => Some(Self::Interrupted),
+            (Status::Failed, _) if run.interruption().is_some() => Some(Self::Interrupted),
             _ if run.failure.as_ref().is_some_and(|one| one.detail.contains(TASK_STOPPED)) => Some(Self::Interrupted),
             _ if has_changed_something && rolls_back(run) => Some(Self::RolledBack),
             _ if has_changed_something && run.fixes_urgently().is_some() => Some(Self::UrgentFix),

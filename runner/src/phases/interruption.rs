@@ -1,0 +1,71 @@
+//! A person's request to interrupt the apply. It is an object in the exchange bucket, and only its existence counts.
+
+use std::sync::mpsc::{RecvTimeoutError, channel};
+use std::time::Duration;
+
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::interruption_key;
+
+use crate::cloud::{Cloud, Place};
+use crate::error::{Result, RunnerError};
+use crate::phase_context::PhaseContext;
+use crate::stop::Stop;
+
+/// How the detail of a failure begins after an interruption.
+pub(super) const INTERRUPTED: &str = "the apply was interrupted on request";
+
+/// The most bytes that are read of a request.
+const LIMIT: u64 = 1024;
+
+/// The place of the request for one apply.
+pub(super) struct Interruption<'p> {
+    cloud: &'p dyn Cloud,
+    bucket: &'p str,
+    key: String,
+    /// The pause between two looks.
+    pause: Duration,
+}
+
+impl<'p> Interruption<'p> {
+    pub(super) fn of(context: &PhaseContext<'p>) -> Self {
+        let key = interruption_key(&context.order.workspace, &context.order.run);
+        Self { cloud: context.cloud, bucket: &context.config.exchange_bucket, key, pause: context.retry_pause }
+    }
+
+    /// Checks that the apply may begin.
+    ///
+    /// # Errors
+    /// `apply-not-started` if the request exists.
+    pub(super) fn check(&self) -> Result<()> {
+        if self.is_requested() {
+            let detail = format!("{INTERRUPTED} before it changed anything");
+            return Err(RunnerError::failed(FailureReason::ApplyNotStarted, detail));
+        }
+        Ok(())
+    }
+
+    /// Calls `work`, and sets its argument once the request exists. Another thread looks for it, so a slow S3 does not block the engine's
+    /// output.
+    pub(super) fn poll_during<T>(&self, work: impl FnOnce(&Stop) -> T) -> T {
+        let requested = &Stop::default();
+        std::thread::scope(|scope| {
+            let (working, end_of_work) = channel::<()>();
+            scope.spawn(move || {
+                while end_of_work.recv_timeout(self.pause) == Err(RecvTimeoutError::Timeout) {
+                    if self.is_requested() {
+                        requested.request();
+                        return;
+                    }
+                }
+            });
+            let result = work(requested);
+            drop(working);
+            result
+        })
+    }
+
+    /// The role may not list objects, so a missing object looks like a failure. After either, the next look decides.
+    fn is_requested(&self) -> bool {
+        matches!(self.cloud.fetch(Place { bucket: self.bucket, key: &self.key }, LIMIT), Ok(Some(_)))
+    }
+}

@@ -1,0 +1,67 @@
+//! Interrupting an apply. The request is an object that the runner looks for, so the API needs no right on tasks or states (`R17`).
+
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_records::audit::EventKind;
+use plangate_records::config::grant::Action;
+use plangate_records::protocol::keys::interruption_key;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, CancelRecord, Run};
+use plangate_wire::{CancelRequest, Reason};
+
+use crate::access::{Caller, hide_missing_run, not_permitted};
+use crate::actions::cancel::cancel_as;
+use crate::context::StepContext;
+use crate::error::{Error, Refusal};
+use crate::table::retry::{Attempt, commit};
+use crate::table::rows::RunRow;
+
+/// Stops a run on behalf of `caller`, who may approve or administer. The run is canceled if its apply is not ordered yet. Otherwise the
+/// runner is asked to interrupt it, and the run keeps its status and its lock until the runner has reported the result.
+///
+/// # Errors
+/// A refusal, or AWS does not answer.
+pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<Run, Error> {
+    Refusal::validate_reason("reason", reason)?;
+    let permit = |run: &Run| {
+        let workspace = Some(&run.workspace);
+        let may = caller.may(Action::Approve, workspace) || caller.may(Action::Administer, workspace);
+        if may { Ok(()) } else { Err(not_permitted()) }
+    };
+    let request = CancelRequest { reason: Some(reason.to_owned()) };
+    match cancel_as(context, caller.actor(), run, &request, permit).await {
+        Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyApplying => {}
+        canceled => return canceled.map_err(hide_missing_run),
+    }
+    // The record comes first, so no apply is interrupted without an event. A repeated request writes the object that the first one may
+    // have lost.
+    let recorded = record(context, caller.actor(), run, reason).await?;
+    context.objects.put_new(&interruption_key(&recorded.workspace, run), b"{}".to_vec()).await?;
+    Ok(recorded)
+}
+
+/// Records the first request for a run whose apply is ordered.
+async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &str) -> Result<Run, Error> {
+    let StepContext { store, now, .. } = *context;
+    context.format.require(Feature::Interruptions)?;
+    commit(store, actor.name(), async || {
+        let mut row = RunRow::load(store, run).await?;
+        let status = row.run.status;
+        if status != Status::Applying {
+            return Err(Refusal::new(Reason::RunEnded, format!("the run has ended as `{status}`")).into());
+        }
+        if !row.run.interruptible {
+            let message = "this run was planned before release 0.4 or with an older runner image, so its apply cannot be interrupted";
+            return Err(Refusal::new(Reason::NotInterruptible, message).into());
+        }
+        let apply = row.run.apply.as_mut().ok_or(Error::NotReady { status })?;
+        if apply.interruption.is_some() {
+            return Ok(Attempt::Done(row.run));
+        }
+        let note = Some(reason.to_owned());
+        apply.interruption = Some(CancelRecord { by: actor.clone(), reason: note.clone(), at: now });
+        let writes = row.put_with_event(store, now, actor, EventKind::CancelRequested { note }).await?;
+        Ok(Attempt::Write(writes, row.run))
+    })
+    .await
+}

@@ -1,0 +1,110 @@
+"""`plangate cancel --interrupt` with the real engine. `test_terraform.py` repeats the story with Terraform."""
+
+import json
+import pathlib
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from mischief import Post, configure_provider, engine_held, own_mirror, task_held
+from patience import wait_until
+from test_interrupted_outputs import typed
+from test_outputs import OWNERS
+
+THINGS = """resource "sample_thing" "first" { name = "first" }
+resource "sample_thing" "slow" {
+  name             = "slow"
+  hold_apply_until = "%s"
+  depends_on       = [sample_thing.first]
+}
+resource "sample_thing" "last" {
+  name       = "last"
+  depends_on = [sample_thing.slow]
+}
+output "first" { value = sample_thing.first.name }
+"""
+CHAIN = """resource "terraform_data" "first" {}
+resource "terraform_data" "slow" {
+  depends_on = [terraform_data.first]
+  provisioner "local-exec" { command = "sleep 600" }
+}
+resource "terraform_data" "last" { depends_on = [terraform_data.slow] }
+"""
+
+
+def interrupt(run: Any, by: str = "bob", expect: int = 0) -> Any:
+    return run.world.person(by).cli("cancel", run.id, "--interrupt", "--reason", "the wrong queue", expect=expect)
+
+
+def saved(shop: Any) -> set[str]:
+    state = shop.state()
+    return {each["name"] for each in json.loads(state[0])["resources"] if each["instances"]} if state else set()
+
+
+def an_interrupted_apply_finishes_its_call(world: Any, workspace: Callable[..., Any], mirror: pathlib.Path) -> None:
+    shop = workspace(grants={**OWNERS, "carol": ("read", "propose")})
+    post, provider = Post(world, "slow"), own_mirror(world, mirror)
+    configure_provider(shop, provider, THINGS % post.path)
+    with world.runner(provider_mirror=provider):
+        run = shop.waiting(by="carol")
+        run.approve()
+        post.reached()
+        assert run.cancel(by="bob", expect=3).reason == "already-applying"
+        assert interrupt(run, by="carol", expect=3).reason == "not-permitted"
+        world.person("bob").cli("cancel", run.id, "--interrupt", expect=2)
+        interrupt(run)
+        live_log = f"/v1/runs/{run.id}/log/apply"
+        wait_until(lambda: any("Stopping operation" in line for line in world.person("bob").ask("GET", live_log)["lines"]), "the engine to stop")
+        interrupt(run, by="alice")
+        assert run.status == "applying", "the call has not returned"
+        post.open()
+        run.ended_well("failed", "apply-errored")
+
+        assert saved(shop) == {"first", "slow"}
+        assert sum("Interrupt received" in line for line in run.log("apply")) == 1
+        shown = typed(world.person("bob"), f"plangate show {run.id}")
+        assert "done       sample_thing.first, sample_thing.slow\n" in shown and "not begun  sample_thing.last\n" in shown, shown
+        assert all(part in shown for part in ("requested by bob", "the wrong queue", "interrupted on request")), shown
+        assert world.person("alice").cli("output", shop.name, "first").json == "first", "as after a failed apply"
+        assert run.happened().count("cancel-requested") == 1
+
+        rest = shop.waiting()
+        assert [each["address"] for each in rest.projection()["resources"]] == ["sample_thing.last"]
+        assert "stopped-change" in json.dumps(rest.record["guardrails"]["findings"])
+        rest.approve()
+        rest.ended_well("applied")
+
+
+def a_request_while_the_engine_starts_is_not_lost(world: Any, workspace: Callable[..., Any]) -> None:
+    shop = workspace(spec={"secrets": []})
+    shop.configure(CHAIN)
+    with engine_held(world, "apply") as post:
+        run = shop.waiting()
+        run.approve()
+        post.reached()
+        interrupt(run)
+        post.open()
+        run.ended_well("failed", "apply-errored")
+    assert "last" not in saved(shop)
+
+
+@pytest.mark.story
+def test_an_interrupted_apply_finishes_its_call_saves_the_state_and_says_what_is_left(world: Any, workspace: Any, mirror: pathlib.Path) -> None:
+    an_interrupted_apply_finishes_its_call(world, workspace, mirror)
+
+
+def test_a_request_while_the_engine_starts_is_not_lost(world: Any, workspace: Any) -> None:
+    a_request_while_the_engine_starts_is_not_lost(world, workspace)
+
+
+def test_a_request_before_the_task_begins_applies_nothing(world: Any, workspace: Any) -> None:
+    shop = workspace()
+    with task_held(world, "apply") as post:
+        run = shop.waiting()
+        run.approve()
+        post.reached()
+        interrupt(run)
+        post.open()
+        run.ended_well("failed", "apply-not-started")
+    assert shop.state() is None and "interrupted on request" in run.record["failure"]["detail"]
