@@ -169,6 +169,7 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             format!("no longer reserved for {}: {how}", inert(&pull_request.to_string()))
         }
         EventKind::StopEnded { run, note } => format!("the stop of {run} ended: {}", inert(note)),
+        EventKind::StateUnlocked { run, lock } => format!("state lock {} removed by {run}", inert(lock)),
         EventKind::StateAdopted { lineage, serial, .. } => {
             format!("state adopted: serial {serial} of lineage {}", inert(lineage))
         }

@@ -190,7 +190,8 @@ impl Aws {
         Ok(found.metadata.is_some_and(|all| all.get(WRITER) == Some(&self.writer)))
     }
 
-    async fn get(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
+    /// An object with its ETag.
+    async fn get(&self, place: Place<'_>, limit: u64) -> Result<Option<(Fetched, Option<String>)>> {
         let too_large = || RunnerError::TooLarge { place: place.to_string(), limit };
         let mut found = match self.s3.get_object().bucket(place.bucket).key(place.key).send().await {
             Ok(found) => found,
@@ -209,7 +210,7 @@ impl Aws {
             }
             bytes.extend_from_slice(&chunk);
         }
-        Ok(Some(Fetched { bytes, version_id: found.version_id }))
+        Ok(Some((Fetched { bytes, version_id: found.version_id }, found.e_tag)))
     }
 }
 
@@ -345,7 +346,7 @@ impl Cloud for Aws {
     }
 
     fn fetch(&self, place: Place<'_>, limit: u64) -> Result<Option<Fetched>> {
-        self.wait(self.get(place, limit))
+        Ok(self.wait(self.get(place, limit))?.map(|(found, _)| found))
     }
 
     fn put_new(&self, place: Place<'_>, bytes: &[u8], protection: Protection<'_>) -> Result<Put> {
@@ -364,6 +365,22 @@ impl Cloud for Aws {
         let signature = self.wait(plangate_aws::sign(&self.kms, key_arn, digest));
         let signature = signature.map_err(|error| failed("Sign", &key_arn, &error))?;
         signature.ok_or_else(|| RunnerError::gate(format!("Sign of `{key_arn}` returned no signature")))
+    }
+
+    fn delete_same(&self, place: Place<'_>, bytes: &[u8]) -> Result<bool> {
+        // The ETag of an encrypted object is no digest of its bytes, so it has to come with them.
+        let etag = match self.wait(self.get(place, bytes.len() as u64)) {
+            Ok(Some((found, etag))) if found.bytes == bytes => etag,
+            Ok(_) | Err(RunnerError::TooLarge { .. }) => return Ok(false),
+            Err(error) => return Err(error),
+        };
+        let etag = etag.ok_or_else(|| RunnerError::gate(format!("GetObject of `{place}` returned no ETag")))?;
+        match self.wait(self.s3.delete_object().bucket(place.bucket).key(place.key).if_match(etag).send()) {
+            Ok(_) => Ok(true),
+            // Another process has deleted, is writing or has replaced the object.
+            Err(error) if matches!(status(&error), Some(404 | 409 | 412)) => Ok(false),
+            Err(error) => Err(failed("DeleteObject", &place, &error)),
+        }
     }
 
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put> {

@@ -222,6 +222,12 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// # Errors
     /// The service refuses, or who wrote what stands there cannot be found out.
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put>;
+
+    /// Deletes an object on condition that it has exactly these bytes at that moment. Returns false if it has others, or does not exist.
+    ///
+    /// # Errors
+    /// The service cannot be reached or refuses.
+    fn delete_same(&self, place: Place<'_>, bytes: &[u8]) -> Result<bool>;
 }
 
 /// Stores an object that the receipt names with its digest.

@@ -25,5 +25,6 @@ pub(crate) mod sensitive;
 mod sensitive_state;
 mod signed_variables;
 mod tokens;
+pub(crate) mod unlock;
 pub(crate) mod variables;
 mod written_files;

@@ -1,4 +1,4 @@
-//! The state's identity (`R12`), read straight from its object, and its lock object, which is only ever looked at.
+//! The state's identity (`R12`), read straight from its object, and its lock object.
 
 use std::io::{Cursor, Read};
 
@@ -95,14 +95,26 @@ struct LockInfo {
     who: String,
 }
 
-/// The lock object beside the state, if there is one, with its owner. It is never released here.
+/// The bytes of the lock object beside the state, if there is one.
+///
+/// # Errors
+/// The object cannot be read.
+pub(crate) fn lock_object(cloud: &dyn Cloud, state: &StateLocation) -> Result<Option<Vec<u8>>> {
+    let key = state.lock_key();
+    Ok(cloud.fetch(Place { bucket: &state.bucket, key: &key }, 64 * 1024)?.map(|found| found.bytes))
+}
+
+/// The lock on the state, if there is one, with its owner.
 ///
 /// # Errors
 /// The object cannot be read. An object that is no lock is reported as one without an id.
 pub(crate) fn standing_lock(cloud: &dyn Cloud, state: &StateLocation) -> Result<Option<OrphanedLock>> {
-    let key = state.lock_key();
-    let Some(found) = cloud.fetch(Place { bucket: &state.bucket, key: &key }, 64 * 1024)? else { return Ok(None) };
-    let info = serde_json::from_slice::<LockInfo>(&found.bytes).unwrap_or_else(|_| LockInfo {
+    Ok(lock_object(cloud, state)?.as_deref().map(lock_of))
+}
+
+/// The lock in the bytes of a lock object.
+pub(crate) fn lock_of(object: &[u8]) -> OrphanedLock {
+    let info = serde_json::from_slice::<LockInfo>(object).unwrap_or_else(|_| LockInfo {
         id: String::new(),
         operation: String::new(),
         created: String::new(),
@@ -110,7 +122,7 @@ pub(crate) fn standing_lock(cloud: &dyn Cloud, state: &StateLocation) -> Result<
     });
     let short = |text: String| text.chars().filter(|c| !c.is_control()).take(128).collect::<String>();
     let lock = OrphanedLock { id: short(info.id), operation: short(info.operation), created: short(info.created) };
-    Ok(Some(lock.owned_by(&short(info.who))))
+    lock.owned_by(&short(info.who))
 }
 
 #[cfg(test)]

@@ -31,6 +31,7 @@ use crate::order::{check, find};
 use crate::phase_context::{Evidence, PhaseContext};
 use crate::phases::apply::{Outcome, apply};
 use crate::phases::plan::plan;
+use crate::phases::unlock;
 use crate::state;
 use crate::stop::Stop;
 use crate::task::ahead::Waiting;
@@ -201,6 +202,17 @@ struct PhaseResult {
 }
 
 impl PhaseResult {
+    fn of_plan(planned: Result<Planned>) -> Self {
+        match planned {
+            Ok(planned) => Self { planned: Some(planned), ..Self::default() },
+            Err(error) => Self::failed(error),
+        }
+    }
+
+    fn of_apply(outcome: Outcome) -> Self {
+        Self { planned: None, applied: outcome.applied, failure: outcome.failure }
+    }
+
     fn failed(error: RunnerError) -> Self {
         Self { failure: Some(error), ..Self::default() }
     }
@@ -218,15 +230,11 @@ fn execute(context: &mut PhaseContext<'_>, caller: &str, order_digest: Digest) -
     if let Err(error) = checked {
         return PhaseResult::failed(error);
     }
-    match order.phase {
-        Phase::Plan => match plan(context) {
-            Ok(planned) => PhaseResult { planned: Some(planned), ..PhaseResult::default() },
-            Err(error) => PhaseResult::failed(error),
-        },
-        Phase::Apply => {
-            let Outcome { applied, failure } = apply(context, order_digest);
-            PhaseResult { planned: None, applied, failure }
-        }
+    match (order.phase, &order.options.unlock) {
+        (Phase::Plan, None) => PhaseResult::of_plan(plan(context)),
+        (Phase::Plan, Some(id)) => PhaseResult::of_plan(unlock::plan(context, id)),
+        (Phase::Apply, None) => PhaseResult::of_apply(apply(context, order_digest)),
+        (Phase::Apply, Some(id)) => PhaseResult::of_apply(unlock::apply(context, id, order_digest)),
     }
 }
 
@@ -239,10 +247,10 @@ fn record_orphaned_lock(context: &mut PhaseContext<'_>) {
     match state::standing_lock(context.cloud, reference) {
         Ok(None) => {}
         Ok(Some(lock)) => {
-            let (bucket, key) = (&reference.bucket, reference.lock_key());
+            let command = lock.remove_command(&context.order.workspace, reference);
             context.log.text(&format!(
                 "plangate: the state is locked: {} of `{}` since {}. If no process uses the state any more, \
-                 remove the lock with: aws s3api delete-object --bucket {bucket} --key {key}",
+                 remove the lock with: {command}",
                 lock.id, lock.operation, lock.created
             ));
             context.evidence.orphan = Some(lock);

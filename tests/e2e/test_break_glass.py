@@ -8,6 +8,7 @@ import pytest
 from gate import PATIENCE, gate_of_its_own, wait_until
 from test_environment import claims, consul, with_consul
 from test_estates import Estate
+from test_unlock import OUTSIDE, unlock
 
 from deploy import stack_parameters
 from local import deploy, otp
@@ -97,6 +98,11 @@ def test_infrastructure_in_another_account_is_changed_by_hand_under_the_break_gl
     there = {"Bucket": estate.outputs["StateBucket"], "Key": workspace.state_key}
     workspace.change(state={"bucket": there["Bucket"], "key": there["Key"], "region": REGION})
     workspace.applied().settled()
+    # The newest order then has no configuration.
+    estate.root.client("s3").put_object(Bucket=there["Bucket"], Key=f"{there['Key']}.tflock", Body=json.dumps(OUTSIDE).encode())
+    unlocking = unlock(workspace, OUTSIDE["ID"]).wait("awaiting_approval")
+    unlocking.approve()
+    unlocking.ended_well("applied")
     saved = tmp_path / "workspace.json"
     saved.write_text(world.admin.cli("workspace", "get", workspace.id).out)
     script, s3 = named.prints(saved, "--mfa-serial", named.device.serial), estate.root.client("s3")

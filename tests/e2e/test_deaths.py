@@ -80,10 +80,11 @@ def test_an_engine_killed_while_it_applies_closes_the_workspace_and_the_lock_it_
     # The engine's own lock on the state is somebody's to release who has looked.
     left = json.loads(world.object(lock, shop.bucket))
     assert run.record["apply"]["state_lock"]["orphan"]["id"] == left["ID"]
-    assert any(lock in line and left["ID"] in line for line in run.log("apply"))
+    command = f"plangate state unlock {shop.id} {left['ID']}"
+    assert any(command in line for line in run.log("apply"))
     headline = "State still locked after an apply"
     message = world.slack.wait(lambda: next((each for each in world.slack.messages if headline in each.text and run.id in each.text), None), headline)
-    assert left["Who"] in message.text and f"delete-object --bucket {shop.bucket} --key {lock}" in message.text
+    assert left["Who"] in message.text and command in message.text
     run.ended_well("failed", "apply-outcome-unknown", quarantined=True)
     world.stack.client("s3").delete_object(Bucket=shop.bucket, Key=lock)
 

@@ -57,13 +57,12 @@ def test_the_printed_commands_remove_the_lock_and_free_the_readers(world, worksp
     network.configure(NETWORK)
     steps = typed(alice, f"plangate workspace get {network.name}")
     plan = typed(alice, printed(r"plangate propose FOLDER .*", steps).replace("FOLDER", str(network.folder)))
-    unlock = printed(r"aws s3api delete-object --bucket \S+ --key \S+", plan)
+    unlock = printed(r"plangate state unlock .*", plan)
     assert "no_changes" in plan
     acknowledge = printed(r"plangate workspace acknowledge \S+ --run RUN --note TEXT", steps)
     left = typed(world.admin, acknowledge.replace("RUN", printed(r"run-\w{26}", plan)).replace("TEXT", "looked"))
     assert unlock in left
-    *_, bucket, _, key = unlock.split()
-    world.stack.client("s3").delete_object(Bucket=bucket, Key=key)
+    typed(world.person("bob"), printed(r"plangate approve \S+ --projection \S+", typed(alice, unlock, expect=8)) + " --watch")
     question = typed(alice, printed(r"plangate rollback .*", left), expect=8)
     assert app.name in question
     rollback = network.run(printed(r"(?<=plangate approve )run-\w+", question))

@@ -203,8 +203,8 @@ def a_resource_moves_past_a_stuck_lock(team: Team, legacy: Any, network: Any) ->
     into = author.cli("propose", network.folder, "-w", network.name, "--after", out.id)
 
     assert out.record["plan"]["state_lock"]["orphan"]["id"] == lock["ID"]
-    ((bucket, key),) = re.findall(r"aws s3api delete-object --bucket (\S+) --key (\S+)", "\n".join(out.log("plan", by="alice")))
-    s3.delete_object(Bucket=bucket, Key=key)
+    assert f"plangate state unlock {legacy.id} {lock['ID']}" in "\n".join(out.log("plan", by="alice"))
+    s3.delete_object(Bucket=legacy.bucket, Key=f"{legacy.state_key}.tflock")  # its holder ends
     assert network.run(into.json["run"]["id"]).status == "proposed", "two states would have the resource"
     approved(out, reviewer)
     approved(proposed(network, into), reviewer)

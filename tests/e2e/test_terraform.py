@@ -10,6 +10,7 @@ from local import deploy
 from people import Person
 from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
 from test_interruptions import a_request_while_the_engine_starts_is_not_lost, an_interrupted_apply_finishes_its_call
+from test_unlock import the_lock_of_a_killed_apply_is_removed
 
 TERRAFORM, MIRROR = os.environ.get("PLANGATE_TERRAFORM"), os.environ.get("PLANGATE_PROVIDER_MIRROR")
 pytestmark = pytest.mark.skipif(not (TERRAFORM and MIRROR), reason="PLANGATE_TERRAFORM is not set: use `make test-real`")
@@ -50,9 +51,10 @@ def world(monkeypatch):
         world.scan_for_secrets()
 
 
-def test_terraform_is_interrupted_as_opentofu_is(world, workspace, mirror):
+def test_terraform_is_interrupted_and_unlocked_as_opentofu_is(world, workspace, mirror):
     an_interrupted_apply_finishes_its_call(world, workspace, mirror)
     a_request_while_the_engine_starts_is_not_lost(world, workspace)
+    the_lock_of_a_killed_apply_is_removed(world, workspace)
 
 
 def queue(shop):

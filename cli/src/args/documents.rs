@@ -6,6 +6,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Subcommand};
 use plangate_records::config::DocumentKind;
 
+use super::recovery::Recovery;
 use super::run::RunName;
 
 /// Parses the name of a kind of documents.
@@ -122,6 +123,13 @@ pub(crate) enum StateCommand {
         /// Accept a state that OpenTofu encrypted, because the configuration can decrypt it
         #[arg(long)]
         encrypted: bool,
+    },
+    /// Propose to remove a stale lock from the state. People approve it as an apply (docs/operate/recovery.md#remove-a-stale-state-lock)
+    Unlock {
+        #[command(flatten)]
+        recovery: Recovery,
+        /// The id of the lock, as `plangate show` prints it. No other lock is removed
+        lock: String,
     },
     /// List the addresses of the resources, as the last apply has published them
     List {

@@ -13,7 +13,7 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["discard"], "`plangate reject RUN` rejects a run, and `plangate cancel RUN` withdraws your own"),
     (
         &["unlock", "force-unlock"],
-        "`plangate workspace get NAME` shows the lock of a workspace, and `plangate show RUN` one that remained on the state; \
+        "`plangate state unlock NAME ID` removes a lock from the state, and `plangate workspace get NAME` shows that of a workspace; \
          `/plangate unlock` in a pull request ends its reservation",
     ),
     (

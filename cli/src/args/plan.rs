@@ -32,7 +32,7 @@ impl PlanArguments {
     /// They cannot be used.
     pub(crate) fn read(self) -> Result<PlanOptions, CliError> {
         let Self { destroy, replace, refresh_only, target, exclude } = self;
-        let options = PlanOptions { destroy, refresh_only, replace, target, exclude };
+        let options = PlanOptions { destroy, refresh_only, replace, target, exclude, unlock: None };
         options.check().map_err(|error| CliError::Usage(error.to_owned()))?;
         Ok(options)
     }

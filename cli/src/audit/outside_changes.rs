@@ -39,6 +39,7 @@ impl OutsideChange {
             };
             match &event.what {
                 EventKind::RunOpened { run } => drop(opened.insert(run, event.at)),
+                EventKind::StateUnlocked { run, .. } => drop(opened.remove(run)),
                 // The plan of such a run has read the infrastructure at some time after its proposal.
                 EventKind::RunClosed { run, status: Status::Applied | Status::NoChanges, .. } => {
                     matched = matched.max(opened.get(run).copied());

@@ -1,4 +1,4 @@
-//! `plangate state`: brings an existing state into a workspace.
+//! `plangate state`: brings an existing state into a workspace, lists it, or removes its lock.
 
 use aws_config::sts::AssumeRoleProvider;
 use aws_credential_types::provider::ProvideCredentials as _;
@@ -20,6 +20,7 @@ use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, invalid, read_file};
 use crate::format::{count, inert};
 use crate::operations::outputs;
 use crate::output::console::Console;
+use crate::proposals::recovery::unlock;
 
 /// Runs a command about states.
 ///
@@ -28,6 +29,7 @@ use crate::output::console::Console;
 pub(crate) fn state(api: &Api<'_>, console: &Console, command: &StateCommand) -> Result<Exit, CliError> {
     let (workspace, file, encrypted) = match command {
         StateCommand::Adopt { workspace, file, encrypted } => (workspace, file, encrypted),
+        StateCommand::Unlock { recovery, lock } => return unlock(api, console, recovery, lock),
         StateCommand::List { workspace } => return outputs::list(api, console, workspace),
     };
     let bytes = read_file(file, PLAN_DOCUMENT_LIMIT)?;

@@ -54,6 +54,11 @@ pub(super) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
             "{id} has not ended, it is `{status}`; see `plangate show {id}`, or withdraw it with `plangate cancel {id}`"
         )));
     }
+    if run.unlocks() {
+        return Err(CliError::Usage(format!(
+            "{id} has no configuration; `plangate state unlock` removes another lock"
+        )));
+    }
     let bundle = BundleRequest { workspace: run.workspace.clone(), digest: run.bundle.digest, bytes: run.bundle.bytes };
     let stored: BundleAnswer = api.send(&Method::POST, &["v1", "bundles"], &bundle, RetryPolicy::Idempotent)?;
     if !stored.present {
@@ -87,7 +92,7 @@ pub(super) fn repetition(api: &Api<'_>, view: &RunView, message: Option<Message>
 
 /// The last applied run of the workspace, if it is newer than `run`. Only a note depends on it.
 fn applied_after(api: &Api<'_>, run: &Run) -> Option<RunId> {
-    let query = [("workspace", run.workspace.as_str()), ("status", "applied"), ("limit", "1")];
+    let query = [("workspace", run.workspace.as_str()), ("status", "applied"), ("limit", "10")];
     let page: RunsAnswer = api.get(&["v1", "runs"], &query).ok()?;
-    page.runs.into_iter().next().map(|view| view.run.id).filter(|last| *last > run.id)
+    page.runs.into_iter().find(|view| !view.run.unlocks()).map(|view| view.run.id).filter(|last| *last > run.id)
 }

@@ -1,7 +1,8 @@
-//! `plangate rollback`, `drift undo` and `drift accept`. Each ends in an ordinary run, on which people decide.
+//! `plangate rollback`, `drift undo`, `drift accept` and `state unlock`. Each ends in an ordinary run, on which people decide.
 
+use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
-use plangate_base::purpose::Message;
+use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::config::DocumentKind;
 use plangate_records::failure::FailureReason;
@@ -11,6 +12,7 @@ use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::Api;
 use crate::api::configuration::{document, proposed_workspace, workspace_id};
+use crate::api::random_ids;
 use crate::args::recovery::{AcceptDrift, Recovery, Rollback};
 use crate::error::CliError;
 use crate::exit::Exit;
@@ -60,7 +62,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
 }
 
 fn has_set_configuration(run: &Run) -> bool {
-    run.was_fully_applied() && !run.options.destroy && !run.options.refresh_only
+    run.was_fully_applied() && !run.options.destroy && !run.options.refresh_only && !run.unlocks()
 }
 
 fn choose(workspace: &WorkspaceId) -> String {
@@ -80,6 +82,7 @@ fn previous(mut runs: Vec<Run>, workspace: &WorkspaceId) -> Result<Run, CliError
         began || run.failure.as_ref().is_some_and(|failure| failure.reason == FailureReason::ApplyOutcomeUnknown)
     };
     runs.retain(|run| has_applied(run) && !run.options.refresh_only);
+    runs.retain(|run| !run.unlocks());
     // An urgent run is applied before older ones.
     runs.sort_by_key(|run| run.fence);
     let refuse = |problem: &str| CliError::Usage(format!("{problem}; {}", choose(workspace)));
@@ -147,6 +150,33 @@ pub(crate) fn accept_drift(api: &Api<'_>, console: &Console, args: &AcceptDrift)
         Status::Failed => print_outcome(api, console, &view).inspect(|_| console.note(VALUES)),
         _ => print_outcome(api, console, &view),
     }
+}
+
+/// Proposes to remove the lock with this id from the state.
+///
+/// # Errors
+/// No lock can have this id, or the API refuses.
+pub(crate) fn unlock(api: &Api<'_>, console: &Console, args: &Recovery, lock: &str) -> Result<Exit, CliError> {
+    let options = PlanOptions::unlocking(lock);
+    options.check().map_err(|problem| CliError::Usage(problem.to_owned()))?;
+    let request = ProposeRequest {
+        request_id: random_ids::request_id()?,
+        workspace: workspace_id(api, &args.workspace)?,
+        kind: Kind::Applicable,
+        bundle: Digest::of(b""),
+        origin: Origin::Person,
+        derived_from: None,
+        on_behalf_of: args.on_behalf_of.clone(),
+        options,
+        purpose: args.message.clone().map(|message| Purpose { message: Some(message), ..Purpose::default() }),
+        make_current: false,
+        rollback: false,
+        undo_drift: false,
+        urgent: args.urgent.clone(),
+        cancel_waiting: args.cancel_waiting,
+        after: Vec::new(),
+    };
+    send(api, console, request, args)
 }
 
 /// The proposal of a run's configuration. A replacement that the run asked for is not repeated.

@@ -244,6 +244,7 @@ fn is_not_current(api: &Api<'_>, run: &Run) -> bool {
 fn ended(run: &Run, paint: Paint) -> Option<String> {
     let status = paint.tone(Tone::of(run.status), &run.qualified(run.status.as_str()));
     Some(match run.status {
+        Status::Applied if run.unlocks() => format!("{status}: the state is not locked any more"),
         Status::Applied => {
             let apply = run.apply.as_ref()?;
             let serial = |state: &Option<StateIdentity>| match state {

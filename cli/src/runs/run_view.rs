@@ -226,12 +226,17 @@ fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
     if let Some(ended) = run.ended_at {
         sheet.row("ended at", &format!("{}, after {}", moment(ended), span(run.proposed_at.seconds_until(ended))));
     }
-    sheet.object("bundle", &run.bundle);
+    if !run.unlocks() {
+        sheet.object("bundle", &run.bundle);
+    }
     add_purge(sheet, view);
 }
 
 /// The addresses of a partial plan are shown with its change, where secret instance keys are hidden.
 fn add_options(sheet: &mut Sheet, run: &Run) {
+    if let Some(id) = &run.options.unlock {
+        sheet.row("plan options", &format!("removes the state lock {}", inert(id)));
+    }
     if run.options.destroy {
         let text = sheet.tone(Tone::Bad, "destroys everything");
         sheet.row("plan options", &text);
@@ -479,7 +484,7 @@ fn add_remaining_lock(sheet: &mut Sheet, run: &Run, now: Timestamp) {
     if let Some(lock) = run.remaining_state_lock() {
         let text = sheet.tone(Tone::Wait, &format!("not released: {}", state_lock::holder(lock, now)));
         sheet.row("state lock", &text);
-        if let Some(command) = run.remove_lock_command() {
+        if let Some(command) = run.remove_lock_command(lock) {
             sheet.row("", &format!("if no process uses the state any more: {}", inert(&command)));
         }
     }

@@ -1,7 +1,6 @@
 //! The lock of another process on the state, for people.
 
 use plangate_base::time::Timestamp;
-use plangate_bundle::Dialect;
 use plangate_records::protocol::receipt::OrphanedLock;
 use plangate_records::run::Run;
 
@@ -27,13 +26,13 @@ pub(crate) fn found(run: &Run, now: Timestamp) -> String {
 }
 
 fn advice(run: &Run, lock: &OrphanedLock, now: Timestamp) -> String {
-    let command =
-        run.remove_lock_command().map_or(".".to_owned(), |command| format!(", or with:\n  {}", inert(&command)));
-    let program = run.plan.as_ref().map_or("tofu", |plan| Dialect::from(plan.engine.name).program());
+    let command = run.remove_lock_command(lock).unwrap_or_else(|| "plangate state unlock WORKSPACE ID".to_owned());
+    // The removal is a run, so it needs the workspace's lock.
+    let first = if run.status.is_terminal() { "" } else { "cancel this run and " };
     format!(
         "Another process has locked the state: {}\nAn apply waits one minute for this lock, then it fails. If the process has \
-         ended, remove the lock with `{program} force-unlock {}`{command}\n",
+         ended, {first}remove the lock with:\n  {}\n",
         holder(lock, now),
-        inert(&lock.id)
+        inert(&command)
     )
 }

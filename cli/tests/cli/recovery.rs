@@ -35,7 +35,10 @@ fn the_default_is_the_last_good_configuration_in_the_order_of_the_applies() {
     let unapplied = Run { apply: None, ..failed.clone() };
     let mut replacing = applied(1, 1, "a");
     replacing.options.replace.push("a.b".to_owned());
+    let mut unlocking = applied(3, 3, "");
+    unlocking.options.unlock = Some("4f0c".to_owned());
     for (runs, expected) in [
+        (vec![applied(1, 1, "a"), applied(2, 2, "b"), unlocking], 0),
         (vec![replacing, applied(2, 2, "b"), applied(3, 3, "b")], 0),
         (vec![applied(1, 1, "a"), applied(2, 2, "b"), failed], 1),
         (vec![applied(1, 1, "a"), applied(2, 2, "b"), unapplied], 0),

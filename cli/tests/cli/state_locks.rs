@@ -25,9 +25,13 @@ fn a_plan_only_run_shows_the_lock_and_its_removal_unless_an_apply_was_running() 
     for status in [Status::NoChanges, Status::Planned] {
         for command in ["watch", "show"] {
             let said = locked(status, "unsettled").run(&[command, run_id().as_str()]);
-            assert!(said.out.contains("root@task") && said.out.contains("aws s3api delete-object"), "{said:?}");
+            assert!(
+                said.out.contains("root@task")
+                    && said.out.contains(&format!("plangate state unlock {} 4f0c", workspace_id())),
+                "{said:?}"
+            );
             let said = locked(status, "unclear").run(&[command, run_id().as_str()]);
-            assert!(said.code == 0 && !said.out.contains("delete-object"), "{said:?}");
+            assert!(said.code == 0 && !said.out.contains("state unlock"), "{said:?}");
         }
     }
 }

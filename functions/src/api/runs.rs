@@ -85,7 +85,10 @@ pub(crate) async fn propose(
         // An older client has read that run without its addresses, and would now plan everything.
         old_clients::require_sight_of_options(context, event, caller, Action::Propose, first).await?;
     }
-    if request.kind == Kind::Applicable {
+    if request.options.unlock.is_some() {
+        // No pull request can remove a lock, so `pull_requests.only` does not hold for it.
+        propose::require_person(&spec, &proposer, caller.is_bot())?;
+    } else if request.kind == Kind::Applicable {
         propose::require_allowed(&request.workspace, &spec, &proposer, caller.is_bot())?;
     }
     if request.on_behalf_of.is_some() && !caller.is_bot() {

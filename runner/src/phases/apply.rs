@@ -106,17 +106,23 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     };
 
     order::check_expiry(context.order, (context.clock)())?;
-    let now = state::identity(context.cloud, &context.order.state, context.config.limits.document_bytes)?;
-    if now != approved.state {
-        let detail = format!("the plan was made from {}, and the current state is {now}", approved.state);
-        return Err(RunnerError::failed(FailureReason::StateIdentityMismatch, detail));
-    }
+    let before = check_state(context, &approved)?;
     prepared.reads.verify(context)?;
     context.check_stop()?;
     Interruption::of(context).check()?;
     let of_configuration = sensitive::of_configuration(&prepared.configuration);
     let publisher = Publisher { document, redactions: withhold, of_configuration };
-    Ok(Ready { prepared, plan, variables, before: now, copies, publisher })
+    Ok(Ready { prepared, plan, variables, before, copies, publisher })
+}
+
+/// The identity of the state, if it is still that of the plan (`R12`).
+pub(super) fn check_state(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result<StateIdentity> {
+    let now = state::identity(context.cloud, &context.order.state, context.config.limits.document_bytes)?;
+    if now != approved.state {
+        let detail = format!("the plan was made from {}, and the current state is {now}", approved.state);
+        return Err(RunnerError::failed(FailureReason::StateIdentityMismatch, detail));
+    }
+    Ok(now)
 }
 
 /// The artifact, if it is still the object that was recorded.
@@ -143,7 +149,7 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
 }
 
 /// What the artifact shows now must be what was decided on, to the byte. Returns what the policy withholds.
-fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<Redactions> {
+pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<Redactions> {
     let mismatch = |detail: String| RunnerError::failed(FailureReason::ProjectionMismatch, detail);
     let document = PlanDocument::parse_untrusted(document).map_err(|error| mismatch(error.to_string()))?;
     let withhold = Redactions::of(&approved.withhold).map_err(|error| mismatch(error.to_string()))?;
@@ -279,7 +285,7 @@ fn remember_places(context: &mut PhaseContext<'_>, prepared: &Prepared, places: 
 ///
 /// If this task cannot determine whether it wrote the claim, it does not apply. The control plane then finds a claim
 /// without a result and treats the outcome as unknown, because another task may have applied.
-fn claim(context: &mut PhaseContext<'_>) -> Result<()> {
+pub(super) fn claim(context: &mut PhaseContext<'_>) -> Result<()> {
     let claim = Claim {
         schema: ClaimSchema::V1,
         run: context.order.run.clone(),
@@ -347,7 +353,7 @@ fn retry<T>(
     attempt(context)
 }
 
-fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) -> Result<()> {
+pub(super) fn store_result(context: &PhaseContext<'_>, order: Digest, applied: &Applied) -> Result<()> {
     let result = ApplyResult {
         schema: ResultSchema::V1,
         run: context.order.run.clone(),

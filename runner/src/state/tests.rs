@@ -66,6 +66,10 @@ impl Cloud for Bucket {
         Err(RunnerError::gate("not here"))
     }
 
+    fn delete_same(&self, _: Place<'_>, _: &[u8]) -> Result<bool> {
+        Err(RunnerError::gate("not here"))
+    }
+
     fn claim(&self, _: Place<'_>, _: &[u8]) -> Result<Put> {
         Err(RunnerError::gate("not here"))
     }

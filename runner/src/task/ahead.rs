@@ -115,6 +115,9 @@ impl Waiting<'_> {
         };
         let order = fetch(&order_key(&invocation.workspace, &invocation.run, Phase::Plan), ORDER_LIMIT as u64)?;
         let order = WorkOrder::parse_untrusted(&order.bytes)?;
+        if order.options.unlock.is_some() {
+            return Ok(());
+        }
         let archive = fetch(&order.bundle.key, config.limits.bundle_bytes)?.bytes;
         let limits = bundle_limits(&config.limits);
         let source = unpack_verified(archive.as_slice(), &order.bundle.digest, &folder.source(), &limits)?;

@@ -18,12 +18,12 @@ use crate::program::{Program, engine};
 use crate::stage::{EXCHANGE, NOW, RUN, SEALED, STATE_KEY, Stage, WS, projection};
 
 /// The keys of ana and ben, whom each list here has.
-fn keys() -> [TestKey; 2] {
+pub(crate) fn keys() -> [TestKey; 2] {
     [1, 2].map(TestKey::new)
 }
 
 /// Writes `versions` versions of a list. The last one requires `required` signatures.
-fn require(stage: &Stage, versions: u32, required: u8) {
+pub(crate) fn require(stage: &Stage, versions: u32, required: u8) {
     let [ana, ben] = keys();
     let approver =
         |(name, key): (&str, &TestKey)| Approver { person: name.parse().unwrap(), key: key.public().parse().unwrap() };
@@ -61,7 +61,7 @@ fn at(time: &str) -> Timestamp {
 }
 
 /// What somebody signs who approves the plan of the order.
-fn statement(stage: &Stage) -> Statement {
+pub(crate) fn statement(stage: &Stage) -> Statement {
     let digest = |pointer: &str| -> Digest { stage.order.pointer(pointer).unwrap().as_str().unwrap().parse().unwrap() };
     let expected = Expected {
         workspace: &WS.parse().unwrap(),
@@ -74,7 +74,7 @@ fn statement(stage: &Stage) -> Statement {
 }
 
 /// Stores approvals of this statement by these keys.
-fn sign(stage: &Stage, statement: &Statement, keys: &[&TestKey]) {
+pub(crate) fn sign(stage: &Stage, statement: &Statement, keys: &[&TestKey]) {
     let statement = statement.text();
     let approval = |key: &&TestKey| SignedApproval {
         signature: key.sign(APPROVAL_NAMESPACE, &statement),

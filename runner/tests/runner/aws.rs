@@ -15,7 +15,7 @@ use plangate_runner::environment::Invocation;
 use plangate_runner::stop::Stop;
 use serde_json::json;
 
-use crate::http::{LOST_ANSWER, NOT_TO_BE_READ, serve};
+use crate::http::{LOST_ANSWER, NOT_TO_BE_READ, REPLACED_MEANWHILE, serve};
 use crate::memory::Memory;
 use crate::stage::{DOCUMENT_KEY, EXCHANGE, RUN, Stage, WS};
 
@@ -156,4 +156,20 @@ fn parameters_are_read_in_portions_and_the_missing_ones_are_left_out() {
     assert_eq!(found.len(), 22);
     assert_eq!(found[&names[22]].expose(), format!("value of {}", names[22]));
     assert_eq!(aws.caller().unwrap(), format!("arn:aws:sts::123456789012:assumed-role/{WS}-plan/0123456789abcdef"));
+}
+
+#[test]
+fn an_object_is_deleted_only_while_it_has_the_expected_bytes() {
+    let (aws, memory) = aws();
+    assert!(!aws.delete_same(at("lock"), b"one").unwrap(), "it does not exist");
+    memory.put(EXCHANGE, "lock", b"one", None);
+    for other in ["two", "o", "longer"] {
+        assert!(!aws.delete_same(at("lock"), other.as_bytes()).unwrap(), "{other}");
+    }
+    assert!(aws.delete_same(at("lock"), b"one").unwrap());
+    assert!(memory.get(EXCHANGE, "lock").is_none());
+
+    memory.put(EXCHANGE, REPLACED_MEANWHILE, b"one", None);
+    assert!(!aws.delete_same(at(REPLACED_MEANWHILE), b"one").unwrap());
+    assert_eq!(memory.get(EXCHANGE, REPLACED_MEANWHILE).unwrap().bytes, b"another");
 }

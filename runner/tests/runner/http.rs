@@ -17,6 +17,9 @@ pub(crate) const LOST_ANSWER: &str = "lost-answer";
 /// What keys hold in their name that nobody may read.
 pub(crate) const NOT_TO_BE_READ: &str = "not-to-be-read";
 
+/// What keys hold in their name that get other content just before they are deleted.
+pub(crate) const REPLACED_MEANWHILE: &str = "replaced-meanwhile";
+
 /// The header with the name of a writer.
 const WRITER: &str = "x-amz-meta-plangate-writer";
 
@@ -141,6 +144,13 @@ fn answer(memory: &Memory, request: &Request) -> Reply {
             Reply::new(200, "").with("x-amz-version-id", id).with("etag", etag(&body))
         }
         ("DELETE", key) => {
+            if key.contains(REPLACED_MEANWHILE) {
+                memory.put(bucket, key, b"another", None);
+            }
+            let current = memory.get(bucket, key).map(|version| etag(&version.bytes));
+            if request.header("if-match").is_some_and(|expected| Some(expected) != current.as_deref()) {
+                return error(412, "PreconditionFailed");
+            }
             memory.delete(bucket, key);
             Reply::new(204, "")
         }

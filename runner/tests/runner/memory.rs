@@ -256,6 +256,15 @@ impl Cloud for Memory {
         Ok(format!("{digest} by {key_arn}"))
     }
 
+    fn delete_same(&self, place: Place<'_>, bytes: &[u8]) -> Result<bool> {
+        self.check("delete", place.key)?;
+        let is_same = self.get(place.bucket, place.key).is_some_and(|found| found.bytes == bytes);
+        if is_same {
+            self.delete(place.bucket, place.key);
+        }
+        Ok(is_same)
+    }
+
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put> {
         self.check("claim", place.key)?;
         self.put_new(place, bytes, Protection::Bucket)

@@ -273,7 +273,7 @@ fn a_standing_lock_is_reported_and_left_alone() {
     assert_eq!((lock.id.as_str(), lock.owner()), ("4f0c", Some("ana@laptop")));
     assert!(receipt.failure.is_none());
     assert!(stage.memory.get(SEALED, &key).is_some());
-    assert!(stage.printed().contains("delete-object"), "the way to release it is told");
+    assert!(stage.printed().contains(&format!("plangate state unlock {WS} 4f0c")), "the way to release it is told");
 }
 
 /// The section about the plan in its document.

@@ -53,6 +53,7 @@ pub enum Feature {
     TokenExpiry,
     CutPrompts,
     Interruptions,
+    StateUnlock,
     Objects,
 }
 
@@ -80,6 +81,7 @@ impl Feature {
             Self::WaysOut => (RecordFormat::V4, "a renewal, a revert, or the new options of an urgent run"),
             Self::TokenExpiry => (RecordFormat::V4, "the token with which a plan expires"),
             Self::Interruptions => (RecordFormat::V4, "interrupting an apply"),
+            Self::StateUnlock => (RecordFormat::V4, "removing the lock of a state"),
             Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
             Self::Objects => (RecordFormat::V4, "the objects of a workspace, or a finding about them"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),

@@ -175,9 +175,26 @@ pub struct PlanOptions {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = 100), inner(length(max = 1024), pattern(part_address::pattern())))]
     pub exclude: Vec<String>,
+    /// The id of the state's lock that the run removes. Such a run has no bundle, starts no engine, and does nothing else.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(with = "String", pattern("^[A-Za-z0-9][A-Za-z0-9-]{0,63}$"))]
+    pub unlock: Option<String>,
+}
+
+/// Whether a text can be the id of a state's lock. Engines write UUIDs, and such an id needs no quotes in a command.
+#[must_use]
+pub fn is_lock_id(text: &str) -> bool {
+    let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+    is_plain && (1..=64).contains(&text.len()) && !text.starts_with('-')
 }
 
 impl PlanOptions {
+    /// The options of a run that removes the state's lock with this id.
+    #[must_use]
+    pub fn unlocking(id: &str) -> Self {
+        Self { unlock: Some(id.to_owned()), ..Self::default() }
+    }
+
     /// Whether the plan is an ordinary one.
     #[must_use]
     pub fn is_default(&self) -> bool {
@@ -200,6 +217,14 @@ impl PlanOptions {
     /// # Errors
     /// What is wrong, for the proposer.
     pub fn check(&self) -> Result<(), &'static str> {
+        if let Some(id) = &self.unlock {
+            if !is_lock_id(id) {
+                return Err("the id of a lock has at most 64 letters, digits and hyphens");
+            }
+            if *self != Self::unlocking(id) {
+                return Err("a run that removes a lock has no other option");
+            }
+        }
         let is_address = |address: &String| {
             let is_plain = address.chars().count() <= 1024 && !address.chars().any(char::is_control);
             // The engine decides which letters beyond ASCII a name may have.
@@ -348,6 +373,15 @@ schema_type!(impl LockFile = "common.v1.lock_file", |generator| json_schema!({
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_lock_is_removed_alone_and_by_a_plain_id() {
+        assert_eq!(PlanOptions::unlocking("9db590f1-b6fe-c5f2-2678-8804f089deba").check(), Ok(()));
+        for bad in ["", "-a", "a b", "a;b", "a\n", &"a".repeat(65)] {
+            assert!(PlanOptions::unlocking(bad).check().is_err(), "{bad}");
+        }
+        assert!(PlanOptions { destroy: true, ..PlanOptions::unlocking("4f0c") }.check().is_err());
+    }
 
     #[test]
     fn options_that_no_engine_accepts_are_refused() {

@@ -1,4 +1,4 @@
-//! The actions of people: propose, decide, cancel, interrupt, annotate, freeze, acknowledge, adopt and purge.
+//! The actions of people: propose, decide, cancel, interrupt, annotate, freeze, acknowledge, adopt, unlock and purge.
 
 pub mod acknowledge;
 pub mod adopt;
@@ -10,3 +10,4 @@ pub mod freeze;
 pub mod interrupt;
 pub mod propose;
 pub mod purge;
+mod unlock;

@@ -196,6 +196,9 @@ async fn check(store: &dyn Store, run: &Run, now: Timestamp) -> Result<Vec<Earli
 /// Requires that nothing newer was proposed or applied in the workspace.
 async fn require_newest(store: &dyn Store, run: &Run) -> Result<(), Error> {
     let id = &run.id;
+    if run.unlocks() {
+        return refuse(format!("{id} was to remove a lock: run `plangate state unlock` again"));
+    }
     match last_applicable(&mut ChainRow::of_workspace(store, &run.workspace).await?) {
         Some(last) if last == *id => {}
         Some(last) => return refuse(format!("{last} was proposed after {id}")),

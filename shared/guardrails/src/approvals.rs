@@ -180,6 +180,7 @@ const fn is_about_the_plan(reason: Reason) -> bool {
             | Reason::RefreshOnly
             | Reason::PartialPlan
             | Reason::CheckFailed
+            | Reason::UnlockRequested
     )
 }
 

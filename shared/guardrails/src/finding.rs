@@ -87,6 +87,8 @@ coded_enum! {
         RefreshOnly = "refresh-only" => None,
         /// The plan targets or excludes addresses, so it covers only a part of the configuration. See docs/guides/partial-plans.md.
         PartialPlan = "partial-plan" => None,
+        /// The run removes the lock of the state. See docs/operate/recovery.md#remove-a-stale-state-lock.
+        UnlockRequested = "unlock-requested" => None,
         /// A check of the configuration failed.
         CheckFailed = "check-failed" => None,
         /// The change widens access.

@@ -40,6 +40,9 @@ pub(super) fn check(document: &PlanDocument<'_>, policy: &Policy, findings: &mut
 /// What a proposal asks for, besides its configuration, always needs a person.
 fn check_options(document: &PlanDocument<'_>, findings: &mut Vec<Finding>) {
     let Some(options) = document.options() else { return };
+    if options.unlock.is_some() {
+        findings.push(Finding::plan(Reason::UnlockRequested));
+    }
     if options.destroy {
         findings.push(Finding::plan(Reason::DestroyRequested));
     }

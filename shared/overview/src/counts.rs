@@ -72,6 +72,7 @@ impl Overview {
         }
         for (count, noun, verb) in [
             (self.invocations.len(), "provider action", tense.choose("to run", "run")),
+            (usize::from(self.unlocks), "state lock", tense.choose("to remove", "removed")),
             (self.outputs.len(), "output", tense.choose("to change", "changed")),
         ] {
             if count > 0 {
@@ -85,6 +86,9 @@ impl Overview {
 /// The number of changes on one line: `Plan: 1 to add, 2 to change, 0 to destroy, 1 to replace.`
 #[must_use]
 pub fn summary(view: &ProjectionView<'_>) -> String {
+    if view.plan.options.unlock.is_some() && view.resources.is_empty() {
+        return "Plan: 1 state lock to remove.".to_owned();
+    }
     let counts = view.counts;
     let count =
         |wanted: fn(&ResourceChange<'_, Value<'_>>) -> bool| view.resources.iter().filter(|r| wanted(r)).count();

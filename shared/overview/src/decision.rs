@@ -22,6 +22,7 @@ use crate::findings::Explained;
 use crate::group::split;
 use crate::members::{few, some};
 use crate::model::{Effect, Group, Member, Overview};
+use crate::notes::HOLDER_UNKNOWN;
 use crate::readers;
 
 /// How many of the people who can sign are named, and how many accounts.
@@ -102,6 +103,13 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     if let Some(lock) = run.held_state_lock() {
         let text = format!("by {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
         facts.push(Fact::new("state locked", text, Weight::Danger));
+    }
+    if let Some(lock) = run.state_lock_to_remove() {
+        let text = format!("{}, of {} since {}", inert(&lock.id), inert(&lock.operation), inert(&lock.created));
+        facts.push(Fact::new("state lock", text, Weight::Danger));
+        if run.status == Status::AwaitingApproval {
+            facts.push(Fact::new("its holder", HOLDER_UNKNOWN, Weight::Danger));
+        }
     }
     if let Some(change) = run.external_change() {
         let text = format!("changed outside plangate since {} recorded it", change.before.run);

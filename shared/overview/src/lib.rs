@@ -70,6 +70,7 @@ impl Overview {
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
             losses: losses.into_iter().flatten().collect(),
             moved_blocks: moved_blocks(findings, view),
+            unlocks: plan.options.unlock.is_some(),
         }
     }
 }

@@ -244,6 +244,8 @@ pub struct Overview {
     pub losses: Vec<Loss>,
     /// The `moved` blocks that findings advise, each with several lines.
     pub moved_blocks: Vec<String>,
+    /// Whether the run removes the lock of the state.
+    pub unlocks: bool,
 }
 
 impl Overview {

@@ -11,6 +11,10 @@ use crate::compare::shown;
 use crate::heading::because;
 use crate::model::{Invocation, Line, Mark};
 
+/// What nobody can prove about a lock. The name of its holder is that holder's own claim, so every lock counts as one from outside.
+pub(super) const HOLDER_UNKNOWN: &str = "No task of plangate holds this lock. plangate cannot know whether its holder is still running: \
+     ask first, because two processes at once can damage the state.";
+
 /// What a reader must know before the changes.
 pub(super) fn before(plan: &PlanWide<'_, Value<'_>>) -> Vec<String> {
     let mut notes = Vec::new();
@@ -32,6 +36,9 @@ pub(super) fn before(plan: &PlanWide<'_, Value<'_>>) -> Vec<String> {
     add(plan.incomplete || !plan.deferred.is_empty(), "This plan is incomplete. Another run is necessary afterwards.");
     add(plan.options.destroy, "This run destroys everything in the workspace.");
     add(plan.options.refresh_only, "This run changes only the state, so that it matches the infrastructure.");
+    if let Some(id) = &plan.options.unlock {
+        notes.push(format!("This run removes the lock {} from the state. {HOLDER_UNKNOWN}", inert(id)));
+    }
     if !plan.options.replace.is_empty() {
         notes.push(format!("This run replaces on request: {}", listed(&plan.options.replace)));
     }

@@ -100,6 +100,7 @@ fn hostile() -> Overview {
         refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],
         losses: Vec::new(),
         moved_blocks: Vec::new(),
+        unlocks: false,
     }
 }
 

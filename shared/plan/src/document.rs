@@ -354,7 +354,8 @@ impl<'a> PlanDocument<'a> {
         let rows = self.planned.rows.iter().any(|row| changes(&row.actions) || row.is_relocated());
         let outputs = self.planned.outputs.iter().any(|output| !output.actions.is_no_op());
         let refreshed = self.only_refreshes() && self.additions.drift.iter().any(|row| changes(&row.actions));
-        rows || outputs || refreshed || !self.additions.invocations.is_empty()
+        let unlocks = self.options().is_some_and(|options| options.unlock.is_some());
+        rows || outputs || refreshed || unlocks || !self.additions.invocations.is_empty()
     }
 
     /// Whether the plan targets or excludes addresses. It then has no rows for the other resources and outputs.

@@ -327,6 +327,9 @@ impl<'a> Adviser<'a> {
         if now.is_quarantined && run.failure.as_ref().is_some_and(|one| one.reason == Reason::ApplyOutcomeUnknown) {
             return vec![self.inspect()];
         }
+        if run.unlocks() {
+            return Vec::new();
+        }
         if now.can_renew {
             return self.renewable(&run.id);
         }

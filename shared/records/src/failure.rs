@@ -63,6 +63,8 @@ coded_enum! {
         ObjectReplaced = "object-replaced" => "find out which identity wrote to the bucket, and propose again",
         /// The state has changed since the plan was made (`R12`).
         StateIdentityMismatch = "state-identity-mismatch" => "propose again: the state has changed since this plan was made",
+        /// The state has no lock, or another one than the run was to remove.
+        StateLockChanged = "state-lock-changed" => "nothing was removed; if the state is locked again, find out whether its new holder is still running",
         /// The projection of the artifact at apply differs from the approved one.
         ProjectionMismatch = "projection-mismatch" => "find out which identity replaced the plan document, and propose again",
         /// The plan expired after it was approved (`R13`).

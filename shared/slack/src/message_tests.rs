@@ -438,7 +438,7 @@ fn a_lock_that_an_apply_left_is_reported_with_its_owner_and_the_command_that_rem
     let message = message(&run).unwrap();
     within_limits(&message);
     let text = all(&message);
-    let command = "aws s3api delete-object --bucket sealed --key state/terraform.tfstate.tflock";
+    let command = &format!("plangate state unlock {} {}", run.workspace, run.remaining_state_lock().unwrap().id);
     for part in ["root@ip-10-0-0-1", "2026-11-30T05:20:00Z", run.id.as_str(), command] {
         assert!(text.contains(part), "{part}: {text}");
     }

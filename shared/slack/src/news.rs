@@ -55,10 +55,10 @@ impl Message {
             field("Lock", &lock.id),
         ];
         let text = "The apply has ended, and the state is still locked. Further applies fail until the lock is removed. If no process uses \
-                    the state any more, an administrator of the account with the state can remove the lock:";
+                    the state any more, remove it:";
         let headline = "State still locked after an apply";
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields }), section(text)];
-        blocks.extend(run.remove_lock_command().map(|command| preformatted(&command)));
+        blocks.extend(run.remove_lock_command(lock).map(|command| preformatted(&command)));
         Some(Self { text: format!("{headline}: {}, {}", run.workspace, run.id), blocks })
     }
 

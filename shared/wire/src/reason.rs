@@ -76,6 +76,8 @@ plangate_base::coded_enum! {
         NothingToAcknowledge = "nothing-to-acknowledge" => (409, "see the lock with `plangate workspace get`, and name a plan-only run made since the quarantine"),
         /// The workspace has a state, or a run is in progress.
         NotAdoptable = "not-adoptable" => (409, "bring a state only into a workspace without a state and without runs in progress; see `plangate workspace get`"),
+        /// An apply of the workspace is running, so the lock of the state may be its own.
+        StateLockInUse = "state-lock-in-use" => (409, "wait until the apply has ended, or interrupt it with `plangate cancel --interrupt`"),
         /// The run has not expired, or something has changed since.
         NotRenewable = "not-renewable" => (409, "see the run and its next step with `plangate show`"),
         /// The run has the maximum number of annotations.

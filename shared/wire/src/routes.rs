@@ -35,7 +35,7 @@ plangate_base::coded_enum! {
         ProposeRun = "POST /v1/runs" => |_| iam("runs", "propose; also destroy for `options.destroy`")
             .takes(of::<runs::ProposeRequest>)
             .answers(201, of::<runs::RunAnswer>)
-            .refuses(&[NotFound, RequestIdReused, BundleMissing, LimitReached]),
+            .refuses(&[StateLockInUse, NotFound, RequestIdReused, BundleMissing, LimitReached]),
         /// Lists runs, newest first. See docs/guides/api.md#lists.
         ListRuns = "GET /v1/runs" => |_| iam("runs", "read")
             .query("workspace", of::<WorkspaceId>, "Only runs of this workspace.")

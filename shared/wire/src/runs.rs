@@ -22,6 +22,11 @@ use crate::{ApplyHoursView, ConfirmationView, FreezeView, MOST_WORKSPACES, Queue
 #[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "api.ProposeRequest")]
+#[schemars(extend("if" = { "required": ["options"], "properties": { "options": { "required": ["unlock"] } } }))]
+#[schemars(extend("then" = { "properties": {
+    "kind": { "const": "applicable" }, "bundle": { "const": Digest::of(b"") }, "derived_from": { "type": "null" },
+    "make_current": { "const": false }, "rollback": { "const": false }, "undo_drift": { "const": false }, "after": { "maxItems": 0 },
+} }))]
 pub struct ProposeRequest {
     /// Sent again, the same request gives the same run.
     pub request_id: RequestId,
@@ -29,7 +34,7 @@ pub struct ProposeRequest {
     pub workspace: WorkspaceId,
     /// Whether the run may ever be applied (`R7`).
     pub kind: Kind,
-    /// The bundle's digest; it was uploaded before.
+    /// The bundle's digest; it was uploaded before. With `options.unlock`, the digest of no bytes.
     pub bundle: Digest,
     /// What the run came from. Only the control plane proposes runs of the origin `drift`.
     #[serde(default)]

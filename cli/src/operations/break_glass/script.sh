@@ -58,10 +58,13 @@ trap tidy EXIT
 if [ -z "$run" ]; then
   orders=$(aws s3api list-objects-v2 --bucket "$exchange" --prefix "orders/$workspace/" --query 'Contents[].[LastModified,Key]' --output text)
   orders=$(printf '%s\n' "$orders" | { grep '/apply\.json$' || true; } | LC_ALL=C sort -r | cut -f 2)
-  [ -n "$orders" ] || stop "$workspace has no apply order. After an adoption, plangate propose --again RUN --make-current makes one"
   # The current configuration is that of the newest apply that succeeded and did more than refresh. Without one, the newest order counts.
-  read -r place <<< "$orders"
+  place=
   for order in $orders; do
+    # A run that removes the lock of the state has no configuration.
+    if aws s3api get-object --bucket "$exchange" --key "$order" "$work/order.json" > /dev/null &&
+      grep -q '"options": *{ *"unlock":' "$work/order.json"; then continue; fi
+    place=${place:-$order}
     if aws s3api get-object --bucket "$exchange" --key "receipts/${order#orders/}" "$work/receipt.json" > /dev/null 2>&1 &&
       ! grep -q '"failure":' "$work/receipt.json" &&
       aws s3api get-object --bucket "$exchange" --key "$order" "$work/order.json" > /dev/null &&
@@ -71,6 +74,7 @@ if [ -z "$run" ]; then
       break
     fi
   done
+  [ -n "$place" ] || stop "$workspace has no apply order. After an adoption, plangate propose --again RUN --make-current makes one"
 else
   place="orders/$workspace/$run/apply.json"
 fi

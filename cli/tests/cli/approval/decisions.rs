@@ -76,7 +76,10 @@ fn a_lock_of_another_process_on_the_state_is_shown_before_the_approval() {
     });
     let id = run_id();
     let approved = gate.run(&["approve", id.as_str(), "--yes"]);
-    for text in ["OperationTypeApply by ana@laptop since 2026-11-30 04:00:00 UTC (", "`tofu force-unlock 4f0c`"] {
+    for text in [
+        "OperationTypeApply by ana@laptop since 2026-11-30 04:00:00 UTC (",
+        "cancel this run and remove the lock with:\n  plangate state unlock ",
+    ] {
         assert!(approved.err.contains(text), "{approved:?}");
     }
     assert!(gate.run(&["watch", id.as_str()]).out.contains("An apply waits one minute for this lock, then it fails"));

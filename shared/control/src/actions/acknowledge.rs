@@ -88,7 +88,9 @@ async fn remaining_steps(context: &StepContext<'_>, checked: &Run) -> Result<Vec
     let mut steps = Vec::new();
     let mut add =
         |what: &str, command: &str| steps.push(SuggestedCommand { what: what.into(), command: command.into() });
-    if let Some((lock, command)) = checked.found_state_lock().zip(checked.remove_lock_command()) {
+    if let Some(lock) = checked.found_state_lock()
+        && let Some(command) = checked.remove_lock_command(lock)
+    {
         let holder = format!("{} since {}, id {}", lock.operation, lock.created, lock.id);
         add(
             &format!(

@@ -18,6 +18,7 @@ use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::purge::purged_bundle;
+use crate::actions::unlock;
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::limits;
@@ -104,6 +105,14 @@ pub fn require_allowed(
         let steps = [Adviser::of(workspace, spec).open_pull_request()];
         return Err(Refusal::new(Reason::InvalidRequest, message).with(serde_json::json!({ "next_steps": steps })));
     }
+    require_person(spec, proposer, is_bot)
+}
+
+/// Requires that the person behind a bot is named, if the workspace requires another one as approver.
+///
+/// # Errors
+/// The bot names nobody.
+pub fn require_person(spec: &WorkspaceSpec, proposer: &Proposer, is_bot: bool) -> Result<(), Refusal> {
     if is_bot && proposer.on_behalf_of.is_none() && spec.distinct_approver {
         let message = "this workspace requires another approver, so a bot must name the person in `on_behalf_of`";
         return Err(Refusal::new(Reason::InvalidRequest, message));
@@ -193,6 +202,9 @@ pub(crate) async fn propose_as(
         if let Some(first) = idempotent.first_answer(store).await? {
             let id = first.parse().map_err(|_| Error::RecordInvalid { what: "a request", error: first })?;
             return Ok(Attempt::Done(RunRow::load(store, &id).await?.run));
+        }
+        if request.options.unlock.is_some() {
+            unlock::require_possible(context, request).await?;
         }
         let (mut proposer, mut provenance) = (proposer.clone(), provenance.clone());
         let first = repeated(store, request).await?;
@@ -313,7 +325,10 @@ pub(crate) async fn record(
     run: &RunId,
     with: Vec<Write>,
 ) -> Result<Attempt<Run>, Error> {
-    let bundle = uploaded_bundle(context.store, context.objects, bucket, proposal.workspace, proposal.bundle).await?;
+    let bundle = match proposal.options.unlock {
+        Some(_) => unlock::no_bundle(bucket, proposal.workspace),
+        None => uploaded_bundle(context.store, context.objects, bucket, proposal.workspace, proposal.bundle).await?,
+    };
     record_with(context, proposal, bundle, run, with).await
 }
 

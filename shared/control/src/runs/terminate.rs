@@ -104,6 +104,9 @@ pub(crate) async fn terminate(
     chain.append(now, &actor, EventKind::RunEnded { status, failure, guardrails, note, failed_plan })?;
 
     let mut ledger = ChainRow::load(store, ledger).await?;
+    if let (Status::Applied, Some(lock)) = (status, &row.run.options.unlock) {
+        ledger.append(now, &actor, EventKind::StateUnlocked { run: id.clone(), lock: lock.clone() })?;
+    }
     if let Some(head) = chain.head() {
         ledger.append(now, &actor, EventKind::RunClosed { run: id.clone(), status, chain: head.clone() })?;
     }
@@ -124,7 +127,7 @@ pub(crate) async fn terminate(
     writes.extend(stops::record_end(&StepContext { store, ..*context }, &row.run, &actor).await?);
     writes.extend(check.map(|check| check.put()).transpose()?);
     let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
-    if before == Status::Applying && (has_readers || context.format.allows(Feature::Objects)) {
+    if before == Status::Applying && !row.run.unlocks() && (has_readers || context.format.allows(Feature::Objects)) {
         let lists = Some((UNCHECKED_READERS.to_owned(), id.to_string()));
         writes.push(Write::Put(Item { lists, ..Item::new(readers_key(&id), "{}".to_owned()) }));
     }

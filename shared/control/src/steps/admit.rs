@@ -48,7 +48,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
         let (store, row) = PrefetchedStore::load_run(store, run).await?;
         urgent = row.run.cancels_waiting().then(|| row.run.clone());
         match row.run.status {
-            Status::Proposed if !bundle_is_intact(objects, &row.run).await? => {
+            Status::Proposed if !row.run.unlocks() && !bundle_is_intact(objects, &row.run).await? => {
                 let detail = format!("the bundle `{}` is missing or incomplete", row.run.bundle.digest);
                 let failure = failure(FailureReason::BundleInvalid, detail);
                 let ended = terminate(&store, row, Termination::failed(failure, Actor::gate("admit")), context).await?;

@@ -166,6 +166,9 @@ async fn refusal(
     outcome: &GuardrailRecord,
     now: Timestamp,
 ) -> Result<Option<PhaseFailure>, Error> {
+    if run.unlocks() {
+        return Ok(None);
+    }
     if let Some(pinned) = run.pinned.as_ref().filter(|pinned| history.enforces_reservation(&pinned.spec))
         && let Some(holder) = history.reserved_for(&pinned.spec)
         && run.pull_request().is_none_or(|source| !source.id.is_same(holder))

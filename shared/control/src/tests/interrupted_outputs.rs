@@ -69,7 +69,7 @@ async fn a_run_without_changes_is_applied_after_a_persons_approval_while_readers
         publish(&world, &applied, Some(&killed(&world).await));
         // The state can have changed since the run to which a rollback returns.
         world.write_state(&world.workspace, "half");
-        let unlock = "aws s3api delete-object --bucket sealed --key state/terraform.tfstate.tflock".to_owned();
+        let unlock = format!("plangate state unlock {} 4f0c --watch", world.workspace);
         let back = format!("plangate rollback {} --to {applied} --watch", world.workspace);
         assert_eq!(acknowledged(&world, true).await, [unlock, back]);
 

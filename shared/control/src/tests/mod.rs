@@ -32,5 +32,6 @@ pub(crate) mod schedule;
 mod state_tracker;
 mod stops;
 mod task_ahead;
+mod unlock;
 mod urgent;
 pub(crate) mod world;

@@ -62,7 +62,9 @@ pub(crate) async fn named(
     for (id, row) in ids.iter().zip(rows(store, ids.iter().copied()).await?) {
         let is_known =
             |run: &Run| [Action::Read, Action::Propose].iter().any(|one| caller.may(*one, Some(&run.workspace)));
-        let Some(run) = row.map(|row| row.run).filter(|run| run.kind == Kind::Applicable && is_known(run)) else {
+        let Some(run) =
+            row.map(|row| row.run).filter(|run| run.kind == Kind::Applicable && !run.unlocks() && is_known(run))
+        else {
             return Err(invalid(format!("`{id}` in `after` is no applicable run that you may read")));
         };
         if run.options.is_partial() {

@@ -146,6 +146,9 @@ impl ApplyHistory {
         run: &Run,
         format: RecordFormat,
     ) -> Result<Vec<Finding>, Error> {
+        if run.unlocks() {
+            return Ok(Vec::new());
+        }
         let finding = |reason, path| Finding { reason, address: None, path };
         let mut findings = Vec::from_iter(run.makes_current().then(|| finding(Reason::MadeCurrent, None)));
         let applies_bundle = run.kind == Kind::Applicable && !run.options.refresh_only && !run.options.destroy;

@@ -69,7 +69,7 @@ pub(crate) async fn impact(
     applied: Option<&Run>,
 ) -> Result<Impact, Error> {
     let readers = of(context.store, &run.workspace, spec).await?;
-    if readers.is_empty() {
+    if readers.is_empty() || run.unlocks() {
         return Ok(Impact::default());
     }
     let view = ProjectionView::parse(projection.bytes())

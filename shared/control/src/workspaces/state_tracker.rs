@@ -95,6 +95,9 @@ pub(crate) async fn record_apply(
     unknown: bool,
     now: Timestamp,
 ) -> Result<Vec<Write>, Error> {
+    if run.unlocks() {
+        return Ok(Vec::new());
+    }
     let mut writes = Vec::new();
     let Some(apply) = &run.apply else { return Ok(writes) };
     if apply.state_after.is_none() && !unknown {

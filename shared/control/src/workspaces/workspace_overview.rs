@@ -39,7 +39,7 @@ pub(crate) fn last_applicable(ledger: &mut ChainRow) -> Option<RunId> {
 
 /// Notes a new run in the ledger of its workspace. Drift checks do not count.
 pub(crate) fn note_run(ledger: &mut ChainRow, run: &Run, format: RecordFormat) {
-    if run.kind == Kind::Applicable && format.allows(Feature::WaysOut) {
+    if run.kind == Kind::Applicable && !run.unlocks() && format.allows(Feature::WaysOut) {
         ledger.attributes().insert(LAST_APPLICABLE.to_owned(), run.id.to_string());
     }
     if !run.looks_for_drift() {

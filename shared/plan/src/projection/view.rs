@@ -137,6 +137,7 @@ impl<'a> ProjectionView<'a> {
             || !self.plan.invocations.is_empty()
             || writes_drift
             || self.plan.options.is_partial()
+            || self.plan.options.unlock.is_some()
     }
 }
 

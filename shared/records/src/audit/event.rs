@@ -271,6 +271,13 @@ pub enum EventKind {
         /// The digest of its bytes.
         digest: Digest,
     },
+    /// Ledger: a run removed the lock of the state. It has not read the infrastructure.
+    StateUnlocked {
+        /// The run.
+        run: RunId,
+        /// The id of the lock.
+        lock: String,
+    },
     /// Ledger: the workspace is no longer reserved for a pull request that was applied before its merge.
     ReservationEnded {
         /// The pull request.

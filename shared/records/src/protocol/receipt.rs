@@ -40,7 +40,7 @@ pub enum Isolation {
     SameUser,
 }
 
-/// A lock object that still existed beside the state after the engine had ended. plangate reports it and never removes
+/// A lock object that still existed beside the state after the engine had ended. Only a run that people approve for this purpose removes
 /// it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

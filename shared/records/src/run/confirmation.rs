@@ -75,6 +75,9 @@ impl Run {
     /// there, or the plan was partial.
     #[must_use]
     pub fn needs_confirmation(&self) -> bool {
+        if self.unlocks() {
+            return false;
+        }
         let is_asked_for = self.pinned.as_ref().is_some_and(|pinned| pinned.spec.confirm_applies);
         is_asked_for || self.approvers().is_some() || self.options.is_partial()
     }

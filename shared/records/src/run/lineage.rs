@@ -146,6 +146,7 @@ impl Run {
             || self.undoes_drift()
             || self.renewal().is_some()
             || self.options.is_partial()
+            || self.unlocks()
     }
 
     /// Whether the whole configuration of the run was applied, and a person who is not behind it has approved that.

@@ -1,9 +1,11 @@
 //! Locks on the state. A plan finds that of another process, so an approver knows that an apply would wait for it and fail. An apply
-//! can leave one behind.
+//! can leave one behind, and a run with the option `unlock` removes it.
 
+use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Kind;
+use plangate_base::types::{Kind, is_lock_id};
 
+use crate::config::workspace::StateLocation;
 use crate::protocol::receipt::OrphanedLock;
 use crate::run::Run;
 use crate::run::lifecycle::Status;
@@ -29,6 +31,16 @@ impl OrphanedLock {
         self.operation.split_once(BY).map(|(_, owner)| owner)
     }
 
+    /// The command that removes the lock. One without a usable id is left to the account's administrator.
+    #[must_use]
+    pub fn remove_command(&self, workspace: &WorkspaceId, state: &StateLocation) -> String {
+        if is_lock_id(&self.id) {
+            format!("plangate state unlock {workspace} {} --watch", self.id)
+        } else {
+            format!("aws s3api delete-object --bucket {} --key {}", state.bucket, state.lock_key())
+        }
+    }
+
     /// The time at which the lock was taken, if the engine wrote one.
     #[must_use]
     pub fn since(&self) -> Option<Timestamp> {
@@ -43,7 +55,7 @@ impl Run {
     #[must_use]
     pub fn held_state_lock(&self) -> Option<&OrphanedLock> {
         let undecided = self.kind == Kind::Applicable && !self.status.is_terminal() && self.apply.is_none();
-        self.plan.as_ref().filter(|_| undecided)?.state_lock.orphan.as_ref()
+        self.plan.as_ref().filter(|_| undecided && !self.unlocks())?.state_lock.orphan.as_ref()
     }
 
     /// The lock that a run found which has ended with its plan. `None` if an apply of plangate may have held it, because nobody must remove that.
@@ -60,12 +72,22 @@ impl Run {
         self.apply.as_ref()?.state_lock.as_ref()?.orphan.as_ref()
     }
 
-    /// The command that removes a lock from the state of the run's workspace.
+    /// Whether the run only removes a lock from the state. It has no configuration, so it counts for nothing that follows an apply.
     #[must_use]
-    pub fn remove_lock_command(&self) -> Option<String> {
-        let state = &self.pinned.as_ref()?.spec.state;
-        let (bucket, key) = (&state.bucket, state.lock_key());
-        Some(format!("aws s3api delete-object --bucket {bucket} --key {key}"))
+    pub const fn unlocks(&self) -> bool {
+        self.options.unlock.is_some()
+    }
+
+    /// The lock that the run removes, as its plan has found it.
+    #[must_use]
+    pub fn state_lock_to_remove(&self) -> Option<&OrphanedLock> {
+        if self.unlocks() { self.plan.as_ref()?.state_lock.orphan.as_ref() } else { None }
+    }
+
+    /// The command that removes `lock` from the state of the run's workspace.
+    #[must_use]
+    pub fn remove_lock_command(&self, lock: &OrphanedLock) -> Option<String> {
+        Some(lock.remove_command(&self.workspace, &self.pinned.as_ref()?.spec.state))
     }
 }
 

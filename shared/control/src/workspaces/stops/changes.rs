@@ -24,7 +24,7 @@ use crate::workspaces::apply_history::ApplyHistory;
 /// The write for the transaction in which `by` ends `run`. The run can end stops that it has shown, and can make one.
 pub(crate) async fn record_end(context: &StepContext<'_>, run: &Run, by: &Actor) -> Result<Option<Write>, Error> {
     let StepContext { store, format, now, .. } = *context;
-    if run.kind != Kind::Applicable || !format.allows(Feature::Stops) {
+    if run.kind != Kind::Applicable || run.unlocks() || !format.allows(Feature::Stops) {
         return Ok(None);
     }
     let mut stops = Stops::load(store, &run.workspace).await?;

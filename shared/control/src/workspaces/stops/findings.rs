@@ -18,7 +18,7 @@ pub(crate) async fn findings(
     stops: &Stops,
     run: &Run,
 ) -> Result<Vec<Finding>, Error> {
-    if run.kind != Kind::Applicable || stops.open().is_empty() {
+    if run.kind != Kind::Applicable || run.unlocks() || stops.open().is_empty() {
         return Ok(Vec::new());
     }
     let touched = Touched::by_run(objects, run).await;

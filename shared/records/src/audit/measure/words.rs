@@ -89,6 +89,7 @@ impl Class {
             F::OrderKeyRetired
             | F::StateMovedDuringPlan
             | F::StateIdentityMismatch
+            | F::StateLockChanged
             | F::PlanExpired
             | F::NoApprover
             | F::DestroyNotPermitted

@@ -1,0 +1,141 @@
+//! Both phases of a run that removes the lock of the state. They read no bundle and no secret, and start no program.
+//!
+//! The artifact is a copy of the lock object, and the projection has its id. So an approval and its signature cover exactly one lock.
+
+use plangate_approval::Approvers;
+use plangate_base::digest::Digest;
+use plangate_base::types::{LockFile, PlanExit};
+use plangate_plan::document::{ORIGIN_SECTION, PlanOrigin};
+use plangate_plan::projection::Rules;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{artifact_key, document_key};
+use plangate_records::protocol::order::WorkOrder;
+use plangate_records::protocol::receipt::{Applied, Planned};
+use plangate_records::state::StateIdentity;
+
+use crate::cloud::{Place, Protection, store};
+use crate::error::{Result, RunnerError};
+use crate::phase_context::PhaseContext;
+use crate::phases::apply::{Outcome, check_projection, check_state, claim, store_result};
+use crate::phases::approvers;
+use crate::phases::interruption::Interruption;
+use crate::{order, state};
+
+/// The version of the plan document's format.
+const PLAN_FORMAT: &str = "1.2";
+
+/// Stores a copy of the lock `id`, and a plan document without resources.
+///
+/// # Errors
+/// `state-lock-changed` if the state does not have this lock.
+pub(crate) fn plan(context: &mut PhaseContext<'_>, id: &str) -> Result<Planned> {
+    let order = context.order;
+    let approvers = approvers::read(context)?;
+    let lock = find_lock(context, id)?;
+    context.evidence.orphan = Some(state::lock_of(&lock));
+    let state = state::identity(context.cloud, &order.state, context.config.limits.document_bytes)?;
+
+    let artifact_key = artifact_key(&order.run);
+    let artifact_place = Place { bucket: &order.sealed.bucket, key: &artifact_key };
+    let artifact = store(context.cloud, artifact_place, &lock, Protection::Key(&order.sealed.key_arn))?;
+    let document_key = document_key(&order.workspace, &order.run);
+    let document_place = Place { bucket: &context.config.exchange_bucket, key: &document_key };
+    let document =
+        store(context.cloud, document_place, &document(order), Protection::Key(&context.config.document_key))?;
+    context.log.text(&format!("plangate: planned to remove the lock {id} from the state"));
+    Ok(Planned {
+        exit_code: PlanExit::Changes,
+        artifact,
+        document,
+        plan_format: PLAN_FORMAT.to_owned(),
+        lock_file: LockFile::None,
+        state,
+        approvers: approvers.as_ref().map(Approvers::summary),
+        reads: Vec::new(),
+        token: None,
+    })
+}
+
+/// Removes the lock `id`, if it is still the object that was approved.
+pub(crate) fn apply(context: &mut PhaseContext<'_>, id: &str, order_digest: Digest) -> Outcome {
+    let claimed = match check_and_claim(context, id) {
+        Ok(claimed) => claimed,
+        Err(error) => return Outcome { applied: None, failure: Some(error) },
+    };
+    let location = &context.order.state;
+    let key = location.lock_key();
+    let failure = match context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &claimed.lock) {
+        Ok(true) => None,
+        Ok(false) => Some(changed(format!("the lock {id} was replaced or released just before its removal"))),
+        Err(error) => Some(error),
+    };
+    if failure.is_none() {
+        context.log.text(&format!("plangate: removed the lock {id} from the state"));
+    }
+    // A claim without a result would quarantine the workspace.
+    let applied = Applied {
+        exit_code: i32::from(failure.is_some()),
+        state_before: claimed.state.clone(),
+        state_after: claimed.state,
+        errored_state: None,
+    };
+    if let Err(error) = store_result(context, order_digest, &applied) {
+        context.log.text(&format!("plangate: the result was not stored: {error}"));
+    }
+    Outcome { applied: Some(applied), failure }
+}
+
+/// A removal that has passed all checks.
+struct Claimed {
+    /// The bytes of the lock object.
+    lock: Vec<u8>,
+    state: StateIdentity,
+}
+
+fn check_and_claim(context: &mut PhaseContext<'_>, id: &str) -> Result<Claimed> {
+    let order = context.order;
+    let Some(approved) = &order.approved else {
+        return Err(RunnerError::failed(FailureReason::OrderInvalid, "the apply order has no approved plan"));
+    };
+    let is_signed = approvers::check_signed(context, approved)?;
+    check_projection(&document(order), approved, is_signed)?;
+    let lock = find_lock(context, id)?;
+    if Digest::of(&lock) != approved.artifact.digest {
+        return Err(changed(format!("the lock {id} was written again since it was shown")));
+    }
+    // A state that has changed under this lock shows that its holder is running.
+    let state = check_state(context, approved)?;
+    order::check_expiry(order, (context.clock)())?;
+    context.check_stop()?;
+    Interruption::of(context).check()?;
+    claim(context)?;
+    Ok(Claimed { lock, state })
+}
+
+/// The bytes of the lock object, if it has this id.
+fn find_lock(context: &PhaseContext<'_>, id: &str) -> Result<Vec<u8>> {
+    let Some(object) = state::lock_object(context.cloud, &context.order.state)? else {
+        return Err(changed("the state is not locked".to_owned()));
+    };
+    let found = state::lock_of(&object);
+    if found.id != id {
+        return Err(changed(format!("the state has the lock `{}` since {}, and not {id}", found.id, found.created)));
+    }
+    Ok(object)
+}
+
+fn changed(detail: String) -> RunnerError {
+    RunnerError::failed(FailureReason::StateLockChanged, detail)
+}
+
+/// The plan document, which has only the options of the order.
+fn document(order: &WorkOrder) -> Vec<u8> {
+    let origin = PlanOrigin {
+        projection: Rules::NEWEST as u32,
+        options: order.options.clone(),
+        variables: Vec::new(),
+        copies: Vec::new(),
+    };
+    let document = serde_json::json!({ "format_version": PLAN_FORMAT, ORIGIN_SECTION: origin, "resource_changes": [] });
+    document.to_string().into_bytes()
+}

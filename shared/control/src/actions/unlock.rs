@@ -1,0 +1,37 @@
+//! Proposing to remove the lock of a state. It is an applicable run, so it has the workspace's lock, the approvals and the signed order of
+//! an apply. While it holds that lock, no other task of plangate can hold the lock of the state.
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::WorkspaceId;
+use plangate_base::record_format::Feature;
+use plangate_base::types::{Kind, StoredObject};
+use plangate_wire::{ProposeRequest, Reason};
+
+use crate::context::StepContext;
+use crate::error::{Error, Refusal};
+use crate::ports::objects::bundle_key;
+use crate::workspaces::state_tracker::is_applying;
+
+/// Requires that a proposal with the option `unlock` asks for nothing else, and that no apply is running.
+pub(super) async fn require_possible(context: &StepContext<'_>, request: &ProposeRequest) -> Result<(), Error> {
+    context.format.require(Feature::StateUnlock)?;
+    let has_configuration =
+        request.bundle != Digest::of(b"") || request.make_current || request.rollback || request.undo_drift;
+    let names_other_runs = request.derived_from.is_some() || !request.after.is_empty();
+    if request.kind != Kind::Applicable || has_configuration || names_other_runs {
+        let message =
+            "a run that removes a lock is applicable, has the digest of no bytes as its bundle, and names no other run";
+        return Err(Refusal::new(Reason::InvalidRequest, message).into());
+    }
+    if is_applying(context.store, &request.workspace).await? {
+        let message = "an apply of this workspace is running, and its task may hold the lock of the state";
+        return Err(Refusal::new(Reason::StateLockInUse, message).into());
+    }
+    Ok(())
+}
+
+/// What the record, the orders and the signatures of such a run have in place of a bundle. The object does not exist.
+pub(super) fn no_bundle(bucket: &str, workspace: &WorkspaceId) -> StoredObject {
+    let digest = Digest::of(b"");
+    StoredObject { bucket: bucket.to_owned(), key: bundle_key(workspace, &digest), version_id: None, digest, bytes: 0 }
+}
