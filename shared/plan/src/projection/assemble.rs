@@ -149,6 +149,7 @@ impl<'s> Assembler<'s> {
             replace: displayed(&options.replace),
             target: displayed(&options.target),
             exclude: displayed(&options.exclude),
+            unlock: options.unlock.clone(),
         }
     }
 
