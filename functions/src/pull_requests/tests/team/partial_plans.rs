@@ -133,8 +133,8 @@ async fn a_merge_that_was_partly_applied_is_done_when_a_later_one_is_applied() {
 #[tokio::test]
 async fn a_pipeline_cannot_report_a_partial_plan() {
     let mut team = reviewed().await;
-    let (workspace, variables) = (workspace(1), Default::default());
-    let proposed = team.proposes(ANA, (&workspace, &variables), |request| {
+    let (place, resources) = (workspace(1), Default::default());
+    let proposed = team.proposes(ANA, (&place, &resources), |request| {
         request.kind = Kind::PlanOnly;
         request.options.target.push("terraform_data.none".to_owned());
     });
