@@ -14,6 +14,8 @@ pub struct Missing {
     pub state: bool,
     /// Whether an AWS provider has not found its profile, or could not assume its role.
     pub identity: bool,
+    /// Whether a `count` or a `for_each` needs a value that only an apply gives.
+    pub instances: bool,
     /// The names of fields that an object lacks. A key can be a secret, so only those are shown that the configuration has too.
     pub fields: BTreeSet<String>,
 }
@@ -34,6 +36,10 @@ impl Missing {
         let named = match part("/diagnostic/summary") {
             "Unable to find remote state" => {
                 self.state = true;
+                return;
+            }
+            "Invalid count argument" | "Invalid for_each argument" => {
+                self.instances |= part("/diagnostic/detail").contains("cannot be determined until apply");
                 return;
             }
             "Unsupported attribute" | "Error in function call" | "Invalid function argument" => {

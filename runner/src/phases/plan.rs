@@ -172,6 +172,10 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
             // The secrets of the state are known only now.
             let action = ended.denied_action.as_deref().unwrap_or("a request");
             format!("; AWS denied {}: {PROVIDER_DENIED}", context.log.masker().mask(action))
+        } else if ended.missing.instances {
+            "; a `count` or `for_each` is known only after an apply: first propose what it depends on, alone or with `--target` \
+             (docs/guides/partial-plans.md)"
+                .to_owned()
         } else {
             String::new()
         };
