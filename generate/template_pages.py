@@ -8,7 +8,8 @@ from generate.markdown import codes, page, prose, table
 
 Json = dict[str, Any]
 Conditions = tuple[str, ...]
-TITLES = {"gate.yaml": "Control plane", "workspace.yaml": "Workspace", "estate.yaml": "Target account", "witness-copy.yaml": "Copies of witnesses"}
+TITLES = {"gate.yaml": "Control plane", "workspace.yaml": "Workspace", "estate.yaml": "Target account", "witness-copy.yaml": "Copies of witnesses",
+          "agent.yaml": "Coding agent"}
 COLUMNS = ["statement", "actions", "on", "only if"]
 
 

@@ -55,6 +55,7 @@ WILDCARDS = {
     r"arn:aws:ssm:\S+:parameter/plangate/(reviewer/)?\$\{WorkspaceId\}(-apply)?/\*": "parameters of one workspace",
     r"arn:aws:iam::\*:role/plangate/estate/break-glass/\$\{WorkspaceId\}-break-glass": "one role in each account that the workspace maps",
     r"arn:aws:ssm:\S+:parameter/plangate/ws-\*/approvers/\*": "the lists of approvers of all workspaces, for auditors",
+    r"arn:aws:execute-api:\S+:\$\{ApiId\}/\$default/(GET/v1/\*|POST/v1/runs/\*/cancel)": "an agent reads what its grant allows, and cancels runs by their ids",
 }
 # How each kind of resource keeps what it is given. A kind that is not here has to be placed before it is used.
 SEALED_BY = {
@@ -125,8 +126,8 @@ def roles_trust_one_service(found):
     for name, role in of_type(found, "AWS::IAM::Role").items():
         for statement in branches(role["AssumeRolePolicyDocument"]["Statement"]):
             principal, condition = statement["Principal"], statement.get("Condition", {})
-            # The role that adopts a state can only create one where there is none, so it needs no second factor.
-            if set(principal) == {"AWS"} and (condition or name == "AdoptRole"):
+            # The role that adopts a state can only create one where there is none, so it needs no second factor. That of an agent only proposes.
+            if set(principal) == {"AWS"} and (condition or name in ("AdoptRole", "AgentRole")):
                 continue
             service = principal.get("Service") if isinstance(principal, dict) and set(principal) == {"Service"} else None
             if service not in SERVICES or statement["Action"] != "sts:AssumeRole":

@@ -15,6 +15,7 @@ REQUIRED = {
     "workspace.yaml": {"WorkspaceId", "ExchangeBucket", "DocumentKeyArn"},
     "estate.yaml": {"WorkspaceId", "GateAccountId"},
     "witness-copy.yaml": {"GateAccountId"},
+    "agent.yaml": {"ApiId", "PrincipalArns"},
 }
 ELSEWHERE = "arn:aws:iam::444455556666:role/plangate/estate"
 KEY = "arn:aws:kms:eu-central-1:111122223333:key/11111111-2222-3333-4444-555555555555"
@@ -102,7 +103,8 @@ def choices(found):
         {"PermissionsBoundaryArn": "arn:aws:iam::444455556666:policy/boundary"}, {"SealedKeyArn": KEY},
     ]
     copies = [{}, {"AuditorArns": "arn:aws:iam::111122223333:role/auditor"}]
-    kinds = (("CodeBucket", gate), ("AuditorArns", copies), ("GateAccountId", estate), ("WorkspaceId", workspace))
+    agent = [{}, {"PermissionsBoundaryArn": "arn:aws:iam::111122223333:policy/boundary"}]
+    kinds = (("CodeBucket", gate), ("ApiId", agent), ("AuditorArns", copies), ("GateAccountId", estate), ("WorkspaceId", workspace))
     return next(each for name, each in kinds if name in found["Parameters"])
 
 
