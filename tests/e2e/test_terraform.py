@@ -1,4 +1,4 @@
-"""Stories with a current Terraform: `const` variables, an ephemeral resource of a real provider, partial plans, and stopping the engine."""
+"""Stories with a current Terraform: `const` variables, an ephemeral resource of a real provider, partial plans, state surgery, and stopping the engine."""
 
 import json
 import os
@@ -8,8 +8,9 @@ import pytest
 from gate import gate_of_its_own
 from local import deploy
 from people import Person
-from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
 from test_interruptions import a_request_while_the_engine_starts_is_not_lost, an_interrupted_apply_finishes_its_call
+from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
+from test_state_surgery import the_recipes_keep_every_object
 from test_unlock import the_lock_of_a_killed_apply_is_removed
 
 TERRAFORM, MIRROR = os.environ.get("PLANGATE_TERRAFORM"), os.environ.get("PLANGATE_PROVIDER_MIRROR")
@@ -55,6 +56,10 @@ def test_terraform_is_interrupted_and_unlocked_as_opentofu_is(world, workspace, 
     an_interrupted_apply_finishes_its_call(world, workspace, mirror)
     a_request_while_the_engine_starts_is_not_lost(world, workspace)
     the_lock_of_a_killed_apply_is_removed(world, workspace)
+
+
+def test_the_recipes_of_state_surgery(world, tmp_path, mirror):
+    the_recipes_keep_every_object(world, tmp_path / "repository", mirror)
 
 
 def queue(shop):

@@ -25,8 +25,24 @@ const COMMANDS: &[(&[&str], &str)] = &[
     (&["init", "get"], "`plangate propose` needs no initialization"),
     (&["validate", "test"], "`plangate propose --plan-only --watch` shows whether a configuration can be planned"),
     (&["refresh"], "`plangate propose --refresh-only` plans an update of the state"),
-    (&["taint", "replace"], "`plangate propose --replace ADDRESS` plans to replace a resource"),
-    (&["import"], "write an `import` block and propose it; docs/guides/migrating.md has the steps"),
+    (
+        &["taint", "replace"],
+        "`plangate propose --replace ADDRESS` plans to replace a resource; see docs/guides/state-surgery.md",
+    ),
+    (
+        &["untaint"],
+        "propose a `removed` and an `import` block, as in docs/guides/state-surgery.md#keep-a-tainted-resource",
+    ),
+    (&["import", "state import"], "propose an `import` block, as in docs/guides/state-surgery.md"),
+    (
+        &["state mv"],
+        "propose a `moved` block, or for another workspace a `removed` and an `import` block, as in docs/guides/state-surgery.md",
+    ),
+    (&["state rm"], "propose a `removed` block with `destroy = false`, as in docs/guides/state-surgery.md"),
+    (
+        &["state pull", "state push", "state show", "state replace-provider"],
+        "only runs read and change a state; see docs/guides/state-surgery.md",
+    ),
     (&["version"], "`plangate --version` shows the version"),
 ];
 
@@ -62,25 +78,37 @@ pub(crate) fn with_two_dashes(arguments: impl Iterator<Item = OsString>) -> Vec<
     arguments
 }
 
-/// The first argument that is neither an option nor the value of `--api`.
-fn first_word(arguments: &[OsString]) -> Option<&str> {
+/// The arguments that are neither an option nor the value of `--api`.
+fn command_words(arguments: &[OsString]) -> Vec<&str> {
+    let mut words = Vec::new();
     let mut rest = arguments.iter().skip(1).filter_map(|argument| argument.to_str());
-    loop {
-        match rest.next()? {
-            "--api" => {
-                rest.next();
-            }
-            text if !text.starts_with('-') => return Some(text),
-            _ => {}
+    while let Some(argument) = rest.next() {
+        if argument == "--api" {
+            rest.next();
+        } else if !argument.starts_with('-') {
+            words.push(argument);
         }
     }
+    words
+}
+
+fn first_word(arguments: &[OsString]) -> Option<&str> {
+    command_words(arguments).first().copied()
+}
+
+/// The command up to its unknown word: `state mv` for `mv` in `plangate state mv a b`.
+fn command_up_to(arguments: &[OsString], unknown: &str) -> Option<String> {
+    let words = command_words(arguments);
+    let last = words.iter().position(|word| *word == unknown)?;
+    Some(words.get(..=last)?.join(" "))
 }
 
 /// An error of clap, or a better one if the arguments are those of another tool.
 pub(crate) fn explained(error: Error, arguments: &[OsString], command: &mut Command) -> Error {
     let reason = match (error.kind(), error.get(ContextKind::InvalidSubcommand)) {
-        (ErrorKind::InvalidSubcommand, Some(ContextValue::String(name))) if first_word(arguments) == Some(name) => {
-            meaning(COMMANDS, name).map(|instead| format!("plangate has no command `{name}`: {instead}"))
+        (ErrorKind::InvalidSubcommand, Some(ContextValue::String(unknown))) => {
+            let name = command_up_to(arguments, unknown).unwrap_or_default();
+            meaning(COMMANDS, &name).map(|instead| format!("plangate has no command `{name}`: {instead}"))
         }
         (ErrorKind::UnknownArgument, _) => arguments.iter().skip(1).find_map(|argument| {
             let name = argument.to_str()?.strip_prefix('-')?.trim_start_matches('-').split('=').next()?;
@@ -150,7 +178,7 @@ mod tests {
     fn no_name_of_another_tool_hides_a_command_or_an_option_of_plangate() {
         let command = Cli::command();
         for name in COMMANDS.iter().flat_map(|(names, _)| *names) {
-            assert!(command.find_subcommand(name).is_none(), "{name}");
+            assert!(name.split(' ').try_fold(&command, Command::find_subcommand).is_none(), "{name}");
         }
         let propose = command.find_subcommand("propose").unwrap();
         let long: Vec<&str> = propose.get_arguments().filter_map(clap::Arg::get_long).collect();

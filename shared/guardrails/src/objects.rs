@@ -20,15 +20,12 @@ use plangate_plan::projection::{Excerpts, Projection, Redactions, Secrets};
 
 use crate::finding::{Finding, Reason};
 use crate::objects::names::Namer;
+use crate::objects::same_object::OTHER_WORKSPACE;
 use crate::record::FindingRecord;
 
 pub use remains::{Remains, remains};
 pub(super) use sentences::Sentences;
 pub use sentences::moved_blocks;
-
-/// The path of a finding about an object of another workspace. The record of a run must not name that workspace, because its readers may
-/// have no right there.
-const OTHER_WORKSPACE: &str = "also in another workspace";
 
 /// The tables as lines of text, for the digest of the rule set.
 pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {

@@ -52,7 +52,9 @@ pub(super) fn because(reason: &str, replaced_by: &[String]) -> String {
     let words = match reason {
         "replace_because_cannot_update" if causes.is_empty() => "it cannot be changed in place",
         "replace_because_cannot_update" => return format!("because this cannot be changed in place: {causes}"),
-        "replace_because_tainted" => "it is tainted: its creation failed, or a person marked it",
+        "replace_because_tainted" => {
+            "it is tainted: its creation failed, or a person marked it. To keep it, see docs/guides/state-surgery.md"
+        }
         "replace_by_request" => "this run asks for it",
         "replace_by_triggers" => "`replace_triggered_by` names something that changes",
         "delete_because_no_resource_config" => "the configuration does not contain it",

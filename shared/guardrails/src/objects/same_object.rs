@@ -14,6 +14,9 @@ use crate::sides;
 pub(super) const SAME_AS: &str = "same as ";
 /// The same if a replacement at the other address frees the name.
 pub(super) const FREED_BY: &str = "freed by ";
+/// The path of a finding about an object of another workspace. The record of a run must not name that workspace, because its readers may
+/// have no right there.
+pub(super) const OTHER_WORKSPACE: &str = "also in another workspace";
 /// The path of the finding about a replacement that cannot create its object first.
 pub(super) const CREATED_FIRST: &str = "create_before_destroy";
 

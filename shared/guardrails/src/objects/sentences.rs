@@ -11,9 +11,11 @@ use crate::description::{Description, code, codes};
 use crate::finding::Reason;
 use crate::objects::failures::{self, Cause, Obstacle};
 use crate::objects::names::{Collision, collision};
-use crate::objects::same_object::{CREATED_FIRST, FREED_BY, SAME_AS};
+use crate::objects::same_object::{CREATED_FIRST, FREED_BY, OTHER_WORKSPACE, SAME_AS};
 use crate::record::FindingRecord;
 use crate::sides;
+
+const HOW_TO_MOVE: &str = "to move it between workspaces, see docs/guides/state-surgery.md";
 
 /// Describes the findings about one projection.
 pub(crate) struct Sentences<'v, 'a> {
@@ -73,7 +75,11 @@ impl<'v, 'a> Sentences<'v, 'a> {
             }
             _ => "The change overwrites what another address sets",
         };
-        text.to_owned()
+        if finding.path.as_deref() == Some(OTHER_WORKSPACE) {
+            format!("{text} ({HOW_TO_MOVE})")
+        } else {
+            text.to_owned()
+        }
     }
 
     fn resource(&self, address: &str) -> Option<&'v Excerpt<'a>> {

@@ -222,6 +222,16 @@ impl Resource for Object {
     async fn destroy<'a>(&self, _: &mut Diagnostics, _: State, _: ValueEmpty, _: ValueEmpty) -> Option<()> {
         Some(())
     }
+
+    /// The id is the name. Other arguments stay empty, because no object exists outside a state.
+    async fn import<'a>(&self, diags: &mut Diagnostics, id: String) -> Option<(State, ValueEmpty)> {
+        let Kind { identifying, texts, numbers, computed, block, .. } = self.0;
+        let arguments = identifying.iter().chain(*texts).chain(*numbers).chain(block);
+        let mut state: State = arguments.map(|name| ((*name).to_owned(), ValueAny::Null)).collect();
+        state.extend(computed.iter().map(|name| ((*name).to_owned(), ValueAny::Unknown)));
+        state.insert((*identifying.first()?).to_owned(), ValueAny::String(id));
+        self.complete(diags, state)
+    }
 }
 
 /// Reads a package. Lambda cannot run code that only its owner may read.
