@@ -83,7 +83,7 @@ def targets_then_applies_the_rest(world: Any, workspace: Callable[..., Any]) -> 
 
     # No output depends on this instance, so readers go on.
     run = network.propose("--target", ODD).wait("awaiting_approval")
-    assert json.loads(world.object(order_key(run, "plan")))["options"] == {"target": [ODD]}
+    assert json.loads(world.object(order_key(run, "plan.json")))["options"] == {"target": [ODD]}
     assert "partial-plan" in reasons(run) and "destroy-requested" not in reasons(run)
     assert f"This plan is partial. It has only these, and what they depend on: {ODD}" in typed(bob, f"plangate show {run.id}")
     approved(run)
