@@ -61,6 +61,10 @@ inputs:
     description: Whether to search for variants that avoid the findings of a plan. Workspaces decide whether they are suggested in a comment.
     required: false
     default: "false"
+  plan-json:
+    description: A folder that gets the masked plan of each workspace as NAME.json, in the engines' form, for scanners and cost tools (docs/guides/scanners.md).
+    required: false
+    default: ""
 
 outputs:
   run:
@@ -93,6 +97,7 @@ runs:
       PLANGATE_COMMENT_TOKEN: ${{ inputs.token }}
       PLANGATE_COMMENT_AUTHOR: ${{ inputs.comment-author }}
       PLANGATE_REASSEMBLE: ${{ inputs.reassemble }}
+      PLANGATE_PLAN_JSON: ${{ inputs.plan-json }}
       PLANGATE_RELEASE: ${{ inputs.release }}
       PLANGATE_ENGINE_VERSION: ${{ inputs.engine-version }}
       PLANGATE_ACTION_REPOSITORY: ${{ github.action_repository }}

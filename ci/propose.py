@@ -15,6 +15,7 @@ Everything comes by environment, so that no secret is an argument of a program a
     PLANGATE_COMMENT_AUTHOR         GitHub: by whom an earlier comment must be to be changed; github-actions[bot] otherwise
     PLANGATE_ID_TOKEN               GitLab: the identity token; GitHub's is fetched
     PLANGATE_REASSEMBLE             true: search for variants that avoid the findings of a plan, and suggest them in a comment of their own
+    PLANGATE_PLAN_JSON              a folder that gets the masked plan of each workspace as NAME.json, for scanners
 
 The program also gets proxies, what private modules need (TF_TOKEN_..., TF_CLI_CONFIG_FILE, GIT_... and SSH_AUTH_SOCK), and what `public_env` in
 `plangate.yaml` lists. Of all other variables it gets the names, so that it can refuse a plan that would depend on one.
@@ -328,6 +329,25 @@ def suggest(job, gate, planned, top=None):
         put_up(job, f"<!-- variants of plangate: {place} -->\n{text}", anew=bool(found))
 
 
+def write_plans(gate, runs):
+    """Writes the plans for scanners, if the job asks for them. `runs` has the run of each workspace."""
+    if not os.environ.get("PLANGATE_PLAN_JSON"):
+        return
+    folder = pathlib.Path(os.environ["PLANGATE_PLAN_JSON"])
+    for workspace, run in runs.items():
+        code, document = gate("show", "--plan-json", run)
+        # A scanner would pass a workspace without a file.
+        if code != 0:
+            raise Failure(f"the plan of {run} cannot be written for scanners")
+        # A name can be any text, and `*.json` does not match a leading point.
+        name = workspace if re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]*", workspace) else run
+        try:
+            folder.mkdir(parents=True, exist_ok=True)
+            (folder / f"{name}.json").write_text(document, encoding="utf-8")
+        except OSError as error:
+            raise Failure(f"{folder}: {error.strerror}") from None
+
+
 def overall(statuses):
     """One status for those of several runs: that of the first run without a plan, if there is one."""
     without = [status or "not_planned" for status in statuses if status not in ("planned", "no_changes")]
@@ -349,6 +369,8 @@ def plan_repository(job, gate):
     if searches():
         planned = [(each["run"], each["folder"] or ".") for each in touched if each["status"] == "planned"]
         suggest(job, gate, planned, os.environ.get("PLANGATE_FOLDER") or ".")
+    # Last, so that the files get into no bundle.
+    write_plans(gate, {each["name"]: each["run"] for each in touched if each["status"] in ("planned", "no_changes")})
     return code
 
 
@@ -370,6 +392,8 @@ def propose_folder(job, gate):
         put_up(job, text)
     if searches() and status in ("planned", "awaiting_approval"):
         suggest(job, gate, [(identity, need("PLANGATE_FOLDER"))])
+    if code in (0, WAITS):
+        write_plans(gate, {need("PLANGATE_WORKSPACE"): identity})
     return 0 if code == WAITS else code
 
 

@@ -24,6 +24,9 @@ with open(here / "calls", "a") as calls:
 if "--markdown" in sys.argv:
     print("{MARKER}\\nthe change")
     sys.exit()
+if "--plan-json" in sys.argv:
+    print(json.dumps({{"plan of": sys.argv[-1]}}))
+    sys.exit((here / "no plan").exists())
 if "reassemble" in sys.argv:
     code, answer = json.loads((here / "variant").read_text())
     print(json.dumps(answer))
@@ -222,3 +225,18 @@ def test_variants_are_searched_for_each_workspace_of_a_repository(job):
     job.run((0, "planned"), PLANGATE_WORKSPACE="", PLANGATE_REASSEMBLE="true")
     assert job.calls[1][0] == ["--json", "reassemble", RUN, "--", "environments/production"]
     assert len(job.calls) == 3 and [each["body"] for each in job.forge.comments][1:] == ["<!-- variants of plangate: all -->\nset this"]
+
+
+def test_each_plan_is_written_for_scanners_under_a_name_that_a_pattern_finds(job):
+    plans = job.folder / "out" / "plans"
+    answer = repository(**{"prod.eu": "planned", "../.hidden": "no_changes", "broken": "failed"})
+    code, said = plan(job, 4, answer, PLANGATE_PLAN_JSON=str(plans))
+    assert code == 4, said
+    assert {file.name: json.loads(file.read_text()) for file in plans.iterdir()} == {"prod.eu.json": {"plan of": RUN}, f"{RUN}.json": {"plan of": RUN}}
+
+
+def test_a_job_fails_if_scanners_would_miss_a_plan(job):
+    (job.folder / "no plan").touch()
+    code, said = job.run((0, "queued"), PLANGATE_MODE="applicable", PLANGATE_PLAN_JSON=str(job.folder / "plans"))
+    assert code == 1 and "cannot be written for scanners" in said
+    assert not (job.folder / "plans").exists()

@@ -1,5 +1,5 @@
 #!/bin/sh
-# checkov over the templates, in an environment of its own. What it may find is in templates.py, with the reasons.
+# checkov, in an environment of its own: over the templates (templates.py has what it may find, with the reasons), and as the judge of `--plan-json`.
 set -eu
 cd "$(dirname "$0")/../.."
 home=local/lint/.checkov
@@ -17,3 +17,4 @@ trap 'rm -f "$found"' EXIT
 # Nothing is fetched: neither rules nor modules. An exit code other than 0 only says that something was found.
 "$home/bin/checkov" --file infra/*.yaml --framework cloudformation --skip-download --quiet --compact --soft-fail --output json >"$found"
 .venv/bin/python -m local.lint.templates "$found"
+.venv/bin/python -m tests.corpus.scanned "$home/bin/checkov"

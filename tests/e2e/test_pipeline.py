@@ -93,6 +93,12 @@ def evaluated(text, values):
     return re.sub(r"\$\{\{ ([\w.-]+) \}\}", lambda found: values.get(found[1], ""), text)
 
 
+def exported(world, file):
+    """The addresses in a plan for scanners. Its text is searched for the planted secrets."""
+    world.heard("a plan for scanners", file.read_text())
+    return [resource["address"] for resource in json.loads(file.read_text())["planned_values"]["root_module"]["resources"]]
+
+
 def test_an_action_shows_its_plan_on_the_pull_request_and_the_next_one_in_its_place(world, workspace, role, tmp_path):
     shop = workspace(grants={"pipeline": ("read", "propose"), "bob": ("read", "approve")})
     inputs = {"api": world.gate.api, "workspace": shop.id, "folder": str(shop.folder), "role": role, "region": REGION,
@@ -105,8 +111,9 @@ def test_an_action_shows_its_plan_on_the_pull_request_and_the_next_one_in_its_pl
         marker = f"<!-- plangate {shop.id} -->"
         forge.write(forge.comments, STRANGER, f"{marker}\nmine now")
 
-        code, said, outputs = job.github(**inputs)
+        code, said, outputs = job.github(**inputs, **{"plan-json": "plans"})
         assert (code, outputs["status"]) == (0, "planned"), said
+        assert "terraform_data.banner" in exported(world, job.folder / "plans" / f"{shop.id}.json")
         own = [each for each in forge.comments if each["user"]["login"] == BOT]
         assert len(own) == 1 and own[0]["body"].startswith(marker) and outputs["run"] in own[0]["body"]
         assert "terraform_data.banner" in own[0]["body"] and "planned, and cannot be applied" in own[0]["body"]
@@ -156,8 +163,9 @@ def test_a_gitlab_job_does_the_same_with_a_note(world, workspace, role, tmp_path
         settings = {"PLANGATE_API": world.gate.api, "PLANGATE_WORKSPACE": shop.id, "PLANGATE_FOLDER": str(shop.folder), "PLANGATE_ROLE": role,
                     "AWS_REGION": REGION, "PLANGATE_ON_BEHALF_OF": "carol", "PLANGATE_COMMENT_TOKEN": forge.comment_token}
         forge.write(forge.notes, BOT, f"<!-- plangate {shop.id} -->\nof the run before")
-        code, said, report = job.gitlab(**settings)
+        code, said, report = job.gitlab(**settings, PLANGATE_PLAN_JSON="plans")
         assert (code, report["PLANGATE_STATUS"]) == (0, "planned"), said
+        assert "terraform_data.banner" in exported(world, job.folder / "plans" / f"{shop.id}.json")
         assert len(forge.notes) == 1 and report["PLANGATE_RUN"] in forge.notes[0]["body"]
         assert world.item(f"RUN#{report['PLANGATE_RUN']}", "RUN")[0]["purpose"] == {
             "message": "Open the shop", "repository": "gitlab.com/acme/shop", "commit": HEAD,

@@ -20,6 +20,9 @@ pub(crate) struct Project {
     /// The format that `--json` prints. Format 2 contains everything that an apply does
     #[arg(long, value_name = "NUMBER", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=2))]
     pub(crate) format: u32,
+    /// Print the change as the engines' `show -json` does, without hidden values, for scanners and cost tools (docs/guides/scanners.md)
+    #[arg(long, conflicts_with_all = ["json", "html", "format", "only", "full"])]
+    pub(crate) plan_json: bool,
     #[command(flatten)]
     pub(crate) change: ChangeArguments,
 }

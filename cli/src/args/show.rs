@@ -21,6 +21,9 @@ pub(crate) struct Show {
     /// Print a comment for a pull or merge request: Markdown, at most 65,536 characters
     #[arg(long, conflicts_with_all = ["json", "html"])]
     pub(crate) markdown: bool,
+    /// Print the change as the engines' `show -json` does, without hidden values, for scanners and cost tools (docs/guides/scanners.md)
+    #[arg(long, conflicts_with_all = ["json", "html", "markdown", "record", "no_projection", "only", "full"])]
+    pub(crate) plan_json: bool,
     #[command(flatten)]
     pub(crate) change: ChangeArguments,
 }

@@ -28,6 +28,11 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         None => Redactions::nothing(),
     };
+    if args.plan_json {
+        let projected = Projection::of(&document, &redactions);
+        change::print_plan_json(console, &projection::view(projected.bytes())?)?;
+        return Ok(Exit::Success);
+    }
     if console.json {
         console.out_exact(Projection::by(Rules::NEWEST, args.format, &document, &redactions).bytes())?;
         return Ok(Exit::Success);

@@ -6,6 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_overview::{Content, Mark, Marks, Overview, Tense, TextStyle};
 use plangate_page::Page;
+use plangate_plan::projection::{ProjectionView, plan_json};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
@@ -29,6 +30,15 @@ use crate::runs::{facts, projection, state_lock};
 pub(crate) fn print(console: &Console, overview: &Overview, how: &ChangeArguments, head: &str) -> Result<(), CliError> {
     let text = format!("{head}{}", text(overview, how, (console.paint, console.width()), console.is_terminal()));
     if pager::show(&text, std::io::stdout()) { Ok(()) } else { console.out(&text) }
+}
+
+/// Prints a change as a plan document of the engines.
+///
+/// # Errors
+/// The projection has no such form, or the output cannot be written.
+pub(crate) fn print_plan_json(console: &Console, change: &ProjectionView<'_>) -> Result<(), CliError> {
+    let document = plan_json(change).ok_or_else(|| CliError::Projection("its paths do not fit together".to_owned()))?;
+    console.out_exact(&document)
 }
 
 /// Prints the change of a run that was planned, and what a person needs to decide on it.

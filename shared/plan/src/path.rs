@@ -40,7 +40,7 @@ pub fn push(path: &mut String, step: PathStep<'_>) {
 }
 
 /// A [`PathStep`] that owns its key.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OwnedPathStep {
     /// Into a field of an object.
     Key(String),

@@ -45,6 +45,10 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         write_page(api, console, &run, file)?;
         return Ok(Exit::Success);
     }
+    if args.plan_json {
+        change::print_plan_json(console, &projection::fetch(api, &run)?.view()?)?;
+        return Ok(Exit::Success);
+    }
     let projection = if args.no_projection { None } else { projection::fetch_if_present(api, &run)? };
     let change = projection.as_ref().map(VerifiedProjection::view).transpose()?;
     if args.markdown && !console.json {

@@ -12,7 +12,7 @@ use crate::value::Value;
 /// Follows the path of an attribute in the key of its outline. No path ends so.
 pub(super) const SUFFIX: &str = " (outline)";
 /// Stands for a hidden value.
-const HIDDEN: &str = "(sensitive value)";
+pub(super) const HIDDEN: &str = "(sensitive value)";
 /// Stands for a hidden value that differs from the one before the change.
 pub(super) const CHANGED: &str = "(new sensitive value)";
 /// These stand for an unchanged value whose mark goes, or changes otherwise.

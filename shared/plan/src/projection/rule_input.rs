@@ -3,115 +3,16 @@
 
 pub mod shape;
 
-use std::collections::BTreeMap;
-
 use crate::address::AddressParts;
-use crate::canonical::{write_list, write_string, write_value};
+use crate::canonical::{write_list, write_string};
 use crate::document::PlanDocument;
-use crate::path::{self, OwnedPathStep};
+use crate::path;
 use crate::projection::addresses::DisplayedAddresses;
-use crate::projection::changes::{ResourceChange, Shown};
+use crate::projection::changes::ResourceChange;
+use crate::projection::engine_form::{Side, write_address, write_field, write_text};
 use crate::projection::view::ProjectionView;
 use crate::projection::write;
 use crate::value::Value;
-
-/// Replaces a sensitive value.
-const SENSITIVE: &str = "(sensitive)";
-
-/// A JSON value that is assembled path by path.
-#[derive(Default)]
-enum Node {
-    #[default]
-    Empty,
-    Leaf(Vec<u8>),
-    Object(BTreeMap<String, Node>),
-    Array(Vec<Node>),
-}
-
-impl Node {
-    /// Inserts `leaf` at `path`. Returns false if the path contradicts an earlier one.
-    fn insert(&mut self, path: &[OwnedPathStep], leaf: Vec<u8>) -> bool {
-        let Some((step, rest)) = path.split_first() else {
-            let empty = matches!(self, Self::Empty);
-            *self = Self::Leaf(leaf);
-            return empty;
-        };
-        match (step, &mut *self) {
-            (OwnedPathStep::Key(_), Self::Empty) => *self = Self::Object(BTreeMap::new()),
-            (OwnedPathStep::Position(_), Self::Empty) => *self = Self::Array(Vec::new()),
-            _ => {}
-        }
-        match (step, self) {
-            (OwnedPathStep::Key(key), Self::Object(fields)) => {
-                fields.entry(key.clone()).or_default().insert(rest, leaf)
-            }
-            (OwnedPathStep::Position(position), Self::Array(items)) => {
-                // This cannot grow without limit, because a projection has an entry for each element of a split list.
-                if *position >= items.len() {
-                    items.resize_with(position + 1, Self::default);
-                }
-                items.get_mut(*position).is_some_and(|item| item.insert(rest, leaf))
-            }
-            _ => false,
-        }
-    }
-
-    /// Writes the value. `empty` is written for a part without a value.
-    fn write(&self, out: &mut Vec<u8>, empty: &[u8]) {
-        match self {
-            Self::Empty => out.extend_from_slice(empty),
-            Self::Leaf(bytes) => out.extend_from_slice(bytes),
-            Self::Object(fields) => {
-                out.push(b'{');
-                write_list(out, fields, |out, (key, node)| {
-                    write_string(out, key);
-                    out.push(b':');
-                    node.write(out, empty);
-                });
-                out.push(b'}');
-            }
-            Self::Array(items) => {
-                out.push(b'[');
-                write_list(out, items, |out, node| node.write(out, empty));
-                out.push(b']');
-            }
-        }
-    }
-}
-
-/// One side of a change: the values, and the masks for sensitive and unknown values.
-#[derive(Default)]
-struct Side {
-    values: Node,
-    sensitive: Node,
-    unknown: Node,
-}
-
-impl Side {
-    /// Inserts one shown value. Returns false if its path contradicts an earlier one.
-    fn insert(&mut self, path: &[OwnedPathStep], shown: &Shown<Value<'_>>) -> bool {
-        match shown {
-            Shown::Known(value) => {
-                let mut leaf = Vec::new();
-                write_value(&mut leaf, value);
-                self.values.insert(path, leaf)
-            }
-            Shown::Sensitive => {
-                let mut leaf = Vec::new();
-                write_string(&mut leaf, SENSITIVE);
-                self.values.insert(path, leaf) && self.sensitive.insert(path, b"true".to_vec())
-            }
-            Shown::Unknown => self.unknown.insert(path, b"true".to_vec()),
-        }
-    }
-}
-
-fn write_field(out: &mut Vec<u8>, name: &str, node: &Node, empty: &[u8]) {
-    out.push(b',');
-    write_string(out, name);
-    out.push(b':');
-    node.write(out, empty);
-}
 
 /// The projection as JSON with the sections `resource_changes` and `output_changes` of a plan document. Sensitive values
 /// are replaced; unknown values are missing and marked in the mask. `document` adds the provider of each resource and the
@@ -171,27 +72,8 @@ fn write_change(out: &mut Vec<u8>, resource: &ResourceChange<'_, Value<'_>>) -> 
     write_field(out, "before", &before.values, b"null");
     write_field(out, "before_sensitive", &before.sensitive, b"false");
     out.push(b'}');
-    let parts = AddressParts::of(&resource.address)?;
-    write_text(out, "address", Some(&resource.address));
-    write_text(out, "type", Some(&resource.kind));
-    write_text(out, "mode", Some(parts.mode));
-    write_text(out, "name", Some(parts.name));
-    write_text(out, "module_address", parts.module);
-    if let Some(index) = parts.index {
-        out.extend_from_slice(br#","index":"#);
-        index.write(out);
-    }
+    write_address(out, resource, &AddressParts::of(&resource.address)?);
     consistent.then_some(())
-}
-
-/// Writes a further field with a text, if there is one.
-fn write_text(out: &mut Vec<u8>, name: &str, text: Option<&str>) {
-    if let Some(text) = text {
-        out.push(b',');
-        write_string(out, name);
-        out.push(b':');
-        write_string(out, text);
-    }
 }
 
 /// The longest name of a provider, in bytes.
