@@ -134,7 +134,7 @@ pub(crate) enum Command {
     /// Print the outputs of a workspace, without its secrets
     #[command(alias = "outputs")]
     Output(documents::OutputArguments),
-    /// List the resources of a workspace, adopt an existing state, or remove its lock
+    /// List the resources of a state, adopt one, or remove its lock
     #[command(subcommand)]
     State(StateCommand),
     /// Show, write and test policies: the limits for automatic approval

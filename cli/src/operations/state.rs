@@ -1,4 +1,6 @@
-//! `plangate state`: brings an existing state into a workspace, lists it, or removes its lock.
+//! `plangate state adopt`: brings an existing state into a workspace.
+
+use std::path::Path;
 
 use aws_config::sts::AssumeRoleProvider;
 use aws_credential_types::provider::ProvideCredentials as _;
@@ -12,28 +14,26 @@ use plangate_wire::{AdoptAnswer, AdoptRequest};
 use crate::api::configuration::{proposed_workspace, workspace_id};
 use crate::api::{Api, RetryPolicy};
 use crate::api::{credentials, random_ids};
-use crate::args::documents::StateCommand;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::files::state_file::StateFile;
 use crate::files::text_file::{PLAN_DOCUMENT_LIMIT, invalid, read_file};
 use crate::format::{count, inert};
-use crate::operations::outputs;
 use crate::output::console::Console;
-use crate::proposals::recovery::unlock;
 
-/// Runs a command about states.
+/// Makes the state in a file that of a workspace.
 ///
 /// # Errors
 /// The file is no state, the API refuses, or the state cannot be written.
-pub(crate) fn state(api: &Api<'_>, console: &Console, command: &StateCommand) -> Result<Exit, CliError> {
-    let (workspace, file, encrypted) = match command {
-        StateCommand::Adopt { workspace, file, encrypted } => (workspace, file, encrypted),
-        StateCommand::Unlock { recovery, lock } => return unlock(api, console, recovery, lock),
-        StateCommand::List { workspace } => return outputs::list(api, console, workspace),
-    };
+pub(crate) fn adopt_file(
+    api: &Api<'_>,
+    console: &Console,
+    workspace: &str,
+    file: &Path,
+    encrypted: bool,
+) -> Result<Exit, CliError> {
     let bytes = read_file(file, PLAN_DOCUMENT_LIMIT)?;
-    let state = StateFile::parse(bytes, *encrypted).map_err(|detail| invalid(file, detail))?;
+    let state = StateFile::parse(bytes, encrypted).map_err(|detail| invalid(file, detail))?;
     let id = workspace_id(api, workspace)?;
     let (lineage, serial, resources, digest) =
         (state.lineage.clone(), state.serial, state.resources, Digest::of(&state.bytes));
