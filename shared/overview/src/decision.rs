@@ -213,7 +213,7 @@ fn partial(run: &Run) -> Option<Fact> {
         (0, count) => format!("the plan excludes {count} addresses"),
         (count, _) => format!("the plan targets {count} addresses"),
     };
-    Some(Fact::new("partial", format!("{text}, so it does not bring the whole configuration"), Weight::Danger))
+    Some(Fact::new("partial", format!("{text}, so only a part of the configuration is applied"), Weight::Danger))
 }
 
 fn named(difference: &PlanDifference) -> String {

@@ -76,7 +76,7 @@ async fn a_person_decides_even_where_changes_are_approved_automatically() {
 #[tokio::test]
 async fn the_rules_for_the_approval_of_an_apply_hold() {
     let world = World::new().await;
-    let rules = json!([{ "findings": ["unlock-requested"], "people": 2 }]);
+    let rules = json!([{ "reasons": ["unlock-requested"], "people": 2 }]);
     world.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "approvals": rules })).await;
     let grant = json!({ "person": "ana", "workspaces": [world.workspace], "actions": ["propose", "approve"] });
     world.put(DocumentKind::Grant, "ana", grant).await;

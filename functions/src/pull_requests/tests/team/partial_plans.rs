@@ -79,7 +79,7 @@ async fn a_partial_apply_needs_the_right_the_format_and_the_review() {
     shows(&team, 1, "needs the action `target` in a grant");
     team.world.fixture.format = RecordFormat::V3;
     team.says(1, ANA, &format!("apply {TARGET}")).await;
-    shows(&team, 1, "A partial plan needs records that release 0.3 cannot read");
+    shows(&team, 1, "A partial plan needs records that release `0.3` cannot read");
     assert!(team.world.applies().is_empty());
 }
 
