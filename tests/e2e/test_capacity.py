@@ -29,11 +29,12 @@ def room(world):
     scale(1)
 
 
-def test_fifty_plans_and_an_apply_succeed_with_room_for_six_tasks(world, workspace, room):
+@pytest.mark.parametrize("count", [12, pytest.param(50, marks=pytest.mark.deep)])
+def test_many_plans_and_an_apply_succeed_with_room_for_six_tasks(world, workspace, room, count):
     shop, other = workspace(), workspace()
     run = shop.waiting()
     room(0)
-    plans = [other.propose("--plan-only") for _ in range(50)]
+    plans = [other.propose("--plan-only") for _ in range(count)]
     run.approve()
     show = [binary("plangate", "dev"), "show", run.id]
     wait_until(lambda: b"capacity of Fargate" in subprocess.run(show, env=world.person("bob").environment, capture_output=True).stdout, "the wait is shown")
