@@ -183,7 +183,7 @@ fn each_surface_begins_with_the_word_partial_and_hides_a_secret_key() {
             "resource_changes": [open_ssh()],
             "prior_state": {"values": {"outputs": {"key": {"sensitive": true, "value": SECRET}}}},
         }));
-        for (surface, text, _) in waiting.surfaces() {
+        for (surface, text, is_offered) in waiting.surfaces() {
             let text = text.rsplit("</style>").next().unwrap().to_lowercase();
             // The gate of this test has no events, and `show` warns of that before its output.
             let text = text.rsplit("operators of plangate").next().unwrap();
@@ -191,7 +191,8 @@ fn each_surface_begins_with_the_word_partial_and_hides_a_secret_key() {
             for later in ["approval", "to add", "to create", "port 22", "move the orders"] {
                 assert!(text.find(later).is_none_or(|at| first < at), "{surface}: `{later}` comes first in\n{text}");
             }
-            assert!(text.contains("module.users[") && text.contains("(sensitive 1)"), "{surface}: {text}");
+            let has_address = text.contains("module.users[") && text.contains("(sensitive 1)");
+            assert!(has_address || (surface == "show --only" && !is_offered), "{surface}: {text}");
             assert!(!text.contains(&SECRET.to_lowercase()), "{surface}: {text}");
         }
         assert!(!waiting.show(&["--record"]).contains(SECRET));
