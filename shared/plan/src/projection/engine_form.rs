@@ -70,13 +70,9 @@ impl Node {
         items.get_mut(position)
     }
 
-    pub(super) const fn is_object(&self) -> bool {
-        matches!(self, Self::Object(_))
-    }
-
     /// Writes the value where readers need an object. A resource that is hidden or unknown as a whole has no fields.
     pub(super) fn write_object(&self, out: &mut Vec<u8>, empty: &[u8]) {
-        if self.is_object() {
+        if matches!(self, Self::Object(_)) {
             self.write(out, empty);
         } else {
             out.extend_from_slice(b"{}");
@@ -115,6 +111,11 @@ pub(super) struct Side {
 }
 
 impl Side {
+    /// Whether the resource exists on this side.
+    pub(super) const fn exists(&self) -> bool {
+        !matches!(self.values, Node::Empty)
+    }
+
     /// Inserts one shown value. Returns false if its path contradicts an earlier one.
     pub(super) fn insert(&mut self, path: &[OwnedPathStep], shown: &Shown<Value<'_>>) -> bool {
         match shown {

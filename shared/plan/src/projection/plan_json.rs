@@ -2,6 +2,7 @@
 //!
 //! It is made from the projection alone, so it cannot contain a hidden value.
 
+mod blocks;
 mod configuration;
 mod references;
 
@@ -90,15 +91,21 @@ impl<'v> Change<'v> {
     /// Whether it belongs into `prior_state`. A forgotten object continues to cost money, and a deposed one has the address of another.
     fn is_prior(&self) -> bool {
         let stays = matches!(self.resource.actions, Actions::NoOp | Actions::Forget);
-        self.before.values.is_object() && !stays && self.resource.details.deposed.is_none()
+        self.before.exists() && !stays && self.resource.details.deposed.is_none()
     }
 
     fn write(&self, out: &mut Vec<u8>) {
         let details = &self.resource.details;
         out.extend_from_slice(br#"{"change":{"actions":"#);
         write::actions(out, &self.resource.actions);
-        write_field(out, "before", &self.before.values, b"null");
-        write_field(out, "after", &self.after.values, b"null");
+        for (name, side) in [("before", &self.before), ("after", &self.after)] {
+            out.extend_from_slice(format!(r#","{name}":"#).as_bytes());
+            if side.exists() {
+                side.values.write_object(out, b"null");
+            } else {
+                out.extend_from_slice(b"null");
+            }
+        }
         write_field(out, "after_unknown", &self.after.unknown, b"false");
         write_field(out, "before_sensitive", &self.before.sensitive, b"false");
         write_field(out, "after_sensitive", &self.after.sensitive, b"false");

@@ -1,4 +1,4 @@
-//! The section `configuration`, with only the references between resources.
+//! The section `configuration`, with only the nested blocks and the references between resources.
 
 use std::collections::BTreeMap;
 
@@ -8,6 +8,7 @@ use crate::document::Reference;
 use crate::path::OwnedPathStep;
 use crate::projection::changes::ResourceChange;
 use crate::projection::engine_form::{Node, write_text};
+use crate::projection::plan_json::blocks::{NestedBlocks, nested_blocks};
 use crate::projection::plan_json::module_calls;
 use crate::projection::plan_json::references::{Names, References, within};
 use crate::value::Value;
@@ -24,8 +25,13 @@ pub(super) fn write(out: &mut Vec<u8>, resources: &[ResourceChange<'_, Value<'_>
             module = module.calls.entry(name).or_default();
         }
         let address = block_of_address(within(&resource.address, parts.module)?);
-        let block = module.blocks.entry(address).or_insert_with(|| Block { parts, arguments: BTreeMap::new() });
-        block.add_instance(references);
+        let block = module.blocks.entry(address).or_insert_with(|| Block {
+            parts,
+            nested: NestedBlocks::new(),
+            arguments: BTreeMap::new(),
+        });
+        block.nested.extend(nested_blocks(resource)?);
+        block.add_references(references);
     }
     root.write(out);
     Some(())
@@ -57,11 +63,13 @@ impl Module<'_> {
 /// A `resource` or `data` block.
 struct Block<'v> {
     parts: AddressParts<'v>,
+    /// Trivy cannot read a block within a block unless it is listed, and then reports nothing for the whole plan.
+    nested: NestedBlocks,
     arguments: BTreeMap<Vec<OwnedPathStep>, Argument>,
 }
 
 impl Block<'_> {
-    fn add_instance(&mut self, references: References) {
+    fn add_references(&mut self, references: References) {
         for (steps, listed) in references {
             let known =
                 self.arguments.entry(steps).or_insert_with(|| Argument { listed: listed.clone(), varies: false });
@@ -71,6 +79,9 @@ impl Block<'_> {
 
     fn write(&self, out: &mut Vec<u8>, address: &str) {
         let mut expressions = Node::default();
+        for steps in &self.nested {
+            expressions.reserve(steps);
+        }
         for (steps, argument) in &self.arguments {
             let mut leaf = br#"{"references":["#.to_vec();
             write_list(&mut leaf, argument.texts(), |out, reference| write_string(out, &reference));

@@ -9,6 +9,7 @@ use crate::address::AddressParts;
 use crate::document::Reference;
 use crate::path::{self, OwnedPathStep};
 use crate::projection::changes::{Attribute, ResourceChange, Shown};
+use crate::projection::plan_json::blocks::argument_of;
 use crate::value::Value;
 
 /// The references of each argument of a resource, with addresses from its module.
@@ -61,7 +62,8 @@ impl<'v> Names<'v> {
                 // An expression cannot name a resource outside its module.
                 let Some(address) = within(&reference.address, module) else { continue };
                 let reference = Reference { address: address.to_owned(), ..reference.clone() };
-                references.entry(argument_of(&attribute.path)?).or_default().push(reference);
+                let argument = argument_of(&path::parse(&attribute.path)?).to_vec();
+                references.entry(argument).or_default().push(reference);
             }
         }
         Some(references)
@@ -101,13 +103,4 @@ fn noun_of(argument: &str) -> &str {
         Some((noun, word)) if NAMES.contains(&word.trim_end_matches('s')) => noun,
         _ => argument,
     }
-}
-
-/// The path without the positions at its end, because a list is one expression.
-fn argument_of(path: &str) -> Option<Vec<OwnedPathStep>> {
-    let mut steps = path::parse(path)?;
-    while matches!(steps.last(), Some(OwnedPathStep::Position(_))) {
-        steps.pop();
-    }
-    Some(steps)
 }

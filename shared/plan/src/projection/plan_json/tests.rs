@@ -108,7 +108,8 @@ fn a_resource_that_is_hidden_as_a_whole_has_no_values() {
     let change = json!({"actions": ["create"], "after": {"key": SECRET}, "after_sensitive": true});
     let exported = export_of(&[row("a.b", &change)]);
     assert_eq!(exported["planned_values"]["root_module"]["resources"][0]["values"], json!({}));
-    assert_eq!(exported["resource_changes"][0]["change"]["after_sensitive"], true);
+    let change = &exported["resource_changes"][0]["change"];
+    assert_eq!((&change["after"], &change["after_sensitive"]), (&json!({}), &json!(true)));
 }
 
 #[test]
@@ -130,4 +131,18 @@ fn a_known_name_refers_to_the_resource_of_the_type_that_the_argument_names() {
         {"bucket": {"references": ["aws_s3_bucket.all"]}},
     ]);
     assert_eq!(Json::from_iter(blocks.iter().map(|block| block["expressions"].clone())), expected);
+}
+
+#[test]
+fn the_configuration_lists_nested_blocks_and_no_maps() {
+    let after = json!({
+        "rule": [{"ports": [22], "filter": [{"prefix": "a"}, {"prefix": "b"}]}, {"ports": [], "filter": [{"prefix": "c"}]}],
+        "tags": {"team": "a", "list": [{"x": 1}]},
+    });
+    for unknown in [json!({}), json!({"rule": [{"id": true}, {}], "tags": {"other": true}})] {
+        let exported =
+            export_of(&[row("a.b", &json!({"actions": ["create"], "after": after, "after_unknown": unknown}))]);
+        let expressions = &exported["configuration"]["root_module"]["resources"][0]["expressions"];
+        assert_eq!(*expressions, json!({"rule": [{"filter": [{}, {}]}, {"filter": [{}]}]}));
+    }
 }
