@@ -37,8 +37,8 @@ const TICK: Duration = Duration::from_millis(25);
 /// How long the streams of an engine that has ended are waited for: something that left its group may hold them.
 const STREAMS_END: Duration = Duration::from_secs(5);
 
-/// How long an interrupt waits for an engine that begins no resource. It is longer than the engine waits for the lock of the state.
-const SILENT_START: Duration = Duration::from_secs(90);
+/// How long the output of a suspended engine is waited for, and its requests that are on their way.
+const SUSPENSION: Duration = Duration::from_millis(500);
 
 /// How the engine is started, whatever it is to do.
 #[derive(Debug, Clone)]
@@ -78,6 +78,8 @@ pub enum Stopped {
     Signal,
     /// A person asked for it.
     Interrupted,
+    /// A person asked for it before the first resource, so it was killed. It cannot have released the lock of the state.
+    BeforeFirstResource,
     /// It took too long.
     Deadline,
     /// It wrote more than it may.
@@ -87,7 +89,7 @@ pub enum Stopped {
 /// How an engine ended.
 #[derive(Debug)]
 pub struct Ended {
-    /// Its exit code; 128 and the signal's number if a signal ended it.
+    /// Its exit code; 128 and the signal's number if a signal ended it. An end before the first resource counts as 1.
     pub code: i32,
     /// Why it was made to end, if it was.
     pub stopped: Option<Stopped>,
@@ -190,7 +192,6 @@ impl Engine {
         interruption: &Stop,
         meanwhile: &dyn Fn(&mut Log),
     ) -> Result<Ended> {
-        let started = Instant::now();
         let pid = Pid::from_child(&child);
         let mut heard = CapturedOutput::default();
         let mut stopped = None;
@@ -201,12 +202,19 @@ impl Engine {
             heard.listen(receive, Instant::now() + TICK, log);
             let now = Instant::now();
             let forced = self.reason_to_end(heard.too_much, now);
-            // Terraform ignores an interrupt that comes before its first resource, and applies everything.
-            let heeds_interrupt = heard.renderer.has_begun || now >= started + SILENT_START;
+            if stopped.is_none()
+                && interruption.requested()
+                && kill_before_first_resource(pid, &mut heard, receive, log)
+            {
+                stopped = Some(Stopped::BeforeFirstResource);
+            }
             // The engine gets one signal in all, because a second one ends it before it has saved its state.
             if stopped.is_none() {
-                let is_interrupted = interruption.requested() && heeds_interrupt;
-                stopped = if is_interrupted { Some(Stopped::Interrupted) } else { forced };
+                stopped = if interruption.requested() && heard.renderer.has_begun {
+                    Some(Stopped::Interrupted)
+                } else {
+                    forced
+                };
                 if stopped.is_some() {
                     // To the engine's pid alone: its group holds the providers that it needs to save what it did.
                     log.text("plangate: asked the engine to stop; it saves its state first");
@@ -233,8 +241,17 @@ impl Engine {
         if heard.too_much {
             stopped = stopped.or(Some(Stopped::Output));
         }
+        let mut code = code(status);
+        if stopped == Some(Stopped::BeforeFirstResource) {
+            if heard.renderer.has_begun || code == 0 {
+                // Its first line came late, or it had ended. The exit code says whether the outcome is known.
+                stopped = Some(Stopped::Interrupted);
+            } else {
+                code = 1;
+            }
+        }
         Ok(Ended {
-            code: code(status),
+            code,
             stopped,
             kept: heard.kept,
             lock_error: heard.renderer.saw_lock_error(),
@@ -248,6 +265,30 @@ impl Engine {
             warnings: heard.renderer.warnings.clone(),
         })
     }
+}
+
+/// Kills an engine that has begun no resource, and returns whether it did. A signal would not do: Terraform ignores one that comes so
+/// early, and applies everything.
+///
+/// An engine reports a resource before it calls the provider. So while it is suspended, its output shows all that it has begun.
+fn kill_before_first_resource(
+    pid: Pid,
+    heard: &mut CapturedOutput,
+    receive: &Receiver<Message>,
+    log: &mut Log,
+) -> bool {
+    if heard.renderer.has_begun {
+        return false;
+    }
+    let _ = kill_process_group(pid, Signal::STOP);
+    heard.listen(receive, Instant::now() + SUSPENSION, log);
+    if heard.renderer.has_begun {
+        let _ = kill_process_group(pid, Signal::CONT);
+        return false;
+    }
+    log.text("plangate: ended the engine before its first resource");
+    let _ = kill_process_group(pid, Signal::KILL);
+    true
 }
 
 /// What the engine's streams have said so far.

@@ -3,6 +3,7 @@
 use std::io::{Cursor, Read};
 
 use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
 use plangate_records::config::workspace::StateLocation;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::OrphanedLock;
@@ -110,6 +111,14 @@ pub(crate) fn lock_object(cloud: &dyn Cloud, state: &StateLocation) -> Result<Op
 /// The object cannot be read. An object that is no lock is reported as one without an id.
 pub(crate) fn standing_lock(cloud: &dyn Cloud, state: &StateLocation) -> Result<Option<OrphanedLock>> {
     Ok(lock_object(cloud, state)?.as_deref().map(lock_of))
+}
+
+/// Whether a process on this machine has taken the lock, at `since` or later. Engines write `user@machine`, and times in UTC.
+pub(crate) fn is_taken_on(object: &[u8], machine: &str, since: Timestamp) -> bool {
+    let Ok(info) = serde_json::from_slice::<LockInfo>(object) else { return false };
+    let second = info.created.split(['.', 'Z']).next().unwrap_or_default();
+    let is_new = format!("{second}Z").parse::<Timestamp>().is_ok_and(|created| created >= since);
+    is_new && info.who.rsplit_once('@').is_some_and(|(_, holder)| holder == machine)
 }
 
 /// The lock in the bytes of a lock object.

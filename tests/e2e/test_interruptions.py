@@ -7,10 +7,11 @@ from typing import Any
 
 import pytest
 
-from mischief import Post, configure_provider, engine_held, own_mirror, task_held
+from mischief import Post, configure_provider, own_mirror, task_held
 from patience import wait_until
 from test_interrupted_outputs import typed
 from test_outputs import OWNERS
+from test_unlock import OUTSIDE, lock_of, put_lock
 
 THINGS = """resource "sample_thing" "first" { name = "first" }
 resource "sample_thing" "slow" {
@@ -24,17 +25,18 @@ resource "sample_thing" "last" {
 }
 output "first" { value = sample_thing.first.name }
 """
-CHAIN = """resource "terraform_data" "first" {}
-resource "terraform_data" "slow" {
-  depends_on = [terraform_data.first]
-  provisioner "local-exec" { command = "sleep 600" }
-}
-resource "terraform_data" "last" { depends_on = [terraform_data.slow] }
-"""
 
 
 def interrupt(run: Any, by: str = "bob", expect: int = 0) -> Any:
     return run.world.person(by).cli("cancel", run.id, "--interrupt", "--reason", "the wrong queue", expect=expect)
+
+
+def wait_for_line(run: Any, text: str) -> None:
+    def is_logged() -> bool:
+        status, answer = run.world.person("bob").call("GET", f"/v1/runs/{run.id}/log/apply")
+        return status == 200 and any(text in line for line in answer["lines"])
+
+    wait_until(is_logged, f"`{text}` in the log")
 
 
 def saved(shop: Any) -> set[str]:
@@ -54,8 +56,7 @@ def an_interrupted_apply_finishes_its_call(world: Any, workspace: Callable[..., 
         assert interrupt(run, by="carol", expect=3).reason == "not-permitted"
         world.person("bob").cli("cancel", run.id, "--interrupt", expect=2)
         interrupt(run)
-        live_log = f"/v1/runs/{run.id}/log/apply"
-        wait_until(lambda: any("Stopping operation" in line for line in world.person("bob").ask("GET", live_log)["lines"]), "the engine to stop")
+        wait_for_line(run, "Stopping operation")
         interrupt(run, by="alice")
         assert run.status == "applying", "the call has not returned"
         post.open()
@@ -76,26 +77,40 @@ def an_interrupted_apply_finishes_its_call(world: Any, workspace: Callable[..., 
         rest.ended_well("applied")
 
 
-def a_request_while_the_engine_starts_is_not_lost(world: Any, workspace: Callable[..., Any]) -> None:
+def an_engine_that_has_not_begun_applies_nothing(world: Any, workspace: Callable[..., Any], mirror: pathlib.Path) -> None:
     shop = workspace(spec={"secrets": []})
-    shop.configure(CHAIN)
-    with engine_held(world, "apply") as post:
+    shop.configure('resource "terraform_data" "old" {}\n')
+    shop.applied().settled()
+    shop.configure('resource "terraform_data" "new" {}\n')
+    run = shop.waiting()
+    put_lock(shop, OUTSIDE)
+    run.approve()
+    wait_for_line(run, "Acquiring state lock")
+    interrupt(run)
+    assert (run.end(), run.failure) == ("failed", "apply-errored")
+    assert "before its first resource" in run.record["failure"]["detail"]
+    assert saved(shop) == {"old"} and lock_of(shop) == OUTSIDE
+
+    # This engine has the lock, and its provider is still planning.
+    shop, post, provider = workspace(), Post(world, "start"), own_mirror(world, mirror)
+    configure_provider(shop, provider, f'resource "sample_thing" "only" {{\n  name       = "only"\n  hold_until = "{post.path}"\n}}')
+    post.open()
+    with world.runner(provider_mirror=provider):
         run = shop.waiting()
+        post.path.unlink()
         run.approve()
         post.reached()
+        assert lock_of(shop)
         interrupt(run)
-        post.open()
         run.ended_well("failed", "apply-errored")
-    assert "last" not in saved(shop)
-
-
+    assert saved(shop) == set() and lock_of(shop) is None
 @pytest.mark.story
 def test_an_interrupted_apply_finishes_its_call_saves_the_state_and_says_what_is_left(world: Any, workspace: Any, mirror: pathlib.Path) -> None:
     an_interrupted_apply_finishes_its_call(world, workspace, mirror)
 
 
-def test_a_request_while_the_engine_starts_is_not_lost(world: Any, workspace: Any) -> None:
-    a_request_while_the_engine_starts_is_not_lost(world, workspace)
+def test_an_engine_that_has_not_begun_applies_nothing(world: Any, workspace: Any, mirror: pathlib.Path) -> None:
+    an_engine_that_has_not_begun_applies_nothing(world, workspace, mirror)
 
 
 def test_a_request_before_the_task_begins_applies_nothing(world: Any, workspace: Any) -> None:

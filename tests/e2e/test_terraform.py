@@ -8,7 +8,7 @@ import pytest
 from gate import gate_of_its_own
 from local import deploy
 from people import Person
-from test_interruptions import a_request_while_the_engine_starts_is_not_lost, an_interrupted_apply_finishes_its_call
+from test_interruptions import an_engine_that_has_not_begun_applies_nothing, an_interrupted_apply_finishes_its_call
 from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
 from test_state_surgery import the_recipes_keep_every_object
 from test_unlock import the_lock_of_a_killed_apply_is_removed
@@ -54,7 +54,7 @@ def world(monkeypatch):
 
 def test_terraform_is_interrupted_and_unlocked_as_opentofu_is(world, workspace, mirror):
     an_interrupted_apply_finishes_its_call(world, workspace, mirror)
-    a_request_while_the_engine_starts_is_not_lost(world, workspace)
+    an_engine_that_has_not_begun_applies_nothing(world, workspace, mirror)
     the_lock_of_a_killed_apply_is_removed(world, workspace)
 
 

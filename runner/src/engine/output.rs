@@ -137,6 +137,8 @@ impl Renderer {
             Piece::Part(part) => {
                 if long.bytes == 0 {
                     long.json = stream == Stream::Out && part.starts_with(b"{");
+                    // Such a line is not read, so it can be about a resource.
+                    self.has_begun |= long.json;
                     self.state_dumped |= part.windows(STATE_DUMP.len()).any(|text| text == STATE_DUMP.as_bytes());
                 }
                 long.bytes += part.len();

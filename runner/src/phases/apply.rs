@@ -21,7 +21,7 @@ use crate::error::{Result, RunnerError};
 use crate::folder::read_plain;
 use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
-use crate::phases::interruption::{INTERRUPTED, Interruption};
+use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
@@ -183,11 +183,15 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
     context.log.text("plangate: apply");
     context.evidence.engine_ran = true;
     context.log.hold_diagnostics();
+    let began_at = (context.clock)();
     // No early return from here on, because the result must be recorded after any failure.
     let ended = Interruption::of(context)
         .poll_during(|requested| prepared.run_engine(context, &arguments, Output::Log, requested));
     if let Ok(ended) = &ended {
         context.log.text(&format!("plangate: apply ended with exit code {}", ended.code));
+    }
+    if ended.as_ref().is_ok_and(|ended| ended.stopped == Some(Stopped::BeforeFirstResource)) {
+        release_own_lock(context, began_at);
     }
     let unsaved = keep_errored_state(context, prepared);
     let failure = failure(&ended, &unsaved);
@@ -407,6 +411,9 @@ fn failure(ended: &Result<Ended>, unsaved: &UnsavedState) -> Option<RunnerError>
     match ended {
         // An engine that had finished when it was told to stop has finished.
         Ok(Ended { code: 0, .. }) | Err(_) => None,
+        Ok(Ended { stopped: Some(Stopped::BeforeFirstResource), .. }) => {
+            Some(RunnerError::failed(FailureReason::ApplyErrored, format!("{INTERRUPTED} before its first resource")))
+        }
         Ok(ended) => {
             let why = match ended.stopped {
                 Some(Stopped::Signal) => TASK_STOPPED,

@@ -3,12 +3,14 @@
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
+use plangate_base::time::Timestamp;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::interruption_key;
 
 use crate::cloud::{Cloud, Place};
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
+use crate::state;
 use crate::stop::Stop;
 
 /// How the detail of a failure begins after an interruption.
@@ -67,5 +69,19 @@ impl<'p> Interruption<'p> {
     /// The role may not list objects, so a missing object looks like a failure. After either, the next look decides.
     fn is_requested(&self) -> bool {
         matches!(self.cloud.fetch(Place { bucket: self.bucket, key: &self.key }, LIMIT), Ok(Some(_)))
+    }
+}
+
+/// Removes the lock of the state if the engine of this task has taken it, and was killed. Any other lock stays, and is reported.
+pub(super) fn release_own_lock(context: &mut PhaseContext<'_>, began_at: Timestamp) {
+    let location = &context.order.state;
+    let Ok(Some(object)) = state::lock_object(context.cloud, location) else { return };
+    let machine = rustix::system::uname();
+    if !state::is_taken_on(&object, &machine.nodename().to_string_lossy(), began_at) {
+        return;
+    }
+    let key = location.lock_key();
+    if let Ok(true) = context.cloud.delete_same(Place { bucket: &location.bucket, key: &key }, &object) {
+        context.log.text("plangate: released the lock of that engine on the state");
     }
 }

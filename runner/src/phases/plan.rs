@@ -83,7 +83,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     let document = prepared.show(context, &copy)?;
     sensitive::learn_plan(&document, &Redactions::nothing(), &prepared.configuration, context.log)?;
     let plan_format = plan_format(&document)?;
-    check_replaced(&document, &context.order.options.replace)?;
+    check_replaced(&document, &context.order.options)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;
     prepared.reads.learn(context.order, &document)?;
     prepared.reads.verify(context)?;
@@ -211,7 +211,8 @@ fn option_arguments(options: &PlanOptions) -> impl Iterator<Item = OsString> {
 }
 
 /// Checks that the plan changes the resources that the proposal asks to replace. Engines ignore an address that does not exist.
-fn check_replaced(document: &[u8], addresses: &[String]) -> Result<()> {
+fn check_replaced(document: &[u8], options: &PlanOptions) -> Result<()> {
+    let addresses = &options.replace;
     if addresses.is_empty() {
         return Ok(());
     }
@@ -221,8 +222,9 @@ fn check_replaced(document: &[u8], addresses: &[String]) -> Result<()> {
     };
     match addresses.iter().find(|address| !changes(address)) {
         Some(address) => {
+            let among = if options.is_partial() { " in the part that is planned" } else { "" };
             let detail = format!(
-                "the plan does not replace `{address}`: no resource has this address; one of several has a key, such as `a.b[0]`"
+                "the plan does not replace `{address}`: no resource{among} has this address; one of several has a key, such as `a.b[0]`"
             );
             Err(RunnerError::failed(FailureReason::PlanErrored, detail))
         }

@@ -303,7 +303,7 @@ pub(crate) fn variable_argument(file: &Path) -> OsString {
 pub(crate) fn check_stopped(ended: &Ended, context: &PhaseContext<'_>) -> Result<()> {
     match ended.stopped {
         None | Some(Stopped::Output) => Ok(()),
-        Some(Stopped::Signal | Stopped::Interrupted) => Err(context.stopped()),
+        Some(Stopped::Signal | Stopped::Interrupted | Stopped::BeforeFirstResource) => Err(context.stopped()),
         Some(Stopped::Deadline) => Err(context.timed_out()),
     }
 }

@@ -6,7 +6,8 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Receipt;
 use serde_json::json;
 
-use crate::stage::{EXCHANGE, RUN, Stage, WS};
+use crate::stage::{EXCHANGE, RUN, SEALED, Stage, WS};
+use crate::unlock::LOCK_KEY;
 
 /// The line with which an engine begins a resource.
 const BEGIN: &str = r#"echo '{"@message":"a.b: Creating...","hook":{},"type":"apply_start"}'"#;
@@ -115,16 +116,27 @@ fn an_interrupted_engine_is_still_killed_when_its_task_has_to_end() {
 }
 
 #[test]
-fn the_signal_waits_until_the_engine_has_begun_a_resource() {
-    let stage = Stage::applying();
-    // Before the trap, a signal would end the script.
-    let start = format!(r#"echo '{{"type":"version"}}'; touch $F/ready; {}; {WORK}"#, wait_for("requested"));
-    let script = format!("{start}; {COUNT}; {BEGIN}; {}; exit 1", wait_for("signals"));
-    let receipt = apply(&stage, &script, || {
-        request(&stage);
-        stage.engine("requested", "");
-    });
-    assert_eq!(receipt.applied.unwrap().exit_code, 1);
+fn an_engine_that_has_begun_no_resource_is_killed_and_only_its_own_lock_is_released() {
+    let here = format!("engine@{}", rustix::system::uname().nodename().to_string_lossy());
+    let (earlier, later) = ("2001-01-01T00:00:00.5Z", "2101-01-01T00:00:00.5Z");
+    for (who, created, is_released) in
+        [(here.as_str(), later, true), (&here, earlier, false), ("ana@laptop", later, false)]
+    {
+        let stage = Stage::applying();
+        let lock = json!({"ID": "4f0c", "Operation": "OperationTypeApply", "Who": who, "Created": created}).to_string();
+        // Like Terraform, it would go on after a signal.
+        let script =
+            format!(r#"{COUNT}; echo '{{"type":"version"}}'; touch $F/ready; {}; {BEGIN}"#, wait_for("signals"));
+        let receipt = apply(&stage, &script, || {
+            stage.memory.put(SEALED, LOCK_KEY, lock.as_bytes(), None);
+            request(&stage);
+        });
+        let failure = receipt.failure.unwrap();
+        assert_eq!(failure.reason, FailureReason::ApplyErrored);
+        assert_eq!(failure.detail, "the apply was interrupted on request before its first resource");
+        assert!(receipt.applied.unwrap().outcome_is_known());
+        assert_eq!(stage.memory.get(SEALED, LOCK_KEY).is_none(), is_released, "{who} {created}");
+    }
 }
 
 #[test]

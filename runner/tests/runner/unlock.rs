@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::approvals::{keys, require, sign, statement};
 use crate::stage::{EXCHANGE, RUN, SEALED, STATE, STATE_KEY, Stage, WS, projection};
 
-const LOCK_KEY: &str = "state/terraform.tfstate.tflock";
+pub(crate) const LOCK_KEY: &str = "state/terraform.tfstate.tflock";
 const LOCK: &str = r#"{"ID":"4f0c","Operation":"OperationTypeApply","Who":"ana@laptop","Created":"then"}"#;
 
 fn lock(stage: &Stage) -> Option<String> {
