@@ -4,39 +4,56 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::ProjectionView;
+use plangate_plan::projection::{ProjectionView, ResourceChange, block_of_address};
+use plangate_plan::value::Value;
 
 /// The maximum number of addresses in one line.
 const SHOWN: usize = 10;
 
-/// How far the apply has come with a resource.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Stage {
-    /// It was begun, or an error names it.
-    Unfinished,
-    Destroyed,
-    Done,
+/// What the engine reports after an address when it begins a step, and when it has completed one.
+const BEGINNINGS: [&str; 4] = [": Creating...", ": Modifying...", ": Destroying...", ": Reading..."];
+const ENDS: [&str; 4] =
+    [": Creation complete", ": Modifications complete", ": Destruction complete", ": Read complete"];
+
+/// How a hidden instance key reads in a log, and in a projection.
+const HIDDEN_KEYS: [&str; 2] = ["(secret)", "(sensitive "];
+
+/// The steps that the log reports for an address. A replacement has two.
+#[derive(Debug, Clone, Copy, Default)]
+struct Steps {
+    begun: usize,
+    completed: usize,
+    /// A resource can fail before the engine reports its beginning.
+    has_error: bool,
 }
 
-/// What the engine reports after an address.
-const EVENTS: [(&str, Stage); 10] = [
-    (": Creating...", Stage::Unfinished),
-    (": Modifying...", Stage::Unfinished),
-    (": Destroying...", Stage::Unfinished),
-    (": Reading...", Stage::Unfinished),
-    (": Importing...", Stage::Unfinished),
-    (": Creation complete", Stage::Done),
-    (": Modifications complete", Stage::Done),
-    (": Destruction complete", Stage::Destroyed),
-    (": Read complete", Stage::Done),
-    (": Import complete", Stage::Done),
-];
+impl Steps {
+    const fn add(&mut self, other: Self) {
+        self.begun += other.begun;
+        self.completed += other.completed;
+        self.has_error |= other.has_error;
+    }
+}
+
+/// How far the apply has come with a resource.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Outcome {
+    Done,
+    Failed,
+    NotBegun,
+    OnlyDestroyed,
+    OnlyCreated,
+    /// The log cannot be matched with one of several changes.
+    Unclear,
+}
 
 /// The resources that the log of an apply names.
 #[derive(Debug, Default)]
 pub struct ApplyProgress {
-    stages: BTreeMap<String, Stage>,
+    steps: BTreeMap<String, Steps>,
     in_error: bool,
+    /// Errors come last, and can quote the output of another engine.
+    has_seen_error: bool,
 }
 
 impl ApplyProgress {
@@ -46,118 +63,113 @@ impl ApplyProgress {
             let text = line.trim_start_matches(['│', ' ']);
             if text.starts_with("Error: ") || text.starts_with("Warning: ") {
                 self.in_error = text.starts_with("Error: ");
+                self.has_seen_error |= self.in_error;
             } else if let Some(address) = text.strip_prefix("with ").and_then(|rest| rest.strip_suffix(',')) {
-                // A resource can fail before the engine reports its beginning.
-                self.stages.extend(self.in_error.then(|| (address.to_owned(), Stage::Unfinished)));
-            } else {
-                // The key of an instance and the id behind the event can both contain a colon.
-                let event = EVENTS.iter().find_map(|(event, stage)| Some((line.split_once(event)?.0, *stage)));
-                self.stages.extend(event.map(|(address, stage)| (address.to_owned(), stage)));
+                self.of(address).has_error |= self.in_error;
+            } else if !self.has_seen_error {
+                self.read_event(line);
             }
         }
     }
 
-    /// One line each for the resources that are done, that failed and that were not begun, and one for replacements that have
-    /// only destroyed. `planned` are all of the plan.
+    fn read_event(&mut self, line: &str) {
+        // The key of an instance and the id behind the event can both contain a colon.
+        let before = |events: [&str; 4]| events.iter().find_map(|event| Some(line.split_once(event)?.0));
+        if let Some(address) = before(BEGINNINGS) {
+            self.of(address).begun += 1;
+        } else if let Some(address) = before(ENDS) {
+            self.of(address).completed += 1;
+        }
+    }
+
+    fn of(&mut self, address: &str) -> &mut Steps {
+        let address = address.split(" (deposed object ").next().unwrap_or(address);
+        self.steps.entry(address.to_owned()).or_default()
+    }
+
+    /// One line each for the resources that are done, that failed and that were not begun, and further ones for replacements that are
+    /// half done. Only addresses of `planned` appear, because a provisioner can print any text.
     #[must_use]
     pub fn text(&self, planned: &ProjectionView<'_>) -> String {
-        let (mut not_begun, mut half) = (Vec::new(), BTreeSet::new());
-        for change in &planned.resources {
-            let address = change.address.as_ref();
-            let deposed = change.details.deposed.as_ref().map(|key| format!("{address} (deposed object {key})"));
-            match (self.stages.get(deposed.as_deref().unwrap_or(address)), &change.actions) {
-                // The log does not mention what changes only in the state.
-                (None, Actions::NoOp | Actions::Forget | Actions::Open) => {}
-                (None, _) => not_begun.push(address),
-                (Some(Stage::Destroyed), Actions::DeleteThenCreate) => half.extend([address]),
-                (Some(_), _) => {}
-            }
-        }
-        let named = self.stages.keys().map(String::as_str).filter(|address| !half.contains(address));
-        let (failed, done): (Vec<&str>, Vec<&str>) =
-            named.partition(|address| self.stages.get(*address) == Some(&Stage::Unfinished));
+        let outcomes = self.outcomes(planned);
+        let listed = |outcome: Outcome| outcomes.get(&outcome).map(|all| list(&Vec::from_iter(all.iter().copied())));
+        let done = listed(Outcome::Done).unwrap_or_else(|| "nothing".to_owned());
         // A condition or an output fails after the change of its resource is complete.
-        let failed =
-            if failed.is_empty() { "no change of a resource; see the error".to_owned() } else { list(&failed) };
-        let lines = [("done", list(&done)), ("failed", failed), ("not begun", list(&not_begun))];
-        let mut text: String = lines.iter().map(|(label, all)| format!("{label:<10} {all}\n")).collect();
-        if !half.is_empty() {
-            text += &format!("destroyed and not created again: {}\n", list(&Vec::from_iter(half)));
+        let failed = listed(Outcome::Failed).unwrap_or_else(|| "no change of a resource; see the error".to_owned());
+        let not_begun = listed(Outcome::NotBegun).unwrap_or_else(|| "nothing".to_owned());
+        let mut text = format!("done       {done}\nfailed     {failed}\nnot begun  {not_begun}\n");
+        for (outcome, label) in [
+            (Outcome::OnlyDestroyed, "destroyed and not created again"),
+            (Outcome::OnlyCreated, "created, and the old object is not destroyed"),
+            (Outcome::Unclear, "some of these are done; the next plan shows which"),
+        ] {
+            text.extend(listed(outcome).map(|addresses| format!("{label}: {addresses}\n")));
         }
         text
+    }
+
+    fn outcomes<'p>(&self, planned: &'p ProjectionView<'_>) -> BTreeMap<Outcome, BTreeSet<&'p str>> {
+        // Log and projection hide a key differently, so all instances of such a block are compared together.
+        let addresses = self.steps.keys().map(String::as_str).chain(planned.resources.iter().map(|one| &*one.address));
+        let hidden = addresses.filter(|address| HIDDEN_KEYS.iter().any(|mask| address.contains(mask)));
+        let with_hidden_key: BTreeSet<String> = hidden.map(block_of_address).collect();
+        let group_of = |address: &str| {
+            let block = block_of_address(address);
+            if with_hidden_key.contains(&block) { block } else { address.to_owned() }
+        };
+        let mut groups: BTreeMap<String, Group<'p>> = BTreeMap::new();
+        for change in planned.resources.iter().filter(|change| number_of_steps(&change.actions) > 0) {
+            groups.entry(group_of(&change.address)).or_default().changes.push(change);
+        }
+        for (address, steps) in &self.steps {
+            if let Some(group) = groups.get_mut(&group_of(address)) {
+                group.steps.add(*steps);
+            }
+        }
+        let mut outcomes: BTreeMap<Outcome, BTreeSet<&str>> = BTreeMap::new();
+        for group in groups.values() {
+            outcomes.entry(group.outcome()).or_default().extend(group.changes.iter().map(|change| &*change.address));
+        }
+        outcomes
+    }
+}
+
+/// Changes that the log does not distinguish, with their steps. Most groups have one.
+#[derive(Default)]
+struct Group<'p> {
+    changes: Vec<&'p ResourceChange<'p, Value<'p>>>,
+    steps: Steps,
+}
+
+impl Group<'_> {
+    fn outcome(&self) -> Outcome {
+        let Steps { begun, completed, has_error } = self.steps;
+        let needed: usize = self.changes.iter().map(|change| number_of_steps(&change.actions)).sum();
+        let has_failed = has_error || begun > completed;
+        match self.changes.as_slice() {
+            _ if !has_failed && completed == 0 => Outcome::NotBegun,
+            _ if !has_failed && completed >= needed => Outcome::Done,
+            [_] if has_failed => Outcome::Failed,
+            [change] if change.actions == Actions::DeleteThenCreate => Outcome::OnlyDestroyed,
+            [change] if change.actions == Actions::CreateThenDelete => Outcome::OnlyCreated,
+            _ => Outcome::Unclear,
+        }
+    }
+}
+
+const fn number_of_steps(actions: &Actions) -> usize {
+    match actions {
+        // The log does not mention what changes only in the state.
+        Actions::NoOp | Actions::Forget | Actions::Open => 0,
+        Actions::DeleteThenCreate | Actions::CreateThenDelete => 2,
+        _ => 1,
     }
 }
 
 fn list(addresses: &[&str]) -> String {
     let shown = addresses.iter().take(SHOWN).map(|address| inert(address)).collect::<Vec<_>>().join(", ");
-    match addresses.len() {
-        0 => "nothing".to_owned(),
-        count if count > SHOWN => format!("{shown} and {} more", count - SHOWN),
-        _ => shown,
-    }
+    if addresses.len() > SHOWN { format!("{shown} and {} more", addresses.len() - SHOWN) } else { shown }
 }
 
 #[cfg(test)]
-mod tests {
-    use plangate_plan::document::PlanDocument;
-    use plangate_plan::projection::{Projection, Redactions};
-
-    use super::*;
-
-    #[test]
-    fn reads_early_errors_and_half_replacements_are_told_as_they_are() {
-        let rows = [
-            ("data.a.read", &["read"][..]),
-            ("data.a.bad", &["read"]),
-            ("a.early", &["update"]),
-            ("a.half", &["delete", "create"]),
-            ("a.forgotten", &["forget"]),
-        ];
-        let rows = rows.map(|(address, actions)| {
-            serde_json::json!({"address": address, "type": "a", "change": {"actions": actions, "before": {}, "after": {}}})
-        });
-        let document = serde_json::json!({"format_version": "1.2", "resource_changes": rows}).to_string();
-        let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let projection = Projection::of(&document, &Redactions::nothing());
-        let log = "data.a.read: Reading...\ndata.a.read: Read complete after 0s [id=x: y]\ndata.a.bad: Reading...\n\
-                   a.half: Destroying... [id=1]\na.half: Destruction complete after 0s\n\
-                   Warning: Old\n\n  with data.a.read,\nError: Bad\n\n  with a.early,\n";
-        let mut progress = ApplyProgress::default();
-        progress.read(&[log.to_owned()]);
-        assert_eq!(
-            progress.text(&ProjectionView::parse(projection.bytes()).unwrap()),
-            "done       data.a.read\nfailed     a.early, data.a.bad\nnot begun  nothing\n\
-             destroyed and not created again: a.half\n"
-        );
-    }
-
-    #[test]
-    fn an_interrupted_apply_is_summed_up() {
-        let rows = ["a.one", "a.two[\"x: y\"]", "a.three"].map(|address| {
-            serde_json::json!({"address": address, "mode": "managed", "type": "a", "name": "x", "provider_name": "p",
-                               "change": {"actions": ["create"], "before": null, "after": {}, "after_unknown": {},
-                                          "before_sensitive": false, "after_sensitive": {}}})
-        });
-        let document = serde_json::json!({"format_version": "1.2", "resource_changes": rows}).to_string();
-        let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let projection = Projection::of(&document, &Redactions::of(&[]).unwrap());
-        let mut progress = ApplyProgress::default();
-        progress.read(
-            &[
-                "a.one: Creating...",
-                "a.one: Creation complete after 0s [id=1]",
-                "a.two[\"x: y\"]: Destroying... [id=2]",
-                "a.two[\"x: y\"]: Destruction complete after 0s",
-                "a.two[\"x: y\"]: Creating...",
-                "Error: Bad",
-            ]
-            .map(str::to_owned),
-        );
-        let text = progress.text(&ProjectionView::parse(projection.bytes()).unwrap());
-        assert_eq!(text, "done       a.one\nfailed     a.two[\"x: y\"]\nnot begun  a.three\n");
-        progress
-            .read(&["a.two[\"x: y\"]: Creation complete after 0s\nError: Resource postcondition failed".to_owned()]);
-        let text = progress.text(&ProjectionView::parse(projection.bytes()).unwrap());
-        assert!(text.contains("\nfailed     no change of a resource; see the error\n"), "{text}");
-    }
-}
+mod tests;

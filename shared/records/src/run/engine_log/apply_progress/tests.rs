@@ -1,0 +1,85 @@
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
+use serde_json::json;
+
+use super::*;
+
+const SECRET: &str = "Vq7Zk2Lw9Xp4Rt8B";
+const NO_FAILURE: &str = "failed     no change of a resource; see the error\n";
+
+/// The text for a plan with these addresses and actions, such as `delete create`.
+fn progress(rows: &[(&str, &str)], log: &[&str]) -> String {
+    let rows = rows.iter().map(|(address, actions)| {
+        let actions = Vec::from_iter(actions.split(' '));
+        json!({"address": address, "type": "a", "change": {"actions": actions, "before": {}, "after": {}}})
+    });
+    let outputs = json!({"key": {"actions": ["create"], "after": SECRET, "after_sensitive": true}});
+    let document =
+        json!({"format_version": "1.2", "resource_changes": Vec::from_iter(rows), "output_changes": outputs});
+    let document = document.to_string();
+    let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
+    let projection = Projection::of(&document, &Redactions::nothing());
+    let mut progress = ApplyProgress::default();
+    progress.read(&Vec::from_iter(log.iter().map(ToString::to_string)));
+    progress.text(&ProjectionView::parse(projection.bytes()).unwrap())
+}
+
+#[test]
+fn reads_early_errors_and_half_replacements_are_told_as_they_are() {
+    let rows = [
+        ("data.a.read", "read"),
+        ("data.a.bad", "read"),
+        ("a.early", "update"),
+        ("a.half", "delete create"),
+        ("a.twice", "create delete"),
+        ("a.forgotten", "forget"),
+    ];
+    let log = [
+        "data.a.read: Reading...\ndata.a.read: Read complete after 0s [id=x: y]\ndata.a.bad: Reading...",
+        "a.half: Destroying... [id=1]\na.half: Destruction complete after 0s",
+        "a.twice: Creating...\na.twice: Creation complete after 0s",
+        "Warning: Old\n\n  with data.a.read,\nError: Bad\n\n  with a.early,\n",
+    ];
+    assert_eq!(
+        progress(&rows, &log),
+        "done       data.a.read\nfailed     a.early, data.a.bad\nnot begun  nothing\n\
+         destroyed and not created again: a.half\ncreated, and the old object is not destroyed: a.twice\n"
+    );
+}
+
+#[test]
+fn an_interrupted_apply_is_summed_up() {
+    let rows = [("a.one", "create"), ("a.two[\"x: y\"]", "delete create"), ("a.three", "create")];
+    let begun = "a.one: Creating...\na.one: Creation complete after 0s [id=1]\n\
+                 a.two[\"x: y\"]: Destroying... [id=2]\na.two[\"x: y\"]: Destruction complete after 0s\n\
+                 a.two[\"x: y\"]: Creating...";
+    let text = progress(&rows, &[begun, "Error: Bad"]);
+    assert_eq!(text, "done       a.one\nfailed     a.two[\"x: y\"]\nnot begun  a.three\n");
+    let text = progress(&rows, &[begun, "a.two[\"x: y\"]: Creation complete after 0s\nError: Postcondition failed"]);
+    assert_eq!(text, format!("done       a.one, a.two[\"x: y\"]\n{NO_FAILURE}not begun  a.three\n"));
+}
+
+#[test]
+fn what_a_provisioner_prints_is_no_progress() {
+    let log = [
+        "a.bad: Creating...\na.bad: (local-exec): a.later: Creation complete after 1s",
+        "Error: local-exec provisioner error\n  with a.bad,\nOutput:\na.later: Creation complete after 1s",
+    ];
+    let text = progress(&[("a.bad", "create"), ("a.later", "create")], &log);
+    assert_eq!(text, "done       nothing\nfailed     a.bad\nnot begun  a.later\n");
+}
+
+#[test]
+fn instances_with_hidden_keys_are_done_together_or_unclear() {
+    let hidden = format!("a.k[\"{SECRET}\"]");
+    let rows = [(hidden.as_str(), "create"), ("a.k[\"plain\"]", "create")];
+    let one = "a.k[\"(secret)\"]: Creating...\na.k[\"(secret)\"]: Creation complete after 0s";
+    let other = "a.k[\"plain\"]: Creating...\na.k[\"plain\"]: Creation complete after 0s";
+    let both = "a.k[\"(sensitive 1)\"], a.k[\"plain\"]";
+    assert_eq!(progress(&rows, &[one, other]), format!("done       {both}\n{NO_FAILURE}not begun  nothing\n"));
+    assert_eq!(progress(&rows, &[]), format!("done       nothing\n{NO_FAILURE}not begun  {both}\n"));
+    assert!(
+        progress(&rows, &[one])
+            .ends_with(&format!("not begun  nothing\nsome of these are done; the next plan shows which: {both}\n"))
+    );
+}
