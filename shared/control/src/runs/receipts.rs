@@ -38,6 +38,8 @@ pub(crate) fn verify_receipt(
     let estate = match (&pinned.spec.estate, &receipt.estate_caller) {
         (None, caller) => caller.is_none(),
         (Some(estate), Some(caller)) => is_session_of(caller, estate.role(phase)),
+        // No engine runs. The runner reaches a state in that account with its own role.
+        (Some(_), None) if run.unlocks() => true,
         // The phase failed before the engine had credentials in the target account.
         (Some(_), None) => receipt.planned.is_none() && receipt.applied.is_none(),
     };
