@@ -160,7 +160,8 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
             let why = failure.as_ref().map_or(String::new(), |failure| format!(": {}", failure.reason.code()));
             format!("ended {status}{why}")
         }
-        EventKind::RunOpened { run } => format!("{run} opened"),
+        EventKind::RunOpened { run, partial: false } => format!("{run} opened"),
+        EventKind::RunOpened { run, partial: true } => format!("{run} opened, with a partial plan"),
         EventKind::RunClosed { run, status, .. } => format!("{run} closed, {status}"),
         EventKind::LockQuarantined { run, reason } => format!("lock quarantined by {run}: {}", reason.code()),
         EventKind::LockAcknowledged { run, .. } => format!("quarantine lifted after the check by {run}"),

@@ -54,7 +54,7 @@ impl Ledgers {
 
     fn add(&mut self, event: AuditEvent) {
         let (kind, id, namespace_before, after) = match (event.what, event.chain) {
-            (EventKind::RunOpened { run }, Chain::Workspace(workspace)) => {
+            (EventKind::RunOpened { run, .. }, Chain::Workspace(workspace)) => {
                 return drop(self.runs.insert(run, workspace));
             }
             (EventKind::DocumentChanged { document, id, spec_after, namespace_before, namespace_after, .. }, _) => {

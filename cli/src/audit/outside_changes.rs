@@ -38,7 +38,7 @@ impl OutsideChange {
                 found.push(Self { kind, workspace, workspace_name: None, found_by, after, before });
             };
             match &event.what {
-                EventKind::RunOpened { run } => drop(opened.insert(run, event.at)),
+                EventKind::RunOpened { run, partial: false } => drop(opened.insert(run, event.at)),
                 EventKind::StateUnlocked { run, .. } => drop(opened.remove(run)),
                 // The plan of such a run has read the infrastructure at some time after its proposal.
                 EventKind::RunClosed { run, status: Status::Applied | Status::NoChanges, .. } => {

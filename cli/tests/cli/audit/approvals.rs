@@ -83,7 +83,7 @@ impl Stores {
     /// Adds the events of an applied run.
     fn apply(&mut self, run: Run) {
         let at = run.proposed_at;
-        let opened = EventKind::RunOpened { run: run.id.clone() };
+        let opened = EventKind::RunOpened { run: run.id.clone(), partial: false };
         self.add(&Chain::Workspace(run.workspace.clone()), at, [opened]);
         let chain = Chain::Run(run.id.clone());
         self.add(&chain, at, story(&run));

@@ -54,16 +54,29 @@ fn the_last_column_has_all_authors() {
 }
 
 #[test]
-fn the_removal_of_a_lock_does_not_narrow_the_time_in_which_drift_arose() {
-    let mut export = shop(team());
+fn a_partial_run_and_the_removal_of_a_lock_do_not_narrow_the_time_in_which_drift_arose() {
     let (run, at) = (run_id(7), "2026-11-22T05:00:00Z");
-    found(&mut export, WORKSPACE, at, json!({"type": "run-opened", "run": run}));
-    found(&mut export, WORKSPACE, at, json!({"type": "state-unlocked", "run": run, "lock": "4f0c"}));
-    let chain = json!({"seq": 1, "digest": Digest::of(b"end")});
-    found(&mut export, WORKSPACE, at, json!({"type": "run-closed", "run": run, "status": "applied", "chain": chain}));
-    found(&mut export, WORKSPACE, "2026-11-25T05:00:00Z", drift());
-    let report = export.audit("report", &["--json"]).json();
-    assert_eq!(report["outside_changes"][2]["after"], "2026-11-10T05:00:00Z", "{report}");
+    let opened = json!({"type": "run-opened", "run": run});
+    for (events, after) in [
+        (vec![opened.clone()], at),
+        (vec![opened, json!({"type": "state-unlocked", "run": run, "lock": "4f0c"})], "2026-11-10T05:00:00Z"),
+        (vec![json!({"type": "run-opened", "run": run, "partial": true})], "2026-11-10T05:00:00Z"),
+    ] {
+        let mut export = shop(team());
+        for event in events {
+            found(&mut export, WORKSPACE, at, event);
+        }
+        let chain = json!({"seq": 1, "digest": Digest::of(b"end")});
+        found(
+            &mut export,
+            WORKSPACE,
+            at,
+            json!({"type": "run-closed", "run": run, "status": "applied", "chain": chain}),
+        );
+        found(&mut export, WORKSPACE, "2026-11-25T05:00:00Z", drift());
+        let report = export.audit("report", &["--json"]).json();
+        assert_eq!(report["outside_changes"][2]["after"], after, "{report}");
+    }
 }
 
 #[test]

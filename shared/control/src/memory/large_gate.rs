@@ -106,7 +106,7 @@ pub async fn fill(
         writes.extend(of_run);
         let at = run.proposed_at;
         let mut ledger = ChainRow::fresh(Chain::Workspace(workspace.clone()));
-        ledger.append(at, &Actor::gate("api"), EventKind::RunOpened { run: run.id.clone() })?;
+        ledger.append(at, &Actor::gate("api"), EventKind::RunOpened { run: run.id.clone(), partial: false })?;
         note_run(&mut ledger, &run, plangate_base::record_format::RecordFormat::NEWEST);
         writes.extend(ledger.writes()?);
         objects.replace(&run.bundle.key, b"bundle");

@@ -251,7 +251,8 @@ async fn an_apply_that_crashes_anywhere_is_proposed_once() {
             assert!(first.is_err());
             let run = apply_plan(&world, &plan, &["eve"], false).await.unwrap();
             let ledger = world.chain(Chain::Workspace(world.workspace.clone())).await;
-            let opened = |what: &&EventKind| matches!(what, EventKind::RunOpened { run: opened } if *opened != plan.id);
+            let opened =
+                |what: &&EventKind| matches!(what, EventKind::RunOpened { run: opened, .. } if *opened != plan.id);
             assert_eq!(ledger.iter().filter(opened).count(), 1);
             world.to_approval(&run.id).await;
         }

@@ -48,7 +48,7 @@ impl Audit {
             name[..8].copy_from_slice(&number.to_be_bytes());
             let run = RunId::new(began, name);
             let (chain, mut of_run) = (Chain::Run(run.clone()), Vec::new());
-            append(&mut opened, &ledger, began, EventKind::RunOpened { run: run.clone() })?;
+            append(&mut opened, &ledger, began, EventKind::RunOpened { run: run.clone(), partial: false })?;
             for _ in 0..OF_A_RUN {
                 let what = EventKind::RunAnnotated { note: "x".repeat(NOTE_CHARS), corrects: None };
                 append(&mut of_run, &chain, began, what)?;

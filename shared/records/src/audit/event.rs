@@ -233,6 +233,10 @@ pub enum EventKind {
     RunOpened {
         /// The run.
         run: RunId,
+        /// Whether its plan targets or excludes addresses, and so reads only a part of the infrastructure.
+        #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+        #[schemars(extend("const" = true))]
+        partial: bool,
     },
     /// Ledger: a run ended. The event anchors the chain of the run.
     RunClosed {

@@ -82,7 +82,7 @@ impl Stores {
         stores.append(&Chain::RefusedCallers, 0, EventKind::StrangersLeftOut { since: at(0), at_least: 7 });
         for (number, length) in (1..).zip(lengths) {
             let chain = Chain::Run(run(number));
-            stores.append(&ledger(), 1, EventKind::RunOpened { run: run(number) });
+            stores.append(&ledger(), 1, EventKind::RunOpened { run: run(number), partial: false });
             for place in 1..=length {
                 stores.append(&chain, 1, EventKind::RunQueued { place });
             }
