@@ -152,6 +152,10 @@ def test_the_secret_of_a_resource_that_is_left_out_stays_hidden(workspace: Calla
     shown = typed(shop.world.person("bob"), f"plangate show {run.id}")
     assert secret not in shown and 'depend on: terraform_data.copy["(sensitive 1)"]' in shown
     assert secret not in json.dumps(run.log("plan"))
+    alice = shop.world.person("alice")
+    again = alice.cli("propose", "--again", run.id).json
+    assert secret not in json.dumps([again, alice.cli("show", run.id).json, alice.cli("runs", "--workspace", shop.id).json])
+    assert shop.run(again["run"]["id"]).ended_well("planned").record["options"] == run.record["options"]
 
 
 def test_only_a_client_that_shows_the_addresses_approves_or_repeats_a_signed_partial_run(world: Any, workspace: Callable[..., Any], tmp_path: Any) -> None:
@@ -173,3 +177,5 @@ def test_only_a_client_that_shows_the_addresses_approves_or_repeats_a_signed_par
     assert sizes(shop) == {"vpc": 1}
     repeated = shop.run(world.person("alice").cli("propose", "--again", run.id).json["run"]["id"])
     assert repeated.ended_well("no_changes").record["options"] == {"target": ["terraform_data.vpc"]}
+    for_scanners = json.loads(typed(world.person("bob"), f"plangate show {repeated.id} --plan-json"))
+    assert (for_scanners["resource_changes"], for_scanners["complete"]) == ([], False)

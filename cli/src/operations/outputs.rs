@@ -25,7 +25,7 @@ fn read(api: &Api<'_>, console: &Console, workspace: &str) -> Result<OutputsAnsw
     let answer = published(api, &workspace_id(api, workspace)?)?;
     if answer.outdated {
         console.note(&format!(
-            "warning: {} has published this, and the state has changed since; the next apply publishes again",
+            "warning: {} has published this, and the state has changed since; the next apply of the whole configuration publishes again",
             answer.run
         ));
     }

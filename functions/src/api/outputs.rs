@@ -26,7 +26,7 @@ pub(crate) async fn get(context: &RequestContext<'_>, caller: &Caller, id: &str)
     }
     known_workspace(store, &workspace).await?;
     let Some(Head { current, changing }) = outputs::head(objects, &workspace).await? else {
-        let message = "the workspace has published nothing yet. Each apply publishes, also that of a run without changes after \
+        let message = "the workspace has published nothing yet. Each apply of the whole configuration publishes, also that of a run without changes after \
             `plangate propose --again RUN --make-current`";
         return Err(Refusal::new(Reason::NotThereYet, message).into());
     };

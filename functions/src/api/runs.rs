@@ -67,6 +67,7 @@ pub(crate) async fn propose(
     if !context.format.allows(Feature::Purpose) {
         request.purpose = None;
     }
+    propose::restore_keys(context.store, &mut request).await?;
     propose::permit(caller, &request.workspace, &request.options)?;
     if !request.options.is_default() {
         context.format.require(Feature::PlanOptions)?;

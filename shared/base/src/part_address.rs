@@ -6,6 +6,9 @@ pub const LONGEST: usize = 1024;
 /// What a projection shows in place of a hidden instance key begins with this.
 const HIDDEN_KEY: &str = "[\"(sensitive ";
 
+/// What answers of the API have in place of each instance key that is a text.
+const OMITTED_KEY: &str = "[\"(omitted)\"]";
+
 /// The grammar of [`check`] as a pattern for schemas. The engine decides which letters beyond ASCII a name may have.
 #[must_use]
 pub fn pattern() -> String {
@@ -22,16 +25,31 @@ pub fn check(address: &str) -> Result<(), &'static str> {
     let is_plain = address.chars().count() <= LONGEST && !address.chars().any(char::is_control);
     if !is_plain || !steps(address).is_some_and(|steps| is_module_or_resource(&steps)) {
         return Err(
-            r#"an address to target or exclude is like `aws_instance.web`, `aws_instance.web["a"]` or `module.app[0]`"#,
+            r#"an address to target or exclude is like `aws_instance.web`, `aws_instance.web["a"]` or `module.app[0]`; in a shell, put single quotes around one with a key"#,
         );
     }
-    if address.contains(HIDDEN_KEY) {
+    if address.contains(HIDDEN_KEY) || address.contains(OMITTED_KEY) {
         // The engine would find no such instance, and go on without a word.
         return Err(
             "a hidden instance key cannot be targeted or excluded: leave the key out, which means all instances",
         );
     }
     Ok(())
+}
+
+/// The address without its keys that are texts: `a.b["eu"]` becomes `a.b["(omitted)"]`. Only a plan shows which of them are secrets.
+#[must_use]
+pub fn without_text_keys(address: &str) -> String {
+    let mut shown = String::new();
+    let mut rest = address;
+    while let Some(at) = rest.find("[\"") {
+        let (before, key) = rest.split_at(at);
+        shown.push_str(before);
+        shown.push_str(OMITTED_KEY);
+        let after = key.strip_prefix('[').and_then(after_key);
+        rest = after.and_then(|after| after.strip_prefix(']')).unwrap_or_default();
+    }
+    shown + rest
 }
 
 /// A name between the points of an address.

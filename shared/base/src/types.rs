@@ -212,6 +212,13 @@ impl PlanOptions {
         self.target.iter().chain(&self.exclude).map(String::as_str)
     }
 
+    /// The options as the API shows them, without the instance keys of a partial plan that could be secrets.
+    #[must_use]
+    pub fn for_readers(&self) -> Self {
+        let shown = |addresses: &[String]| addresses.iter().map(|one| part_address::without_text_keys(one)).collect();
+        Self { target: shown(&self.target), exclude: shown(&self.exclude), ..self.clone() }
+    }
+
     /// Checks that an engine accepts the options together, and that each address can be one.
     ///
     /// # Errors
@@ -373,6 +380,14 @@ schema_type!(impl LockFile = "common.v1.lock_file", |generator| json_schema!({
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn readers_get_no_key_that_is_a_text_and_cannot_propose_what_they_get() {
+        let target = vec![r#"module.m["a\"].b"].x.y["secret"]"#.to_owned(), "x.y[0]".to_owned()];
+        let shown = PlanOptions { target, ..PlanOptions::default() }.for_readers();
+        assert_eq!(shown.target, [r#"module.m["(omitted)"].x.y["(omitted)"]"#, "x.y[0]"]);
+        assert!(shown.check().is_err());
+    }
 
     #[test]
     fn a_lock_is_removed_alone_and_by_a_plain_id() {

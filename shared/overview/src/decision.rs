@@ -101,7 +101,7 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     }
     facts.extend(overview.into_iter().flat_map(Overview::loss_facts));
     if let Some(lock) = run.held_state_lock() {
-        let text = format!("by {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
+        let text = format!("for {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
         facts.push(Fact::new("state locked", text, Weight::Danger));
     }
     if let Some(lock) = run.state_lock_to_remove() {

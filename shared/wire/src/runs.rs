@@ -148,6 +148,7 @@ impl From<Run> for RunView {
             whole_projection = Some(WholeProjection { format: FORMAT, digest: whole.digest, bytes: whole.bytes });
         }
         let missing_approvals = run.missing_approvals().unwrap_or_default();
+        run.options = run.options.for_readers();
         Self {
             run,
             next_step,

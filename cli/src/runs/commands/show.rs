@@ -4,6 +4,7 @@ use std::path::Path;
 
 use plangate_overview::Overview;
 use plangate_page::{Page, RunPart};
+use plangate_plan::projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{AnnotationView, ProjectionAnswer, RunView};
 use serde::Serialize;
@@ -46,7 +47,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         return Ok(Exit::Success);
     }
     if args.plan_json {
-        change::print_plan_json(console, &projection::fetch(api, &run)?.view()?)?;
+        print_plan_json(api, console, &run)?;
         return Ok(Exit::Success);
     }
     let projection = if args.no_projection { None } else { projection::fetch_if_present(api, &run)? };
@@ -110,6 +111,18 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         console.out("\nThis is only a part of the change. Read it without --only before you decide.\n")?;
     }
     Ok(Exit::Success)
+}
+
+/// Prints the plan of a run for scanners. A run without changes has no projection, and gets a plan without resources.
+fn print_plan_json(api: &Api<'_>, console: &Console, view: &RunView) -> Result<(), CliError> {
+    let run = &view.run;
+    if run.projection.is_none() && run.status == Status::NoChanges {
+        return change::print_plan_json(console, &ProjectionView::without_changes(run.options.clone()));
+    }
+    if run.projection.is_none() && run.status.is_terminal() {
+        return Err(CliError::Usage(format!("{} has ended as `{}`, without a plan", run.id, run.status)));
+    }
+    change::print_plan_json(console, &projection::fetch(api, view)?.view()?)
 }
 
 /// Writes the page of a run, which needs a change.

@@ -33,6 +33,25 @@ use crate::table::rows::{ChainRow, RunRow};
 use crate::waiting::earlier_runs;
 use crate::workspaces::workspace_overview;
 
+/// Gives the repetition of a partial run the instance keys that its proposer could not read.
+///
+/// # Errors
+/// AWS does not answer.
+pub async fn restore_keys(store: &dyn Store, request: &mut ProposeRequest) -> Result<(), Error> {
+    if request.options.is_partial()
+        && let Some(first) = &request.derived_from
+        && let Some(RunRow { run, .. }) = RunRow::find(store, first).await?
+        && run.workspace == request.workspace
+    {
+        let shown = run.options.for_readers();
+        if request.options.target == shown.target && request.options.exclude == shown.exclude {
+            request.options.target = run.options.target;
+            request.options.exclude = run.options.exclude;
+        }
+    }
+    Ok(())
+}
+
 /// Requires that `caller` may propose a run with these options.
 ///
 /// # Errors
@@ -419,7 +438,7 @@ pub(crate) async fn record_with(
     };
     chain.append(now, actor, proposed)?;
     let mut ledger = ChainRow::of_workspace(store, workspace).await?;
-    ledger.append(now, actor, EventKind::RunOpened { run: run.clone() })?;
+    ledger.append(now, actor, EventKind::RunOpened { run: run.clone(), partial: new.options.is_partial() })?;
     limits::count_proposal(&mut ledger, &new.proposer, actor)?;
     workspace_overview::note_run(&mut ledger, &new, context.format);
     let row = RunRow { run: new, version: 0, token: None, token_at: None };

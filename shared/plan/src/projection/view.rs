@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use plangate_base::types::Counts;
+use plangate_base::types::{Counts, PlanOptions};
 
 use crate::actions::Actions;
 use crate::json::{ReadError, ReadResult, Reader};
@@ -46,6 +46,13 @@ pub struct ProjectionView<'a> {
 }
 
 impl<'a> ProjectionView<'a> {
+    /// The projection of a plan with these options that changes nothing.
+    #[must_use]
+    pub fn without_changes(options: PlanOptions) -> Self {
+        let plan = PlanWide { options, ..PlanWide::default() };
+        Self { format: FORMAT, counts: Counts::default(), resources: Vec::new(), outputs: Vec::new(), plan }
+    }
+
     /// Reads the canonical bytes of a projection.
     ///
     /// # Errors
@@ -54,13 +61,7 @@ impl<'a> ProjectionView<'a> {
     pub fn parse(bytes: &'a [u8]) -> Result<Self, ViewError> {
         let mut reader = Reader::new(bytes)?;
         let mut counts = None;
-        let mut view = Self {
-            format: 0,
-            counts: Counts::default(),
-            resources: Vec::new(),
-            outputs: Vec::new(),
-            plan: PlanWide::default(),
-        };
+        let mut view = Self { format: 0, ..Self::without_changes(PlanOptions::default()) };
         reader.object(|r, key| match key.as_ref() {
             "counts" => {
                 counts = Some(read_counts(r)?);
