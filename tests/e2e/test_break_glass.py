@@ -8,6 +8,7 @@ import pytest
 from gate import PATIENCE, gate_of_its_own, wait_until
 from test_environment import claims, consul, with_consul
 from test_estates import Estate
+from test_partial_plans import GRANTS, approved, full_plan_after
 from test_unlock import OUTSIDE, unlock
 
 from deploy import stack_parameters
@@ -93,12 +94,14 @@ def take_away_the_gate(world):
 def test_infrastructure_in_another_account_is_changed_by_hand_under_the_break_glass_role_there(world, tmp_path):
     named = Engineer(world, TRAVELLER)
     template = {"BreakGlassPrincipalArns": named.arn}
-    workspace = world.workspace(tmp_path / "folder", template=template)
+    workspace = world.workspace(tmp_path / "folder", template=template, grants=GRANTS)
     estate = Estate(workspace, template=template, SealedKeyArn=workspace.outputs["SealedKeyArn"])
     there = {"Bucket": estate.outputs["StateBucket"], "Key": workspace.state_key}
     workspace.change(state={"bucket": there["Bucket"], "key": there["Key"], "region": REGION})
     workspace.applied().settled()
-    # The newest order then has no configuration.
+    # Neither of the next two orders has the current configuration.
+    workspace.configure('resource "terraform_data" "part" {}\nresource "terraform_data" "rest" {}\n', "more.tf")
+    full_plan_after(approved(workspace.propose("--target", "terraform_data.part")))
     estate.root.client("s3").put_object(Bucket=there["Bucket"], Key=f"{there['Key']}.tflock", Body=json.dumps(OUTSIDE).encode())
     unlocking = unlock(workspace, OUTSIDE["ID"]).wait("awaiting_approval")
     unlocking.approve()
@@ -113,7 +116,8 @@ def test_infrastructure_in_another_account_is_changed_by_hand_under_the_break_gl
     before = serial()
     workspace.renew_secret()
     code, said = named.runs(script, named.code(), "", workspace.id)
-    assert code == 0 and "1 to change" in said and estate.outputs["BreakGlassRoleArn"] in said, said
+    assert code == 0 and "0 to add, 1 to change" in said and estate.outputs["BreakGlassRoleArn"] in said, said
+    assert "was partial" in said
     assert serial() > before
     assert s3.list_objects_v2(Bucket=there["Bucket"])["KeyCount"] == 1, "a lock is left"
     assert list(named.home.glob("plangate-by-hand.*/aws-*")) == []

@@ -58,7 +58,7 @@ trap tidy EXIT
 if [ -z "$run" ]; then
   orders=$(aws s3api list-objects-v2 --bucket "$exchange" --prefix "orders/$workspace/" --query 'Contents[].[LastModified,Key]' --output text)
   orders=$(printf '%s\n' "$orders" | { grep '/apply\.json$' || true; } | LC_ALL=C sort -r | cut -f 2)
-  # The current configuration is that of the newest apply that succeeded and did more than refresh. Without one, the newest order counts.
+  # The current configuration is that of the newest apply that succeeded, was not partial, and did more than refresh. Without one, the newest order counts.
   place=
   for order in $orders; do
     # A run that removes the lock of the state has no configuration.
@@ -68,8 +68,8 @@ if [ -z "$run" ]; then
     if aws s3api get-object --bucket "$exchange" --key "receipts/${order#orders/}" "$work/receipt.json" > /dev/null 2>&1 &&
       ! grep -q '"failure":' "$work/receipt.json" &&
       aws s3api get-object --bucket "$exchange" --key "$order" "$work/order.json" > /dev/null &&
-      ! grep -q '"refresh_only": *true' "$work/order.json"; then
-      [ "$order" = "$place" ] || printf 'A later apply has failed, has no receipt, or only refreshed: %s. Use --run to start from it.\n' "$place" >&2
+      ! grep -Eq '"refresh_only": *true|"options": *[{] *("replace": *\[.*\], *)?"(target|exclude)":' "$work/order.json"; then
+      [ "$order" = "$place" ] || printf 'A later apply has failed, has no receipt, was partial, or only refreshed: %s. Use --run to start from it.\n' "$place" >&2
       place=$order
       break
     fi
