@@ -1,4 +1,4 @@
-"""`plangate cancel --interrupt` with the real engine. `test_terraform.py` repeats the story with Terraform."""
+"""`plangate cancel --interrupt` with the real engine. `test_both_engines.py` repeats the story with each."""
 
 import json
 import pathlib
@@ -81,7 +81,7 @@ def an_engine_that_has_not_begun_applies_nothing(world: Any, workspace: Callable
     shop = workspace(spec={"secrets": []})
     shop.configure('resource "terraform_data" "old" {}\n')
     shop.applied().settled()
-    shop.configure('resource "terraform_data" "new" {}\n')
+    shop.configure('resource "terraform_data" "new" {}\n', "new.tf")
     run = shop.waiting()
     put_lock(shop, OUTSIDE)
     run.approve()
@@ -107,10 +107,6 @@ def an_engine_that_has_not_begun_applies_nothing(world: Any, workspace: Callable
 @pytest.mark.story
 def test_an_interrupted_apply_finishes_its_call_saves_the_state_and_says_what_is_left(world: Any, workspace: Any, mirror: pathlib.Path) -> None:
     an_interrupted_apply_finishes_its_call(world, workspace, mirror)
-
-
-def test_an_engine_that_has_not_begun_applies_nothing(world: Any, workspace: Any, mirror: pathlib.Path) -> None:
-    an_engine_that_has_not_begun_applies_nothing(world, workspace, mirror)
 
 
 def test_a_request_before_the_task_begins_applies_nothing(world: Any, workspace: Any) -> None:

@@ -1,4 +1,4 @@
-"""`--target`, `--exclude` and `parallelism`, judged by the engine. `test_terraform.py` repeats the stories with Terraform."""
+"""`--target`, `--exclude` and `parallelism`, judged by the engine. `test_both_engines.py` repeats the stories with each."""
 
 import json
 from collections.abc import Callable
@@ -91,6 +91,7 @@ def targets_then_applies_the_rest(world: Any, workspace: Callable[..., Any]) -> 
     check = full_plan_after(run)
     assert f"the full plan {check.id} finds 2 changes left" in typed(bob, f"plangate show {run.id}")
     assert known(network)["current"]["run"] == full.id
+    assert [event["what"]["run"] for event in network.ledger() if event["what"].get("partial")] == [run.id]
     app.waiting().cancel()
 
     # An output that changes is published by the next full apply, also by one without changes.
@@ -122,15 +123,6 @@ def applies_one_at_a_time(workspace: Callable[..., Any]) -> None:
 @pytest.mark.story
 def test_a_targeted_apply_changes_only_its_part_and_the_rest_follows(world: Any, workspace: Callable[..., Any]) -> None:
     targets_then_applies_the_rest(world, workspace)
-
-
-def test_the_advice_of_the_engine_for_an_unknown_for_each_can_be_followed(world: Any, workspace: Callable[..., Any]) -> None:
-    option = ("--exclude", "terraform_data.each") if world.gate.engine.name == "opentofu" else ("--target", "terraform_data.first")
-    gets_past_an_unknown_for_each(workspace(grants=GRANTS, spec={"secrets": []}), *option)
-
-
-def test_the_engine_applies_one_resource_at_a_time(workspace: Callable[..., Any]) -> None:
-    applies_one_at_a_time(workspace)
 
 
 def test_a_targeted_deletion_needs_the_right_to_destroy_only_if_nothing_is_left(workspace: Callable[..., Any]) -> None:

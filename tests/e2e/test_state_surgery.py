@@ -1,4 +1,4 @@
-"""Plays docs/guides/state-surgery.md with the engine. `test_terraform.py` repeats it with Terraform."""
+"""Plays docs/guides/state-surgery.md with the engine. `test_both_engines.py` repeats it with each."""
 
 import json
 import pathlib

@@ -1,4 +1,4 @@
-"""Stories with a current Terraform: `const` variables, an ephemeral resource of a real provider, partial plans, state surgery, and stopping the engine."""
+"""One story with a current Terraform: `const` variables that the workspace sets, and an ephemeral resource of a real provider."""
 
 import json
 import os
@@ -8,10 +8,6 @@ import pytest
 from gate import gate_of_its_own
 from local import deploy
 from people import Person
-from test_interruptions import an_engine_that_has_not_begun_applies_nothing, an_interrupted_apply_finishes_its_call
-from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
-from test_state_surgery import the_recipes_keep_every_object
-from test_unlock import the_lock_of_a_killed_apply_is_removed
 
 TERRAFORM, MIRROR = os.environ.get("PLANGATE_TERRAFORM"), os.environ.get("PLANGATE_PROVIDER_MIRROR")
 pytestmark = pytest.mark.skipif(not (TERRAFORM and MIRROR), reason="PLANGATE_TERRAFORM is not set: use `make test-real`")
@@ -52,16 +48,6 @@ def world(monkeypatch):
         world.scan_for_secrets()
 
 
-def test_terraform_is_interrupted_and_unlocked_as_opentofu_is(world, workspace, mirror):
-    an_interrupted_apply_finishes_its_call(world, workspace, mirror)
-    an_engine_that_has_not_begun_applies_nothing(world, workspace, mirror)
-    the_lock_of_a_killed_apply_is_removed(world, workspace)
-
-
-def test_the_recipes_of_state_surgery(world, tmp_path, mirror):
-    the_recipes_keep_every_object(world, tmp_path / "repository", mirror)
-
-
 def queue(shop):
     (found,) = [each for each in json.loads(shop.state()[0])["resources"] if each["name"] == "queue"]
     return found["instances"][0]["attributes"]["input"]["value"]
@@ -85,11 +71,3 @@ def test_const_variables_and_an_ephemeral_resource_from_the_plan_to_the_next_one
     shop.applied().settled()
     assert queue(shop) == "live-3"
     shop.propose("--refresh-only").ended_well("no_changes")
-
-
-def test_partial_plans_and_parallelism(world, workspace):
-    targets_then_applies_the_rest(world, workspace)
-    shop = workspace(grants=GRANTS, spec={"secrets": []})
-    assert "needs OpenTofu 1.9" in shop.propose("--exclude", "terraform_data.each", expect=None).json["error"]["message"]
-    gets_past_an_unknown_for_each(shop, "--target", "terraform_data.first")
-    applies_one_at_a_time(workspace)

@@ -1,4 +1,4 @@
-"""`plangate state unlock`, with locks that the real engine has written. `test_terraform.py` repeats the story with Terraform."""
+"""`plangate state unlock`, with locks that the real engine has written. `test_both_engines.py` repeats the story with each."""
 
 import json
 import pathlib
