@@ -244,7 +244,7 @@ impl Engine {
         let mut code = code(status);
         if stopped == Some(Stopped::BeforeFirstResource) {
             if heard.renderer.has_begun || code == 0 {
-                // Its first line came late, or it had ended. The exit code says whether the outcome is known.
+                // Its first line came late, or it had ended. The outcome then follows from the exit code.
                 stopped = Some(Stopped::Interrupted);
             } else {
                 code = 1;

@@ -151,7 +151,7 @@ fn canceled(cancel: &CancelRecord) -> Fact {
     Fact::new("canceled", text, Weight::Notice)
 }
 
-/// Who has asked to interrupt the apply.
+/// The request to interrupt the apply.
 fn interruption(run: &Run) -> Option<Fact> {
     let by = run.interruption()?.by.name();
     let effect = if run.status == Status::Applied { ", too late to stop anything" } else { "" };

@@ -11,7 +11,7 @@ use crate::compare::shown;
 use crate::heading::because;
 use crate::model::{Invocation, Line, Mark};
 
-/// What nobody can prove about a lock. The name of its holder is that holder's own claim, so every lock counts as one from outside.
+/// The warning about a lock. The name of its holder is not verified, so every lock counts as one from outside.
 pub(super) const HOLDER_UNKNOWN: &str = "No task of plangate holds this lock. plangate cannot know whether its holder is still running: \
      ask first, because two processes at once can damage the state.";
 

@@ -408,7 +408,7 @@ pub struct ApplyRecord {
     /// The log, if the runner stored it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub log: Option<StoredObject>,
-    /// Who has asked to interrupt the apply, and why. The apply may have ended before the request reached it.
+    /// The request to interrupt the apply, with its author and reason. The apply may have ended before the request reached it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub interruption: Option<CancelRecord>,
 }

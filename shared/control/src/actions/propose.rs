@@ -130,7 +130,7 @@ pub fn require_allowed(
 /// Requires that the person behind a bot is named, if the workspace requires another one as approver.
 ///
 /// # Errors
-/// The bot names nobody.
+/// The bot names no person.
 pub fn require_person(spec: &WorkspaceSpec, proposer: &Proposer, is_bot: bool) -> Result<(), Refusal> {
     if is_bot && proposer.on_behalf_of.is_none() && spec.distinct_approver {
         let message = "this workspace requires another approver, so a bot must name the person in `on_behalf_of`";
