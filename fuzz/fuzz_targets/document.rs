@@ -7,7 +7,7 @@ use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_guardrails::policy::Policy;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_plan::projection::{Projection, ProjectionView, Redactions, plan_json};
 use serde_json::Value;
 
 fuzz_target!(|bytes: &[u8]| {
@@ -19,6 +19,9 @@ fuzz_target!(|bytes: &[u8]| {
         let view = ProjectionView::parse(projection.bytes()).expect("a projection reads back");
         assert!(Overview::of(&view).text(&TextStyle::default()).chars().all(|c| c == '\n' || !c.is_control()), "inert");
         if let Ok(document) = serde_json::from_slice(bytes) {
+            if let Some(exported) = plan_json(&view) {
+                serde_json::from_slice::<Value>(&exported).expect("the plan for scanners is JSON");
+            }
             let projection = serde_json::from_slice(projection.bytes()).expect("a projection is JSON");
             let hidden = hidden(&document);
             each_known(&projection, &mut |shown| {

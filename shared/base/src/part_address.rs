@@ -151,4 +151,20 @@ mod tests {
         }
         assert!(check(r#"a.b["(sensitive 1)"]"#).is_err_and(|error| error.contains("leave the key out")));
     }
+
+    #[test]
+    fn no_key_of_an_accepted_address_reaches_readers() {
+        let pieces = ["SECRET", "\"", "\\\"", "\\", "\"]", "[\"", "].a.b", ".", "é", "\\u00e9", "\\u0", " "];
+        let (mut rng, mut accepted) = (fastrand::Rng::with_seed(1), 0);
+        for _ in 0..5000 {
+            let mut key = || String::from_iter((0..rng.usize(..4)).map(|_| pieces[rng.usize(..pieces.len())]));
+            let address = format!("module.m[\"{}\"].a.b[\"{}\"]", key(), key());
+            let shown = without_text_keys(&address);
+            if check(&address).is_ok() {
+                accepted += 1;
+                assert!(!shown.contains("SECRET") && shown.ends_with(OMITTED_KEY), "{address}");
+            }
+        }
+        assert!(accepted > 500, "{accepted}");
+    }
 }
