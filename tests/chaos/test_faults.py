@@ -29,7 +29,8 @@ SWEPT_FOR_SURE = ("plangate-sweep dynamodb.Query open", "plangate-sweep dynamodb
 SWEPT = {"states.SendTaskSuccess": "asleep", "states.DescribeExecution": "aborted", "states.StopExecution": "withdrawn_early", "states.": "asleep", "dynamodb.": "aborted", "": "aborted_in_apply"}
 # The lives whose calls are struck in `make test-rare`.
 SLICE = ("applied", "asleep", "aborted")
-AT_THE_END = {"plangate-sweep", "plangate-conclude"}
+# These can be called after a run has ended; `drift` by the event about the end of its execution.
+AT_THE_END = {"plangate-sweep", "plangate-conclude", "plangate-drift"}
 # Where a runner dies while it plans nothing of the rest of the life comes to pass.
 BEFORE_THE_PLAN = {"plangate-admit", "plangate-prepare", "runner-plan"}
 
@@ -180,8 +181,11 @@ class Theatre:
             self.free.append(shop)
 
     def of(self, fault, shop):
-        """Whose calls are meant: the sweeper looks at everybody's runs in one go, and some calls are about nobody."""
-        return None if fault.process == "plangate-sweep" or fault.site in self.nobodys else shop.id
+        """Whose calls are meant: the sweeper looks at everybody's runs in one go, and some calls are about nobody.
+
+        A fault strikes the first call at its site. That of `drift` reads a run that does not exist yet, and so has no workspace.
+        """
+        return None if fault.process in ("plangate-sweep", "plangate-drift") or fault.site in self.nobodys else shop.id
 
     nobodys = frozenset()
 
