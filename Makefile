@@ -66,10 +66,9 @@ descriptions: setup
 test: setup build provider descriptions ## run all Rust tests, the Python tests without a stack, and a story for each feature; list failures and times at the end
 	@$(PYTHON) -m tests.every_part "$(MAKE) --no-print-directory $(READY) test-rust" "$(MAKE) --no-print-directory $(READY) test-stack"
 
-# No comment has a doctest, and the search for them would compile each crate once more.
 .PHONY: test-rust
 test-rust: setup
-	@if cargo nextest --version >/dev/null 2>&1; then cargo nextest run --locked --workspace --no-fail-fast; else cargo test --locked --workspace --tests --no-fail-fast; fi
+	@if cargo nextest --version >/dev/null 2>&1; then cargo nextest run --locked --workspace --no-fail-fast; else cargo test --locked --workspace --no-fail-fast; fi
 
 # The test provider is a package of its own; its library (in tests/provider) builds it into target/test-provider.
 .PHONY: provider
