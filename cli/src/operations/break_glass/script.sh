@@ -61,13 +61,15 @@ if [ -z "$run" ]; then
   # The current configuration is that of the newest apply that succeeded, was not partial, and did more than refresh. Without one, the newest order counts.
   place=
   for order in $orders; do
+    if ! aws s3api get-object --bucket "$exchange" --key "$order" "$work/order.json" > /dev/null; then
+      place=${place:-$order}
+      continue
+    fi
     # A run that removes the lock of the state has no configuration.
-    if aws s3api get-object --bucket "$exchange" --key "$order" "$work/order.json" > /dev/null &&
-      grep -q '"options": *{ *"unlock":' "$work/order.json"; then continue; fi
+    if grep -q '"options": *{ *"unlock":' "$work/order.json"; then continue; fi
     place=${place:-$order}
     if aws s3api get-object --bucket "$exchange" --key "receipts/${order#orders/}" "$work/receipt.json" > /dev/null 2>&1 &&
       ! grep -q '"failure":' "$work/receipt.json" &&
-      aws s3api get-object --bucket "$exchange" --key "$order" "$work/order.json" > /dev/null &&
       ! grep -Eq '"refresh_only": *true|"options": *[{] *("replace": *\[.*\], *)?"(target|exclude)":' "$work/order.json"; then
       [ "$order" = "$place" ] || printf 'A later apply has failed, has no receipt, was partial, or only refreshed: %s. Use --run to start from it.\n' "$place" >&2
       place=$order
