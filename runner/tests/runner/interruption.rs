@@ -125,8 +125,7 @@ fn an_engine_that_has_begun_no_resource_is_killed_and_only_its_own_lock_is_relea
         let stage = Stage::applying();
         let lock = json!({"ID": "4f0c", "Operation": "OperationTypeApply", "Who": who, "Created": created}).to_string();
         // Like Terraform, it would go on after a signal.
-        let script =
-            format!(r#"{COUNT}; echo '{{"type":"version"}}'; touch $F/ready; {}; {BEGIN}"#, wait_for("signals"));
+        let script = format!(r#"{COUNT}; echo '{{"type":"version"}}'; touch $F/ready; sleep 30; {BEGIN}"#);
         let receipt = apply(&stage, &script, || {
             stage.memory.put(SEALED, LOCK_KEY, lock.as_bytes(), None);
             request(&stage);
