@@ -223,7 +223,7 @@ pub trait Cloud: LargeObjects + Send + Sync {
     /// The service refuses, or who wrote what stands there cannot be found out.
     fn claim(&self, place: Place<'_>, bytes: &[u8]) -> Result<Put>;
 
-    /// Deletes an object on condition that it has exactly these bytes at that moment. Returns false if it has others, or does not exist.
+    /// Deletes an object on condition that it has exactly these bytes at that moment. Returns false if its bytes differ, or it does not exist.
     ///
     /// # Errors
     /// The service cannot be reached or refuses.

@@ -46,7 +46,7 @@ impl HttpAnswer {
     }
 }
 
-/// Refuses `action` on a partial run for a client whose answers lack its options.
+/// Refuses `action` on a partial run for a client before 0.4, which gets runs without these options.
 pub(crate) async fn require_sight_of_options(
     context: &RequestContext<'_>,
     request: &HttpRequest,

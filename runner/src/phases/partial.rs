@@ -1,4 +1,4 @@
-//! The addresses of a partial plan. OpenTofu's plan document does not reveal them, so they are in the plan file, whose digest people sign.
+//! The addresses of a partial plan. OpenTofu's plan document does not reveal them, so they are in the plan file, which signed approvals cover.
 
 use plangate_base::types::PlanOptions;
 use plangate_records::failure::FailureReason;

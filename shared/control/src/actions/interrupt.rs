@@ -16,7 +16,7 @@ use crate::error::{Error, Refusal};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::RunRow;
 
-/// Stops a run on behalf of `caller`, who may approve or administer. The run is canceled if its apply is not ordered yet. Otherwise the
+/// Stops a run for a `caller` with the action `approve` or `administer`. The run is canceled if its apply is not ordered yet. Otherwise the
 /// runner is asked to interrupt it, and the run keeps its status and its lock until the runner has reported the result.
 ///
 /// # Errors
@@ -40,7 +40,7 @@ pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, 
     Ok(recorded)
 }
 
-/// Records the first request for a run whose apply is ordered.
+/// Records the first request for a run that is `applying`.
 async fn record(context: &StepContext<'_>, actor: &Actor, run: &RunId, reason: &str) -> Result<Run, Error> {
     let StepContext { store, now, .. } = *context;
     context.format.require(Feature::Interruptions)?;

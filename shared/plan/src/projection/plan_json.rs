@@ -83,7 +83,7 @@ impl<'v> Change<'v> {
     }
 
     /// Whether the resource belongs into `planned_values`. One that is only moved or imported has just the attributes that identify it,
-    /// and a scanner would take all others for unset.
+    /// and a scanner would take the missing attributes for unset.
     fn is_planned(&self) -> bool {
         !matches!(self.resource.actions, Actions::NoOp | Actions::Forget | Actions::Delete)
     }
