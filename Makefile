@@ -3,6 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
 PYTHON := .venv/bin/python
+SYSTEM_PYTHON := $(or $(PLANGATE_PYTHON),python3)
 # The programs that run on the laptop stack. The example belongs to the tests: because of it, cargo enables the features that the
 # tests need, and `make test` does not compile a dependency again.
 BUILD := cargo build --locked --workspace --bin plangate --bin plangate-runner --bin plangate-functions --example reader
@@ -183,9 +184,28 @@ command-line: prerequisites
 generate: setup command-line ## write the schemas, openapi.json, docs/reference and infra/gate.yaml from their sources
 	@$(PYTHON) -m generate
 
+EXAMPLE_TESTS ?= tests/manual
+
+.PHONY: examples
+examples: setup build real-tools ## record the output that the manual shows again, and insert it; EXAMPLE_TESTS selects tests
+	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
+	@PLANGATE_RECORD=1 $(REAL) $(PYTHON) -m pytest $(EXAMPLE_TESTS)
+	@$(PYTHON) -m generate
+
 .PHONY: templates
 templates: setup ## write infra/gate.yaml from infra/gate/
 	@$(PYTHON) -m infra.render
+
+# It needs neither Rust nor .venv.
+.PHONY: docs
+docs: ## build the manual as a site with search in target/site, and check its links
+	@$(if $(PLANGATE_MDBOOK),,$(SYSTEM_PYTHON) -m local.tools mdbook)
+	@$(SYSTEM_PYTHON) -m local.tools mermaid
+	@$(SYSTEM_PYTHON) -m website
+
+.PHONY: test-docs
+test-docs: setup docs ## build the site, and try its search, diagrams and forwarding in Chromium. Each change has to pass this, too
+	@$(PYTHON) -m pytest website/tests
 
 .PHONY: fmt
 fmt: ## format the Rust code
@@ -230,8 +250,8 @@ uninstall: setup ## remove a trial with all its data
 	@$(PYTHON) -m deploy.install.removal $(settings) $(if $(PAUSE),--pause $(PAUSE))
 
 .PHONY: dist
-dist: setup ## write the files of a release for TARGET to target/dist, with checksums
-	@$(PYTHON) -m deploy.dist $(if $(TARGET),--target $(TARGET)) $(if $(CHECKSUMS),--checksums)
+dist: setup $(if $(TARGET),,docs) ## write the files of a release to target/dist, with the site and checksums; with TARGET, for that triple and without the site
+	@$(PYTHON) -m deploy.dist $(if $(TARGET),--target $(TARGET),--site target/site) $(if $(CHECKSUMS),--checksums)
 
 .PHONY: package
 package: setup ## build the release: a zip for each function, the runner and the command line; TARGET is another triple

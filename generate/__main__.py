@@ -8,7 +8,7 @@ import subprocess
 import sys
 
 from deploy.template import read
-from generate import code_pages, fields, json_text, template_pages
+from generate import code_pages, examples, fields, json_text, template_pages
 from infra.render import render
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
@@ -58,4 +58,5 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--check", action="store_true", help="only compare")
     arguments = parser.parse_args()
-    sys.exit("\n".join(update(ROOT, generated(), arguments.check)) or None)
+    pages, problems = examples.pages(ROOT)
+    sys.exit("\n".join(update(ROOT, generated() | pages, arguments.check) + problems) or None)

@@ -20,7 +20,8 @@ import types
 from . import deploy, profiles, shop, tools
 from .stack import ROOT, Stack, StackError
 
-NAME = "play"
+# Tests start theirs under another name, beside that of a developer.
+NAME = os.environ.get("PLANGATE_STACK", "play")
 READ_ONLY, ADMINISTRATOR = "arn:aws:iam::aws:policy/ReadOnlyAccess", "arn:aws:iam::aws:policy/AdministratorAccess"
 # What plans need beyond ReadOnlyAccess: the provider reads the secrets that it manages.
 READ_SECRETS = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": ["secretsmanager:GetSecretValue", "kms:Decrypt"], "Resource": "*"}]}

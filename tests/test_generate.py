@@ -3,7 +3,7 @@
 import re
 
 from deploy.template import read
-from generate import template_pages
+from generate import examples, template_pages
 from generate.__main__ import ROOT, update
 
 
@@ -24,3 +24,25 @@ def test_the_page_of_roles_has_every_statement_and_its_conditions():
     assert len(re.findall(r"^\| (?!statement )", page, re.M)) == str(templates).count("'Effect':") + str(templates).count("'AWS::Lambda::Permission'")
     assert page.count("**Deny**") == str(templates).count("'Effect': 'Deny'")
     assert "`DEC#*` (if DecidesInPullRequests)" in page.split("### PullRequestsRole\n")[1].split("###")[0]
+
+
+def test_an_edited_example_is_named_and_written_again(tmp_path):
+    (tmp_path / examples.RECORDED / "story").mkdir(parents=True)
+    (tmp_path / examples.RECORDED / "story/plan.txt").write_text("```\n\\1 to add\n```\n")
+    (tmp_path / "README.md").write_text("1. Before\n   <!-- example: story/plan -->\n   by hand\n   <!-- end -->\n2. After\n")
+    pages, problems = examples.pages(tmp_path)
+    assert problems == [] and update(tmp_path, pages, check=True) == ["README.md differs from its source: run `make generate`"]
+    update(tmp_path, pages, check=False)
+    written = "1. Before\n   <!-- example: story/plan -->\n\n   ```\n   \\1 to add\n   ```\n\n   <!-- end -->\n2. After\n"
+    assert (tmp_path / "README.md").read_text() == written and examples.pages(tmp_path) == ({"README.md": written}, [])
+
+
+def test_an_example_without_an_end_a_recording_or_a_page_is_named(tmp_path):
+    (tmp_path / examples.RECORDED).mkdir(parents=True)
+    for name in ("open", "unused"):
+        (tmp_path / examples.RECORDED / f"{name}.txt").write_text("output\n")
+    page = "<!-- example: open -->\nProse that must stay.\n<!-- example: invented -->\n<!-- end -->\n"
+    (tmp_path / "README.md").write_text(page)
+    assert examples.pages(tmp_path) == ({"README.md": page}, [
+        "README.md: the example open lacks `<!-- end -->`", "README.md: no test has recorded the example invented",
+        "no page shows tests/manual/recorded/unused.txt"])

@@ -4,6 +4,8 @@ import pathlib
 import re
 import subprocess
 
+from generate import examples
+
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 
 # Those of Rust itself.
@@ -54,10 +56,10 @@ def is_current(page: pathlib.Path, link: str) -> bool:
 
 
 def words(chosen: list[pathlib.Path]) -> int:
-    """Words of prose. Blocks of code or output, pictures and the bars of tables are free."""
+    """Words of prose. Blocks of code or output, recorded examples, pictures and the bars of tables are free."""
     count = 0
     for page in chosen:
-        text = re.sub(r"^ *```.*?^ *```", "", page.read_text(), flags=re.S | re.M)
+        text = re.sub(r"^ *```.*?^ *```", "", examples.PLACE.sub("", page.read_text()), flags=re.S | re.M)
         text = re.sub(r"!\[[^\]]*\]\([^)]*\)", "", text)
         count += sum(1 for word in text.split() if re.search(r"\w", word))
     return count

@@ -1,0 +1,20 @@
+"""Plays docs/guides/getting-started.md."""
+
+import shutil
+
+import pytest
+
+from local.stack import ROOT
+from tests.manual.examples import Examples
+
+
+@pytest.mark.story
+def test_alice_proposes_bob_approves_and_an_auditor_verifies(laptop, tmp_path):
+    shutil.copytree(ROOT / "examples/shop", tmp_path / "examples/shop")
+    alice, bob, auditor = (laptop.terminal(tmp_path) for _ in range(3))
+    alice.commit("Open the shop")
+    with Examples("getting-started") as examples:
+        examples.console("up", laptop.started)
+        examples.console("propose", alice.become("alice"), alice.run("plangate propose examples/shop --workspace shop --watch", expect=8))
+        examples.console("approve", bob.become("bob"), bob.run("plangate approve --watch", answers=[("[number]", "1"), ("[y/N]", "y")]))
+        examples.console("audit", auditor.become("auditor"), auditor.run("plangate audit verify"))
