@@ -15,6 +15,7 @@ from local.deploy import make_person
 from local.slack import CHANNEL, Slack
 from local.stack import ACCOUNT, MAY_ASSUME_ROLES, REGION, ROOT, Stack
 from releases import edited
+from tests.manual.pages import blocks
 
 pytestmark = [pytest.mark.stack, pytest.mark.skipif(not shutil.which("gpg"), reason="needs gpg")]
 AGREES = ("Carry this out?", "yes")
@@ -30,8 +31,8 @@ def clone(tmp_path):
 
 
 def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(clone):
-    guide = (ROOT / "docs/operate/install.md").read_text()
-    first, environment, secret, propose = re.findall(r"^    (\S.*?)(?: +#.*)?$", guide.split("\n## ")[0], re.MULTILINE)
+    commands, = (block for block in blocks("operate/install.md", "sh") if block.startswith("uvx "))
+    first, environment, secret, propose = re.findall(r"^(\S.*?)(?: +#.*)?$", commands, re.MULTILINE)
     stack, address = clone.stack, clone.publish("first")
     wheel, = (clone.served / "first").glob("*.whl")
     start = f"uvx --from ADDRESS/{wheel.name} plangate-install"

@@ -237,10 +237,10 @@ def test_a_program_tells_its_version_and_that_it_is_no_release():
 
 @pytest.mark.deep
 def test_cargo_installs_the_command_line_as_documented(tmp_path):
-    """From the commit that is checked out. Dependencies stay compiled in the target folder; from there, cargo would also take the program of other tests."""
-    command, = re.findall(r"^    (cargo install .+)$", (ROOT / "docs/guides/command-line.md").read_text(), re.M)
+    """From this checkout. Dependencies stay compiled in the target folder; from there, cargo would also take the program of other tests."""
+    command, = re.findall(r"^(cargo install .+)$", (ROOT / "docs/guides/command-line.md").read_text(), re.M)
     target = os.environ.get("CARGO_TARGET_DIR", str(ROOT / "target"))
-    subprocess.run([*command.replace("URL", f"file://{ROOT}").split(), "--debug", "--root", tmp_path], cwd=tmp_path, check=True,
+    subprocess.run([*command.split(), "--debug", "--root", tmp_path], cwd=ROOT, check=True,
                    env={**os.environ, "CARGO_BUILD_BUILD_DIR": target, "CARGO_TARGET_DIR": str(tmp_path / "target")})
     said = subprocess.run([tmp_path / "bin/plangate", "--version"], capture_output=True, text=True, check=True).stdout
     assert said == f"plangate {package.version()} (development)\n"

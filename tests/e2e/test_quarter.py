@@ -180,7 +180,7 @@ def test_the_five_direct_queries_of_the_manual(world: Any, auditor: Auditor, qua
     section = (ROOT / "docs/operate/audit.md").read_text().split("\n## Query DynamoDB and S3\n")[1].split("\n## ")[0]
     runs = (quarter.created, quarter.rejected, quarter.urgent)
     names = {"GATE": world.outputs["Table"], "EXCHANGE": world.outputs["ExchangeBucket"], "WORKSPACE": quarter.shop.id, "RUN": runs[0].id, "DAY": quarter.day}
-    events, ended, changes, of_day, digest = (shell(auditor, query, **names).splitlines() for query in re.findall(r"(?:^    .*\n)+", section, re.M))
+    events, ended, changes, of_day, digest = (shell(auditor, query, **names).splitlines() for query in re.findall(r"```sh\n(.*?)```", section, re.S))
     assert ["sha256:" + hashlib.sha256(line.encode()).hexdigest() for line in events] == [event["digest"] for event in runs[0].events()]
     assert [line.split("\t")[1:] for line in ended] == [[run.id, run.status] for run in runs]
     assert [line.split("\t")[1:] for line in changes[-3:]] == [

@@ -41,18 +41,10 @@ def months_later(day, months):
 
 def documented():
     """The queries of the document, each by the words that begin the paragraph before it and its number behind them."""
-    found, lead, block, fresh = {}, None, [], True
-    for line in [*(ROOT / "docs/operate/audit.md").read_text().split("\n## Ask\n")[1].splitlines(), "end"]:
-        if line.startswith("    ") or (block and not line):
-            block.append(line.strip())
-            continue
-        queries = [query.strip() for query in "\n".join(block).split(";") if query.strip()]
-        if block and re.match(r"SELECT|WITH", queries[0]):
-            found.update({(lead, number): query for number, query in enumerate(queries, 1)})
-        if line and (fresh or block):
-            lead = re.split(r"[;:(,]", line)[0].strip()
-        block, fresh = [], not line
-    return found
+    section = (ROOT / "docs/operate/audit.md").read_text().split("\n## Ask\n")[1]
+    return {(re.split(r"[;:(,]", paragraph)[0].strip(), number): "\n".join(line.strip() for line in query.strip().splitlines())
+            for paragraph, block in re.findall(r"((?:^[^`\n].*\n)+)\n```sql\n((?s:.*?))^```", section, re.M)
+            for number, query in enumerate(block.split(";"), 1)}
 
 
 QUERIES = documented()

@@ -3,6 +3,7 @@
 import json
 import re
 import subprocess
+import textwrap
 import time
 
 import pytest
@@ -31,7 +32,7 @@ def auditor(world):
 def commands(heading):
     """The commands of a section, as one script."""
     section = GUIDE.split(f"\n### {heading}\n")[1].split("\n#")[0]
-    return "\n".join(re.findall(r"^ {7}(.+)$", section, re.M))
+    return "".join(textwrap.dedent(block) for block in re.findall(r"```sh\n(.*?)^ *```", section, re.S | re.M))
 
 
 def follow(auditor, folder, heading, expect=0, **values):

@@ -1,0 +1,80 @@
+"""The examples that need no stack: the policies and rules of the guides, on recorded plans of the real AWS provider."""
+
+import json
+import shutil
+
+import pytest
+import yaml
+
+from local.stack import ROOT
+from tests.corpus.everyday import rows
+from tests.corpus.judge import write_case
+from tests.manual.examples import Examples
+from tests.manual.pages import blocks, excerpt
+from tests.manual.terminal import Terminal
+
+POLICY, *PARTS = blocks("guides/policies.md", "yaml")
+
+
+def test_the_guides_judge_recorded_plans(tmp_path):
+    recorded = {case.name: (case, plan) for case, plan in rows.recorded().items()}
+
+    def beside(name, files=None):
+        """A terminal in the folder of a recorded plan, which is plan.json."""
+        terminal = Terminal(write_case(tmp_path / name, *recorded[name]).parent)
+        terminal.write({"policy.yaml": POLICY, **(files or {})})
+        return terminal
+
+    def judged(transcript):
+        """Without the lines on standard error that name the provider and the digest of the policy."""
+        return "".join(line for line in transcript.splitlines(keepends=True) if not line.startswith(("provider aws: ", "policy sha256:")))
+
+    shutil.copytree(ROOT / "examples", tmp_path / "checkout/examples")
+    checkout = Terminal(tmp_path / "checkout")
+    guard = "plangate guard plan.json --policy policy.yaml"
+    with Examples("plans") as examples:
+        examples.console("overwrite", judged(checkout.run("plangate guard examples/second-policy/plan.json --policy examples/policy.json", expect=3)))
+        examples.console("guard", judged(beside("customers/dangerous/no backups").run(guard, expect=3)))
+
+        replaced = beside("customers/dangerous/database replaced")
+        examples.console("may-fail", excerpt(replaced.run(guard, expect=3), "not eligible", "  apply-may-fail"))
+        examples.console("remains", excerpt(replaced.run("plangate project plan.json"), r"-/\+ ", r" +\(remains\)"))
+
+        password = beside("customers/person/another password")
+        examples.console("masking", excerpt(password.run("plangate project plan.json"), "  ~ ", " +~ password", "1 change", "  aws_db", "    One"))
+        examples.console("plan-json", password.run(
+            "plangate project plan.json --plan-json | jq '.resource_changes[0].change.after | {identifier, password}'"))
+
+        tags, = blocks("guides/custom-rules.md", "rego")
+        alarm = beside("customers/routine/little free storage", {"tags.rego": tags})
+        examples.console("own-rule", judged(alarm.run("plangate guard plan.json --policy tags.rego", expect=3)))
+        part = "own_rules:\n  modules:\n    tags.rego: |\n" + "".join(f"      {line}\n" for line in tags.splitlines())
+        examples.given("own-rules-policy", "yaml", part)
+        alarm.write({"policy.yaml": with_part(part)})
+        assert "own-rule-denied" in alarm.output(guard, expect=3)
+
+        review = "plangate reviewer try plan.json --set everyday"
+        release = beside("storefront/routine/next version")
+        examples.console("reviewer", judged(release.run(f"{review} --set releases")), judged(release.run(review, expect=3)))
+        storage, = blocks("guides/reviewer.md", "rego")
+        grown = beside("customers/routine/more storage", {"storage.rego": storage})
+        examples.console("own-reviewer", judged(grown.run("plangate reviewer try plan.json --set basic --rules storage.rego")))
+
+        checkout.write({"policy.yaml": with_part(next(part for part in PARTS if part.startswith("tests:")))})
+        examples.console("policy-test", checkout.run("plangate policy test policy.yaml"))
+        examples.console("no-apply", excerpt(checkout.run("plangate apply", expect=2), "error"))
+
+
+def with_part(part):
+    policy = yaml.safe_load(POLICY)
+    return json.dumps({**policy, "spec": policy["spec"] | yaml.safe_load(part)})
+
+
+@pytest.mark.parametrize("part", [*PARTS, *blocks("guides/variants.md", "yaml")], ids=lambda part: part.partition(":")[0])
+def test_each_part_of_a_policy_in_the_guides_is_valid(tmp_path, part):
+    terminal = Terminal(tmp_path)
+    policy = yaml.safe_load(POLICY)
+    indented = "".join(f"  {line}\n" for line in part.splitlines())
+    assert not policy["spec"].keys() & yaml.safe_load(part).keys()
+    terminal.write({"policy.yaml": POLICY + indented})
+    assert "not eligible" in terminal.output(f"plangate guard {ROOT}/examples/second-policy/plan.json --policy policy.yaml", expect=3)
