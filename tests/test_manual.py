@@ -96,6 +96,16 @@ def test_the_pages_written_by_hand_have_at_most_50000_words():
     assert words([page for page in pages() if not page.relative_to(ROOT).as_posix().startswith(others)]) <= 50000
 
 
+def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases():
+    names = "|".join(re.escape(folder.name) for folder in (ROOT / "releases").iterdir() if folder.is_dir())
+    # The same number with a unit is a figure.
+    unit = r"\s+(?:%|cents?|dollars?|s|seconds?|vCPUs?)(?!\w)"
+    earlier = re.compile(rf"(?<![\w.])(?:{names})(?:\.\d+)?\b(?!{unit})|(?:older|earlier|former|previous)\s+releases?\b")
+    for_users = [page for page in pages() if page.parent.name in ("guides", "operate") or page == ROOT / "README.md"]
+    found = {page.name: mentions for page in for_users if (mentions := earlier.findall(page.read_text()))}
+    assert found.pop("upgrade.md") and found == {}
+
+
 def test_a_page_names_no_other_command_of_cargo_without_its_installation():
     missing = []
     for page in pages():
