@@ -44,8 +44,8 @@ up: ready ## start plangate on this machine, and print the commands to use it; w
 	@$(if $(call on,REVIEW),$(PYTHON) -m local.play review)
 
 .PHONY: workspace
-workspace: setup ## add the workspace NAME to what `make up` started, for a configuration of your own
-	@$(PYTHON) -m local.play workspace "$(NAME)"
+workspace: setup ## add the workspace NAME to what `make up` started, for a configuration of your own; with PULL_REQUESTS=1, pull requests change it
+	@$(PYTHON) -m local.play workspace "$(NAME)" $(if $(call on,PULL_REQUESTS),--pull-requests)
 
 .PHONY: down
 down: setup ## stop what `make up` started, and delete its data
@@ -81,7 +81,7 @@ WORKERS ?= 3
 REAL_WORKERS ?= 2
 # These need the real providers or Terragrunt.
 REAL_TESTS := tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_surroundings.py tests/e2e/test_terraform.py tests/e2e/test_moving_units.py \
-	tests/e2e/test_both_engines.py
+	tests/e2e/test_both_engines.py tests/manual/test_terragrunt_guide.py
 RELEASE_TESTS := deploy/tests/test_built_release.py
 PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests $(addprefix --ignore ,$(REAL_TESTS) tests/upgrade $(RELEASE_TESTS))
 
@@ -184,13 +184,18 @@ command-line: prerequisites
 generate: setup command-line ## write the schemas, openapi.json, docs/reference and infra/gate.yaml from their sources
 	@$(PYTHON) -m generate
 
-EXAMPLE_TESTS ?= tests/manual
+EXAMPLE_TESTS ?= tests/manual tests/e2e/test_moving_in_guide.py deploy/tests/test_tutorial_installation.py
 
 .PHONY: examples
 examples: setup build real-tools ## record the output that the manual shows again, and insert it; EXAMPLE_TESTS selects tests
 	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
 	@PLANGATE_RECORD=1 $(REAL) $(PYTHON) -m pytest $(EXAMPLE_TESTS)
 	@$(PYTHON) -m generate
+
+.PHONY: pictures
+pictures: setup build real-tools ## draw all pictures of the manual again, with Chromium
+	@$(PYTHON) -m tests.page.pictures
+	@PYTHONPATH=. $(REAL) $(PYTHON) tests/e2e/console_pictures.py
 
 .PHONY: templates
 templates: setup ## write infra/gate.yaml from infra/gate/
