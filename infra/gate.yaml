@@ -4094,7 +4094,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-tampering
-      AlarmDescription: An audit event was changed, replaced or removed. See docs/operate/monitoring.md.
+      AlarmDescription: An audit event was changed, replaced or removed. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: AuditTampering
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4110,7 +4110,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-gaps
-      AlarmDescription: The audit table's stream did not deliver events to the archive. The hourly backfill has copied them. See docs/operate/monitoring.md.
+      AlarmDescription: The audit table's stream did not deliver events to the archive. The hourly backfill has copied them. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: AuditGaps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4126,7 +4126,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-audit-behind
-      AlarmDescription: The audit archive is at least 15 minutes behind the audit table. See docs/operate/monitoring.md.
+      AlarmDescription: The audit archive is at least 15 minutes behind the audit table. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref ArchiveFunction}]
@@ -4142,7 +4142,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-archive-failures
-      AlarmDescription: The function archive has given up on a batch of audit events. See docs/operate/monitoring.md.
+      AlarmDescription: The function archive has given up on a batch of audit events. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt ArchiveFailures.QueueName}]
@@ -4158,7 +4158,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-failing
-      AlarmDescription: A run failed because of a fault in plangate. See docs/operate/monitoring.md.
+      AlarmDescription: A run failed because of a fault in plangate. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: gate}]
@@ -4174,7 +4174,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-tasks-failing
-      AlarmDescription: A task or an execution of a run ended too early. Nothing was applied. See docs/operate/monitoring.md.
+      AlarmDescription: A task or an execution of a run ended too early. Nothing was applied. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: task}]
@@ -4190,7 +4190,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-unsound
-      AlarmDescription: An object, an order, an identity or a receipt of a run differs from its record, so plangate stopped the run. See docs/operate/monitoring.md.
+      AlarmDescription: An object, an order, an identity or a receipt of a run differs from its record, so plangate stopped the run. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: RunsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Class, Value: integrity}]
@@ -4206,7 +4206,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-workspace-closed
-      AlarmDescription: The result of an apply is unknown, so its workspace is quarantined. See docs/operate/monitoring.md.
+      AlarmDescription: The result of an apply is unknown, so its workspace is quarantined. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: LocksClosed
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4222,7 +4222,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-state-locked
-      AlarmDescription: After an apply, the state was still locked. Further applies of the workspace fail until the lock is removed. See docs/operate/monitoring.md.
+      AlarmDescription: After an apply, the state was still locked. Further applies of the workspace fail until the lock is removed. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: StatesLeftLocked
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4238,7 +4238,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-items-unreadable
-      AlarmDescription: The record of an open run or the lock of its workspace is corrupt, and has to be repaired by hand. See docs/operate/monitoring.md.
+      AlarmDescription: The record of an open run or the lock of its workspace is corrupt, and has to be repaired by hand. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: ItemsUnreadable
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4254,7 +4254,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-locks-held
-      AlarmDescription: A run has held the lock of its workspace at least 15 minutes longer than it should. See docs/operate/monitoring.md.
+      AlarmDescription: A run has held the lock of its workspace at least 15 minutes longer than it should. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: LockOverdue
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4270,7 +4270,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-reaped
-      AlarmDescription: The sweeper ended a run whose execution had stopped without ending it. See docs/operate/monitoring.md.
+      AlarmDescription: The sweeper ended a run whose execution had stopped without ending it. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: RunsReaped
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4286,7 +4286,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-runs-not-seen-to
-      AlarmDescription: Every sweep of the last 15 minutes failed to process at least one open run. See docs/operate/monitoring.md.
+      AlarmDescription: Every sweep of the last 15 minutes failed to process at least one open run. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: RunsNotSeenTo
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4302,7 +4302,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-sweeper-silent
-      AlarmDescription: No sweep has finished in the last 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: No sweep has finished in the last 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: Sweeps
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4318,7 +4318,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-api-failing
-      AlarmDescription: A request to the API failed with an internal error. See docs/operate/monitoring.md.
+      AlarmDescription: A request to the API failed with an internal error. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: Refusals
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Reason, Value: internal}]
@@ -4334,7 +4334,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-functions-throttled
-      AlarmDescription: Lambda has throttled functions in this account and region for 15 minutes, because the concurrency limit is reached. See docs/operate/monitoring.md.
+      AlarmDescription: Lambda has throttled functions in this account and region for 15 minutes, because the concurrency limit is reached. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Statistic: Sum
@@ -4350,7 +4350,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-pull-requests-failures
-      AlarmDescription: The function pull-requests has given up on changes, so pull requests may show an earlier state. See docs/operate/monitoring.md.
+      AlarmDescription: The function pull-requests has given up on changes, so pull requests may show an earlier state. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt PullRequestsFailures.QueueName}]
@@ -4367,7 +4367,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-pull-requests-behind
-      AlarmDescription: Pull requests show the state of at least 15 minutes ago. See docs/operate/monitoring.md.
+      AlarmDescription: Pull requests show the state of at least 15 minutes ago. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref PullRequestsFunction}]
@@ -4383,7 +4383,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-announce-failures
-      AlarmDescription: The function announce has given up on status changes of runs, so they are not announced. See docs/operate/monitoring.md.
+      AlarmDescription: The function announce has given up on status changes of runs, so they are not announced. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/SQS
       MetricName: ApproximateNumberOfMessagesVisible
       Dimensions: [{Name: QueueName, Value: !GetAtt AnnounceFailures.QueueName}]
@@ -4399,7 +4399,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-announce-behind
-      AlarmDescription: Status changes of runs are announced at least 15 minutes late. See docs/operate/monitoring.md.
+      AlarmDescription: Status changes of runs are announced at least 15 minutes late. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: IteratorAge
       Dimensions: [{Name: FunctionName, Value: !Ref AnnounceFunction}]
@@ -4416,7 +4416,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-callbacks-refused
-      AlarmDescription: Ten or more requests of Slack, GitHub or GitLab were refused in five minutes (bad signature, replay, invalid content or unknown user). See docs/operate/monitoring.md.
+      AlarmDescription: Ten or more requests of Slack, GitHub or GitLab were refused in five minutes (bad signature, replay, invalid content or unknown user). See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: CallbacksRefused
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4433,7 +4433,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-notifications-failed
-      AlarmDescription: Slack, GitHub or GitLab did not accept a message about a run. See docs/operate/monitoring.md.
+      AlarmDescription: Slack, GitHub or GitLab did not accept a message about a run. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: NotificationsFailed
       Dimensions: [{Name: Gate, Value: !Ref GateName}]
@@ -4450,7 +4450,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-slack-throttled
-      AlarmDescription: More Slack interactions arrived at once than SlackConcurrency allows. See docs/operate/monitoring.md.
+      AlarmDescription: More Slack interactions arrived at once than SlackConcurrency allows. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Throttles
       Dimensions: [{Name: FunctionName, Value: !Ref SlackFunction}]
@@ -4466,7 +4466,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-admit
-      AlarmDescription: Three or more calls of admit failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of admit failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: admit}]
@@ -4482,7 +4482,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-prepare
-      AlarmDescription: Three or more calls of prepare failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of prepare failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: prepare}]
@@ -4498,7 +4498,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-intake
-      AlarmDescription: Three or more calls of intake failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of intake failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: intake}]
@@ -4514,7 +4514,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-project
-      AlarmDescription: Three or more calls of project failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of project failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: project}]
@@ -4530,7 +4530,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-guard
-      AlarmDescription: Three or more calls of guard failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of guard failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: guard}]
@@ -4546,7 +4546,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-review
-      AlarmDescription: Three or more calls of review failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of review failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: review}]
@@ -4562,7 +4562,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-request-approval
-      AlarmDescription: Three or more calls of request-approval failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of request-approval failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: request-approval}]
@@ -4578,7 +4578,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-authorize
-      AlarmDescription: Three or more calls of authorize failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of authorize failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: authorize}]
@@ -4594,7 +4594,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-conclude
-      AlarmDescription: Three or more calls of conclude failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of conclude failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: plangate
       MetricName: FunctionFailures
       Dimensions: [{Name: Gate, Value: !Ref GateName}, {Name: Function, Value: conclude}]
@@ -4610,7 +4610,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-api
-      AlarmDescription: Three or more calls of api failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of api failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ApiFunction}]
@@ -4627,7 +4627,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-console
-      AlarmDescription: Three or more calls of console failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of console failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ConsoleFunction}]
@@ -4644,7 +4644,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-page
-      AlarmDescription: Three or more calls of page failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of page failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PageFunction}]
@@ -4660,7 +4660,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-purge
-      AlarmDescription: Three or more calls of purge failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of purge failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PurgeFunction}]
@@ -4676,7 +4676,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-test-reviewer
-      AlarmDescription: Three or more calls of test-reviewer failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of test-reviewer failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref TestReviewerFunction}]
@@ -4693,7 +4693,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-slack
-      AlarmDescription: Three or more calls of slack failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of slack failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref SlackFunction}]
@@ -4710,7 +4710,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-webhook
-      AlarmDescription: Three or more calls of webhook failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of webhook failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref WebhookFunction}]
@@ -4726,7 +4726,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-sweep
-      AlarmDescription: Three or more calls of sweep failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of sweep failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref SweepFunction}]
@@ -4742,7 +4742,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-drift
-      AlarmDescription: Three or more calls of drift failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of drift failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref DriftFunction}]
@@ -4758,7 +4758,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-configure
-      AlarmDescription: Three or more calls of configure failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of configure failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ConfigureFunction}]
@@ -4774,7 +4774,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-archive
-      AlarmDescription: Three or more calls of archive failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of archive failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref ArchiveFunction}]
@@ -4790,7 +4790,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-witness
-      AlarmDescription: Three or more calls of witness failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of witness failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref WitnessFunction}]
@@ -4806,7 +4806,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-announce
-      AlarmDescription: Three or more calls of announce failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of announce failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref AnnounceFunction}]
@@ -4823,7 +4823,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-notify
-      AlarmDescription: Three or more calls of notify failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of notify failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref NotifyFunction}]
@@ -4840,7 +4840,7 @@ Resources:
     Properties:
       Tags: [{Key: "plangate:gate", Value: !Ref GateName}]
       AlarmName: !Sub ${GateName}-errors-pull-requests
-      AlarmDescription: Three or more calls of pull-requests failed in 15 minutes. See docs/operate/monitoring.md.
+      AlarmDescription: Three or more calls of pull-requests failed in 15 minutes. See `plangate docs docs/operate/monitoring.md`.
       Namespace: AWS/Lambda
       MetricName: Errors
       Dimensions: [{Name: FunctionName, Value: !Ref PullRequestsFunction}]

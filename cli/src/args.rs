@@ -188,6 +188,11 @@ pub(crate) enum Command {
     /// Plan and apply by hand while plangate does not work
     #[command(subcommand)]
     BreakGlass(BreakGlass),
+    /// Print a page of the manual, such as one that a message names
+    Docs {
+        /// A path as messages have it, like `docs/guides/slack.md`, or a name like `slack`. `#ANCHOR` after it selects a section. Default: the list of pages
+        page: Option<String>,
+    },
     /// Print the completion script of a shell
     Completions {
         /// The shell

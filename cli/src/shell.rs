@@ -2,4 +2,5 @@
 
 pub(crate) mod complete;
 pub(crate) mod completions;
+pub(crate) mod docs;
 pub(crate) mod man;

@@ -49,7 +49,10 @@ const GROUPS: [(&str, &[&str]); 4] = [
         ],
     ),
     ("Audit", &["audit", "annotate"]),
-    ("Without the API", &["project", "guard", "bundle", "conformance", "break-glass", "schema", "completions", "man"]),
+    (
+        "Without the API",
+        &["docs", "project", "guard", "bundle", "conformance", "break-glass", "schema", "completions", "man"],
+    ),
 ];
 
 /// The width of a command's name with the spaces after it.

@@ -5,6 +5,8 @@ use std::ffi::OsString;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, Error};
 
+use crate::manual::citations;
+
 /// Commands of other tools.
 const COMMANDS: &[(&[&str], &str)] = &[
     (&["plan"], "`plangate propose` plans a change; with `--plan-only` it can never be applied"),
@@ -121,7 +123,10 @@ pub(crate) fn explained(error: Error, arguments: &[OsString], command: &mut Comm
         _ => None,
     };
     match reason {
-        Some(reason) => command.error(ErrorKind::InvalidValue, reason),
+        Some(reason) => {
+            let hint = citations::last(&reason).map(|cited| format!("\n{}", citations::hint(cited)));
+            command.error(ErrorKind::InvalidValue, format!("{reason}{}", hint.unwrap_or_default()))
+        }
         None => with_nearest_command(error),
     }
 }

@@ -2,11 +2,14 @@
 
 use std::io::{IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 
 use serde::Serialize;
 
 use crate::error::CliError;
 use crate::format::inert_json;
+use crate::manual::citations;
+use crate::output::pager;
 use crate::output::style::{Paint, Tone};
 
 /// The output streams of this process.
@@ -26,6 +29,10 @@ pub(crate) struct Console {
     subject: Option<String>,
     status_shown: AtomicBool,
     frame: AtomicUsize,
+    /// The page of the manual that a message has cited last.
+    cited_in_messages: Arc<Mutex<Option<String>>>,
+    /// The same for standard output.
+    cited_in_results: Arc<Mutex<Option<String>>>,
 }
 
 impl Console {
@@ -45,6 +52,8 @@ impl Console {
             subject: None,
             status_shown: AtomicBool::new(false),
             frame: AtomicUsize::new(0),
+            cited_in_messages: Arc::default(),
+            cited_in_results: Arc::default(),
         }
     }
 
@@ -65,11 +74,19 @@ impl Console {
     /// progress and asks nothing.
     pub(crate) fn about(&self, subject: &str) -> Self {
         let subject = Some(subject.to_owned());
-        Self { err_terminal: false, in_terminal: false, subject, ..Self::of_process(self.json) }
+        Self {
+            err_terminal: false,
+            in_terminal: false,
+            subject,
+            cited_in_messages: Arc::clone(&self.cited_in_messages),
+            cited_in_results: Arc::clone(&self.cited_in_results),
+            ..Self::of_process(self.json)
+        }
     }
 
     /// Writes text to standard output, unchanged.
     pub(crate) fn out(&self, text: &str) -> Result<(), CliError> {
+        remember_citation(&self.cited_in_results, text);
         self.clear_status();
         let mut stream = std::io::stdout().lock();
         stream.write_all(text.as_bytes()).and_then(|()| stream.flush()).map_err(CliError::Output)
@@ -102,10 +119,30 @@ impl Console {
         if self.silent {
             return;
         }
+        remember_citation(&self.cited_in_messages, line);
         self.clear_status();
         let subject = self.subject.as_ref().map_or(String::new(), |subject| format!("{subject}: "));
         // The command continues without messages if standard error is closed.
         let _ = writeln!(std::io::stderr().lock(), "{subject}{line}");
+    }
+
+    /// Shows a result in the reader's pager, or else writes it to standard output.
+    pub(crate) fn page(&self, text: &str) -> Result<(), CliError> {
+        if !pager::show(text, std::io::stdout()) {
+            return self.out(text);
+        }
+        remember_citation(&self.cited_in_results, text);
+        Ok(())
+    }
+
+    /// Says how to read the page of the manual that the command has cited, if any.
+    pub(crate) fn explain_citation(&self, failed: bool) {
+        let take = |cited: &Mutex<Option<String>>| cited.lock().ok()?.take();
+        // A result that goes to a file or a program, like a schema, is no advice. The failure of a run in a job's log is.
+        let in_results = take(&self.cited_in_results).filter(|_| !self.json && (self.out_terminal || failed));
+        if let Some(cited) = in_results.or_else(|| take(&self.cited_in_messages)) {
+            self.note(&self.err_paint.tone(Tone::Dim, &citations::hint(&cited)));
+        }
     }
 
     /// Writes a message about the progress of a command that does one thing.
@@ -193,6 +230,14 @@ impl Console {
     /// The number of columns for a line on standard error.
     pub(crate) fn err_width(&self) -> usize {
         named_width().unwrap_or_else(terminal_width)
+    }
+}
+
+fn remember_citation(last: &Mutex<Option<String>>, text: &str) {
+    if let Some(cited) = citations::last(text)
+        && let Ok(mut last) = last.lock()
+    {
+        *last = Some(cited.to_owned());
     }
 }
 

@@ -17,7 +17,6 @@ use crate::clock;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::output::pager;
 use crate::output::sheet::is_narrow;
 use crate::output::style::Paint;
 use crate::runs::projection::VerifiedProjection;
@@ -29,7 +28,7 @@ use crate::runs::{facts, projection, state_lock};
 /// The output cannot be written.
 pub(crate) fn print(console: &Console, overview: &Overview, how: &ChangeArguments, head: &str) -> Result<(), CliError> {
     let text = format!("{head}{}", text(overview, how, (console.paint, console.width()), console.is_terminal()));
-    if pager::show(&text, std::io::stdout()) { Ok(()) } else { console.out(&text) }
+    console.page(&text)
 }
 
 /// Prints a change as a plan document of the engines.

@@ -1,0 +1,55 @@
+//! Finds a page of the manual.
+
+use std::path::Path;
+
+use crate::manual::markdown;
+
+/// The path and the text of each page, from `build.rs`.
+static CARRIED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/pages.rs"));
+/// Where a name without a folder is looked for, in this order.
+const FOLDERS: [&str; 4] = ["guides", "operate", "reference", "develop"];
+
+/// A page.
+#[derive(Debug)]
+pub(crate) struct Page {
+    /// Its path from the top of the repository.
+    pub(crate) path: String,
+    /// Its Markdown, whose links are such paths too.
+    pub(crate) text: String,
+}
+
+/// The page with this path, or with a short name like `slack` or `operate/install`.
+pub(crate) fn named(name: &str) -> Option<Page> {
+    let file = format!("{}.md", name.strip_suffix(".md").unwrap_or(name));
+    let in_folders = FOLDERS.iter().map(|folder| format!("docs/{folder}/{file}"));
+    let mut paths = std::iter::once(file.clone()).chain(in_folders).chain([format!("docs/{file}")]);
+    paths.find_map(|path| {
+        let text = in_checkout(&path).or_else(|| carried(&path).map(str::to_owned))?;
+        Some(Page { text: markdown::with_full_links(&markdown::without_comments(&text), &path), path })
+    })
+}
+
+fn carried(path: &str) -> Option<&'static str> {
+    CARRIED.iter().find(|(known, _)| *known == path).map(|(_, text)| *text)
+}
+
+/// The current text of a page, in a build that is no release.
+fn in_checkout(path: &str) -> Option<String> {
+    let checkout = Path::new(option_env!("PLANGATE_CHECKOUT")?);
+    let is_page = carried(path).is_some() || path.starts_with("docs/") && !path.contains("..");
+    is_page.then(|| std::fs::read_to_string(checkout.join(path)).ok())?
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_program_carries_the_pages_and_no_other_file() {
+        assert!(carried("docs/guides/slack.md").unwrap().starts_with("# Slack"));
+        for path in ["README.md", "docs/README.md", "docs/operate/deploy.md", "docs/reference/commands.md"] {
+            assert!(carried(path).is_some(), "{path}");
+        }
+        assert_eq!(carried("docs/openapi.json"), None);
+    }
+}

@@ -1,0 +1,20 @@
+"""`plangate docs` prints each page and section that a message names, of this release and of earlier ones."""
+
+import json
+import subprocess
+
+from generate.__main__ import PROGRAM
+from tests.test_manual import RELEASED, ROOT
+
+
+def printed(cited):
+    """The text, and what the program has said about it."""
+    done = subprocess.run([PROGRAM, "docs", cited, "--json"], capture_output=True, text=True)
+    return json.loads(done.stdout).get("text", ""), done.stderr
+
+
+def test_each_citation_gives_its_page_or_section():
+    command = ["git", "grep", "-hoIP", r"(?<![\w/.-])docs/[a-z/-]+\.md(#[\w-]+)?", "--", ":!releases"]
+    cited = set(subprocess.check_output(command, cwd=ROOT, text=True).split()) | {f"docs/{name}" for name in RELEASED}
+    answers = {each: printed(each) for each in cited}
+    assert [each for each, (text, said) in answers.items() if not text.startswith("##" if "#" in each else "# ") or "no section" in said] == []
