@@ -5,9 +5,11 @@
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, in target/tools/github
+    python3 -m local.tools mdbook       mdBook, as target/tools/mdbook/mdbook
+    python3 -m local.tools mermaid      the script that draws the site's diagrams, in target/tools/mermaid
 
-The programs come from conda-forge if micromamba is installed, and otherwise, except for Terragrunt and Terraform, from their makers.
-The descriptions are npm packages of GitHub. npm fetches them if it is installed, so that its settings count.
+The engine and the providers come from conda-forge if micromamba is installed, and otherwise from their makers. The other programs need
+micromamba or conda. The descriptions and Mermaid are npm packages of their makers. npm fetches them if it is installed, so that its settings count.
 """
 
 import argparse
@@ -30,6 +32,7 @@ from collections.abc import Iterator
 FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
 ENGINE, MIRROR, TERRAGRUNT = FOLDER / "bin/tofu", FOLDER / "mirror", FOLDER / "terragrunt/terragrunt"
 TERRAFORM = FOLDER / "terraform/terraform"
+MDBOOK, MERMAID = FOLDER / "mdbook/mdbook", FOLDER / "mermaid"
 
 VERSION = "1.11.5"
 RELEASE = f"https://github.com/opentofu/opentofu/releases/download/v{VERSION}"
@@ -49,7 +52,8 @@ PROVIDERS = {
     "time": ("0.14.0", "h520bb56_0", "7109d7bf6bd1d8f0962588dc3b790219e0b3d8fd30e3b647e565b3a01f7175bd"),
     "tls": ("4.3.0", "h520bb56_0", "6cf6b386b319d106f2cd9608628446bef2ecb1146f31108b1a9d4eb23e45ec87"),
 }
-# The same for Terragrunt and Terraform.
+# The same for Terragrunt, Terraform and mdBook.
+MDBOOK_BUILD = ("0.5.2", "hb17b654_0", "524ba84a7efd4b54e59e9fb46758b1ef92494e2ac4f8c8de5ba31188492363bf")
 TERRAFORM_BUILD = ("1.15.5", "h76a2195_0", "04860f1c428f0e9fd6003ff2d8393532051eaa3e8c5ae89e1000c7df9ca0b320")
 TERRAGRUNT_BUILD = ("1.0.6", "ha8f183a_0", "0cce1ec2f4041c776642fe7aa273541627a949e24465e97de4a7a924d9b8f05d")
 
@@ -60,6 +64,8 @@ OCTOKIT = {
     "openapi-webhooks": ("12.1.0", "112b87c7dcda464640248dcf5965bcd69027c65bb45c26ae78fbf3f0d1eaa740", "generated/api.github.com.json"),
     "graphql-schema": ("16.0.0", "218f15efa0d9fce67c64482edc03380e9f60ff000cec9297a5de9b4acab3f285", "schema.json"),
 }
+# The version of @mermaid-js/tiny, and the SHA-256 of its archive.
+MERMAID_PACKAGE = ("11.17.2", "28302a2f6bd556bfd223acff76a1fd511bcc9e6f1cac1bad91b904469aeca102")
 
 
 class ToolError(Exception):
@@ -120,12 +126,17 @@ def install_terraform() -> None:
     _install_program(TERRAFORM, *TERRAFORM_BUILD)
 
 
+def install_mdbook() -> None:
+    """Installs MDBOOK, unless it is there."""
+    _install_program(MDBOOK, *MDBOOK_BUILD)
+
+
 def _install_program(path: pathlib.Path, version: str, build: str, digest: str) -> None:
     if _has(path.parent, version):
         return
-    if not _has_conda_forge():
-        raise ToolError("only the build of conda-forge for x86_64 is pinned, and it needs micromamba")
-    print(f"installing {path.name.capitalize()} {version} as {path}", file=sys.stderr)
+    if platform.machine() != "x86_64" or not (shutil.which("micromamba") or shutil.which("conda")):
+        raise ToolError("only the build of conda-forge for x86_64 is pinned, and it needs micromamba or conda")
+    print(f"installing {path.name} {version} as {path}", file=sys.stderr)
     with _replacing(path.parent, version) as (work, new):
         program = _from_conda_forge(work, ["--no-deps", f"{path.name}={version}={build}"]) / "bin" / path.name
         shutil.copy(_verified(program, digest), new / path.name)
@@ -143,19 +154,36 @@ def install_descriptions() -> None:
         print(f"installing GitHub's descriptions into {DESCRIPTIONS}", file=sys.stderr)
         with _replacing(DESCRIPTIONS, pins) as (work, new):
             for name, (version, digest, member) in OCTOKIT.items():
-                with tarfile.open(_verified(_from_npm(work, name, version), digest)) as archive:
-                    file = archive.extractfile(f"package/{member}")
-                    if file is None:
-                        raise ToolError(f"{member} of @octokit/{name} is no file")
-                    (new / f"{name}.json").write_bytes(file.read())
+                archive = _verified(_from_npm(work, "octokit", name, version), digest)
+                (new / f"{name}.json").write_bytes(_member(archive, member))
 
 
-def _from_npm(work: pathlib.Path, name: str, version: str) -> pathlib.Path:
-    archive = work / f"octokit-{name}-{version}.tgz"
+def install_mermaid() -> None:
+    """Fills MERMAID with the script and its licence, unless that is done."""
+    version, digest = MERMAID_PACKAGE
+    if _has(MERMAID, version):
+        return
+    print(f"installing Mermaid {version} into {MERMAID}", file=sys.stderr)
+    with _replacing(MERMAID, version) as (work, new):
+        archive = _verified(_from_npm(work, "mermaid-js", "tiny", version), digest)
+        for member in ("dist/mermaid.tiny.js", "LICENSE"):
+            (new / pathlib.PurePath(member).name).write_bytes(_member(archive, member))
+
+
+def _member(package: pathlib.Path, member: str) -> bytes:
+    with tarfile.open(package) as archive:
+        file = archive.extractfile(f"package/{member}")
+        if file is None:
+            raise ToolError(f"{member} of {package.name} is no file")
+        return file.read()
+
+
+def _from_npm(work: pathlib.Path, scope: str, name: str, version: str) -> pathlib.Path:
+    archive = work / f"{scope}-{name}-{version}.tgz"
     if shutil.which("npm"):
-        subprocess.run(["npm", "pack", "--loglevel=error", f"@octokit/{name}@{version}"], cwd=work, stdout=subprocess.DEVNULL, check=True)
+        subprocess.run(["npm", "pack", "--loglevel=error", f"@{scope}/{name}@{version}"], cwd=work, stdout=subprocess.DEVNULL, check=True)
     else:
-        with urllib.request.urlopen(f"{NPM}/@octokit/{name}/-/{name}-{version}.tgz", timeout=60) as answer:
+        with urllib.request.urlopen(f"{NPM}/@{scope}/{name}/-/{name}-{version}.tgz", timeout=60) as answer:
             archive.write_bytes(answer.read())
     return archive
 
@@ -183,7 +211,8 @@ def _has_conda_forge() -> bool:
 
 def _from_conda_forge(work: pathlib.Path, packages: list[str]) -> pathlib.Path:
     prefix = work / "prefix"
-    subprocess.run(["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix", prefix, *packages], check=True)
+    conda = "micromamba" if shutil.which("micromamba") else "conda"
+    subprocess.run([conda, "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix", prefix, *packages], check=True)
     return prefix
 
 
@@ -205,6 +234,8 @@ def main() -> None:
         "terragrunt": (install_terragrunt, "Install it yourself (https://terragrunt.gruntwork.io), and set PLANGATE_TERRAGRUNT to its path"),
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
         "descriptions": (install_descriptions, "Install npm, and give it a registry that this machine reaches"),
+        "mdbook": (install_mdbook, f"Install it yourself (cargo install mdbook --version {MDBOOK_BUILD[0]}), and set PLANGATE_MDBOOK to its path"),
+        "mermaid": (install_mermaid, "Install npm, and give it a registry that this machine reaches"),
     }
     parser = argparse.ArgumentParser(prog="python3 -m local.tools", description=__doc__.splitlines()[0])
     parser.add_argument("what", choices=commands)

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [check, check-fuzzers, test, test-real, test-rare]
+        part: [check, check-fuzzers, test, test-docs, test-real, test-rare]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:

@@ -77,3 +77,14 @@ def test_without_conda_forge_the_engine_fills_the_mirror_with_the_pinned_version
     tools.install_providers()
     required = json.loads((tools.MIRROR / "main.tf.json").read_text())["terraform"]["required_providers"]
     assert required["aws"] == {"source": "hashicorp/aws", "version": tools.PROVIDERS["aws"][0]}
+
+
+@pytest.mark.parametrize("installer", ["micromamba", "conda"])
+def test_mdbook_comes_from_either_installer_of_conda_forge(installer, tmp_path, monkeypatch):
+    monkeypatch.setattr(tools, "MDBOOK", tmp_path / "tools/mdbook/mdbook")
+    monkeypatch.setattr(tools, "MDBOOK_BUILD", ("1", "build", hashlib.sha256(b"mdbook\n").hexdigest()))
+    with pytest.raises(tools.ToolError, match="needs micromamba or conda"):
+        tools.install_mdbook()
+    script(tmp_path / installer, 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin"; echo mdbook >"$2/bin/mdbook"')
+    tools.install_mdbook()
+    assert tools.MDBOOK.read_text() == "mdbook\n"
