@@ -7,7 +7,7 @@ import hashlib
 import sys
 import time
 
-from . import DeployError, release_bucket
+from . import DeployError, citations, release_bucket
 
 
 @dataclasses.dataclass
@@ -117,6 +117,7 @@ class Account:
 
 def say(line=""):
     """Tells a person how it goes."""
+    citations.remember(str(line))
     print(line, flush=True)
 
 

@@ -1,12 +1,11 @@
 """The archive of the command line: what is installed on a machine that has no checkout."""
 
-import gzip
 import pathlib
 import subprocess
-import tarfile
 import tempfile
 from collections.abc import Sequence
 
+from . import archives
 from .places import ROOT
 
 # Where each shell looks for completions, below a folder like /usr/local.
@@ -23,15 +22,7 @@ def pack(program: pathlib.Path, name: str, folder: pathlib.Path, root: pathlib.P
         made = pathlib.Path(temporary)
         licences = {f"share/doc/plangate/{each.name}": each for each in (root / "LICENSE", *notices)}
         files = {"bin/plangate": program, **licences, **documentation(program, made)}
-        path = folder / f"{name}.tar.gz"
-        with open(path, "wb") as raw, gzip.GzipFile("", "wb", 6, raw, mtime=0) as packed, tarfile.open(fileobj=packed, mode="w") as archive:
-            for place, source in sorted(files.items()):
-                # No date and no owner: the same programs give the same bytes.
-                entry = tarfile.TarInfo(f"{name}/{place}")
-                entry.size, entry.mode = source.stat().st_size, 0o755 if source == program else 0o644
-                with open(source, "rb") as content:
-                    archive.addfile(entry, content)
-    return path
+        return archives.write(folder, name, files, programs=[program])
 
 
 def documentation(program: pathlib.Path, folder: pathlib.Path) -> dict[str, pathlib.Path]:

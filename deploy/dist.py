@@ -11,7 +11,7 @@ import tarfile
 
 from ci import install as downloads
 
-from . import DeployError, command_line, errors, package, targets, wheel
+from . import DeployError, archives, command_line, errors, package, targets, wheel
 from .places import IN_CHECKOUT, ROOT, WORK
 from .release import Release, digest
 
@@ -29,6 +29,14 @@ def add(release: Release, folder: pathlib.Path) -> None:
             archive.addfile(entry, io.BytesIO(path.read_bytes()))
     for path in release.folder.glob("*.tar.gz"):
         shutil.copy(path, folder)
+
+
+def add_manual(site: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
+    """Writes the site of `make docs` as an archive."""
+    files = {str(path.relative_to(site)): path for path in site.rglob("*") if path.is_file()}
+    if not files:
+        raise DeployError(f"{site} has no site: run `make docs`")
+    return archives.write(folder, f"plangate-{wheel.version()}-manual", files)
 
 
 def finish(folder: pathlib.Path) -> None:
@@ -128,6 +136,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(prog="python -m deploy.dist", description="Writes the files of a release to target/dist.")
     parser.add_argument("--target", help="the target triple; for macOS, only the command line is built")
     parser.add_argument("--checksums", action="store_true", help="build nothing, and complete the files that are there")
+    parser.add_argument("--site", type=pathlib.Path, help="the folder of the built manual, to add it")
     arguments = parser.parse_args()
     OUT.mkdir(parents=True, exist_ok=True)
     if not arguments.checksums:
@@ -139,6 +148,8 @@ def main() -> None:
             command_line.pack(built / "plangate", f"plangate-{version}-{target}", OUT)
         else:
             add(package.make(package.OUT, target), OUT)
+    if arguments.site:
+        add_manual(arguments.site, OUT)
     finish(OUT)
     print(f"in {OUT}")
 

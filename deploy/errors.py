@@ -9,7 +9,7 @@ import botocore.exceptions
 
 from ci.install import DownloadError
 
-from . import DeployError
+from . import DeployError, citations
 
 # By the code or the class of an error. The first that matches counts.
 ADVICE = (
@@ -40,7 +40,8 @@ def reported(main: Callable[[], None]) -> None:
     try:
         main()
     except (DeployError, DownloadError, OSError, *AWS) as error:
-        sys.exit(f"error: {message(error)}")
+        citations.remember(message(error))
+        sys.exit("\n".join(filter(None, [f"error: {message(error)}", citations.hint()])))
     except RuntimeError as error:  # botocore has no class for credentials that stay expired
         if "credentials" not in str(error).lower():
             raise
@@ -48,3 +49,6 @@ def reported(main: Callable[[], None]) -> None:
     except (KeyboardInterrupt, EOFError):
         print("\ninterrupted. Repeat the command: it keeps what it has written or created", file=sys.stderr, flush=True)
         os._exit(130)  # without waiting for the threads that watch stacks
+    finally:
+        if hint := citations.hint():
+            print(hint, file=sys.stderr)

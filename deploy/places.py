@@ -7,6 +7,9 @@ import pathlib
 # The folder that has the package `deploy`.
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 IN_CHECKOUT = (ROOT / "infra/gate.yaml").is_file()
+# The folder that has the pages below `docs`. The wheel carries them inside its package.
+PACKED_PAGES = "deploy/pages"
+PAGES = ROOT if IN_CHECKOUT else ROOT / PACKED_PAGES
 
 
 def _own_folder() -> pathlib.Path:

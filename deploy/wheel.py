@@ -6,7 +6,7 @@ import pathlib
 import re
 import zipfile
 
-from .places import ROOT
+from .places import PACKED_PAGES, ROOT
 
 NAME = "plangate_install"
 # `aws login` needs crt.
@@ -36,6 +36,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
     """Writes the wheel, and returns its name. PEP 517 names the arguments."""
     sources = [path.relative_to(ROOT) for path in (ROOT / "ci/install.py", *sorted((ROOT / "deploy").rglob("*.py")))]
     files = {str(path): (ROOT / path).read_bytes() for path in sources if "tests" not in path.parts}
+    files |= {f"{PACKED_PAGES}/{page.relative_to(ROOT)}": page.read_bytes() for page in sorted((ROOT / "docs").rglob("*.md"))}
     info = f"{NAME}-{version()}.dist-info"
     files[f"{info}/LICENSE"] = (ROOT / "LICENSE").read_bytes()
     files[f"{info}/METADATA"] = _metadata().encode()

@@ -51,7 +51,8 @@ jobs:
         with:
           path: target/dist
           merge-multiple: true
-      - run: make dist CHECKSUMS=1
+      - name: Add the site, the installer and the checksums
+        run: make dist CHECKSUMS=1
       - name: A draft, which a maintainer publishes with its notes
         env:
           GH_TOKEN: ${{ github.token }}

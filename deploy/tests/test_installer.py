@@ -2,17 +2,21 @@
 
 import ast
 import importlib.metadata
+import os
+import pathlib
 import re
 import shutil
 import subprocess
 import sys
+import tarfile
 import zipfile
 from unittest import mock
 
 import pytest
 
 import installer
-from deploy import DeployError, changes, command, dist, gate, wheel
+from deploy import DeployError, changes, citations, command, dist, errors, gate, wheel
+from deploy.account import say
 from deploy.in_flight import InFlight
 from deploy.install import steps
 from deploy.places import ROOT
@@ -42,12 +46,38 @@ def test_it_requires_exactly_the_libraries_that_it_imports(packed):
 def test_a_git_url_gives_the_file_of_the_release(packed, tmp_path):
     clone = tmp_path / "clone"
     shutil.copytree(ROOT / "deploy", clone / "deploy", ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copytree(ROOT / "docs", clone / "docs")
     for name in ("pyproject.toml", "Cargo.toml", "LICENSE", "ci/install.py", "local/requirements.txt"):
         (clone / name).parent.mkdir(exist_ok=True)
         shutil.copy(ROOT / name, clone / name)
     subprocess.run("git init -q && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm all", shell=True, cwd=clone, check=True)
     subprocess.run([*installer.PIP, "wheel", "--no-deps", "--no-index", "--wheel-dir", tmp_path / "built", f"git+{clone.as_uri()}"], check=True)
     assert (tmp_path / "built" / packed.name).read_bytes() == packed.read_bytes()
+
+
+def test_without_a_checkout_an_error_leads_to_the_page_that_it_cites(packed, tmp_path):
+    program = installer.installed(packed, tmp_path / "installer")
+    said = subprocess.run([program, "try-out"], cwd=tmp_path, capture_output=True, text=True).stderr
+    cited, file = re.fullmatch(r"error: .*\((docs/\S+\.md)\S*\)\nto read the page, open (.+)\n", said).groups()
+    assert file.startswith(str(tmp_path)) and pathlib.Path(file).read_text() == (ROOT / cited).read_text()
+
+
+@pytest.mark.parametrize(("note", "hint"), [("see docs/guides/slack.md.", f"to read the page, open {ROOT}/docs/guides/slack.md\n"), ("done", "")])
+def test_a_command_that_succeeds_ends_with_the_page_of_its_note(note, hint, capsys):
+    citations.hint()  # forgets what other tests have said
+    errors.reported(lambda: say(note))
+    assert capsys.readouterr().err == hint
+
+
+def test_the_release_has_the_site_as_an_archive_without_dates(tmp_path):
+    (site := tmp_path / "site/docs").mkdir(parents=True)
+    (site / "a.html").write_text("page")
+    first = dist.add_manual(site.parent, tmp_path).read_bytes()
+    os.utime(site / "a.html", (1, 1))
+    packed = dist.add_manual(site.parent, tmp_path)
+    with tarfile.open(packed) as archive:
+        assert archive.extractfile(f"plangate-{wheel.version()}-manual/docs/a.html").read() == b"page"
+    assert packed.read_bytes() == first
 
 
 def test_a_release_needs_an_installer_that_is_not_older(monkeypatch):

@@ -1,0 +1,19 @@
+"""Messages cite pages by their paths in the repository. The installer carries these pages, because no `plangate docs` may be there yet."""
+
+import re
+
+from .places import PAGES
+
+_cited: list[str] = []
+
+
+def remember(message: str) -> None:
+    """Notes the pages that a message cites."""
+    _cited.extend(re.findall(r"(?<![\w/])docs/[a-z/-]+\.md", message))
+
+
+def hint() -> str | None:
+    """Where the page is that was cited last, if one was since the last call."""
+    files = [PAGES / path for path in _cited if (PAGES / path).is_file()]
+    _cited.clear()
+    return f"to read the page, open {files[-1]}" if files else None
