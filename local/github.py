@@ -71,6 +71,13 @@ class GitHub(GitHubApi):
         """Commits changes of files to a branch; gives the commit."""
         with self.server.lock:
             commit = repository.git.commit(f"refs/heads/{branch}", files, message, by, repository.git.resolve(MAIN))
+            self.pushed(repository, by, branch)
+            return commit
+
+    def pushed(self, repository: Repository, by: str, branch: str) -> None:
+        """Lets the pull requests follow a branch that has a new commit."""
+        with self.server.lock:
+            commit = repository.git.resolve(branch)
             for pull in repository.pulls.values():
                 if pull.state == "open" and not pull.fork and pull.branch == branch:
                     before = pull.head
@@ -78,7 +85,6 @@ class GitHub(GitHubApi):
                     self._told(pull, "synchronize", self.account(by), before=before, after=commit)
                 elif pull.state == "open" and branch == pull.base:
                     self._try_merge(pull)
-            return commit
 
     def open(self, repository: Repository, by: str, branch: str, files: Mapping[str, str | None], title: str = "", fork: str | None = None,
              base: str = MAIN) -> PullRequest:
@@ -86,10 +92,14 @@ class GitHub(GitHubApi):
         with self.server.lock:
             if not fork and repository.permission(by) not in ("write", "admin"):
                 raise NotAllowed(f"{by} may not push to {repository.full_name}")
-            number = len(repository.pulls) + 1
             title = title or f"Change {branch}"
-            place = f"refs/forks/{fork}/{branch}" if fork else f"refs/heads/{branch}"
-            commit = repository.git.commit(place, files, title, by, repository.git.resolve(MAIN))
+            repository.git.commit(_ref(branch, fork), files, title, by, repository.git.resolve(MAIN))
+            return self.open_branch(repository, by, branch, title, fork, base)
+
+    def open_branch(self, repository: Repository, by: str, branch: str, title: str, fork: str | None = None, base: str = MAIN) -> PullRequest:
+        """Opens a pull request for a branch that exists."""
+        with self.server.lock:
+            number, commit = len(repository.pulls) + 1, repository.git.resolve(_ref(branch, fork))
             pull = PullRequest(repository, number, title, self.account(by), branch, fork, base)
             repository.pulls[number] = pull
             self._follow(pull, commit, by)
@@ -250,3 +260,7 @@ class GitHub(GitHubApi):
         return {"Content-Type": "application/json", "User-Agent": "GitHub-Hookshot/0000000", "X-GitHub-Event": event,
                 "X-GitHub-Delivery": str(uuid.uuid4()), "X-GitHub-Hook-ID": "1", "X-GitHub-Hook-Installation-Target-Type": "integration",
                 "X-GitHub-Hook-Installation-Target-ID": str(self.plangate.id), "X-Hub-Signature-256": f"sha256={mac}"}
+
+
+def _ref(branch: str, fork: str | None) -> str:
+    return f"refs/forks/{fork}/{branch}" if fork else f"refs/heads/{branch}"

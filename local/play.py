@@ -17,8 +17,8 @@ import subprocess
 import sys
 import types
 
-from . import deploy, profiles, shop, tools
-from .stack import ROOT, Stack, StackError
+from . import deploy, github_beside, profiles, shop, tools
+from .stack import ACCOUNT, ROOT, Stack, StackError
 
 # Tests start theirs under another name, beside that of a developer.
 NAME = os.environ.get("PLANGATE_STACK", "play")
@@ -28,6 +28,8 @@ READ_SECRETS = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Acti
 
 # The emulator asks for this besides the trust of the role.
 ADOPT = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Resource": "arn:aws:iam::*:role/plangate/adopt/*"}]}
+
+PULL_REQUESTS = {"pull_requests": {"repository": f"{github_beside.HOST}/{github_beside.REPOSITORY}", "propose_on_merge": True}}
 
 
 def say(line):
@@ -45,14 +47,14 @@ def plangate(gate, *arguments, stdin=None):
     return json.loads(done.stdout)
 
 
-def slack_beside(stack):
-    """Starts a Slack of a kind (local/slack.py) that ends with the stack; gives what the gate needs to know of it."""
+def beside(stack, module):
+    """Starts a stand-in that ends with the stack; gives what the gate needs to know of it."""
     process = subprocess.Popen(
-        [sys.executable, "-m", "local.slack", stack.name], cwd=ROOT, start_new_session=True, text=True,
+        [sys.executable, "-m", module, stack.name], cwd=ROOT, start_new_session=True, text=True,
         stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
     said = process.stdout.readline()
     if not said:
-        raise StackError("the stand-in for Slack does not start")
+        raise StackError(f"the stand-in {module} does not start")
     return types.SimpleNamespace(**json.loads(said))
 
 
@@ -83,6 +85,8 @@ The console is at {known["outputs"].get("ConsoleUrl")}. Each of them opens it, a
 
     plangate console
 
+Pull requests are on {known["github"]}, a page in place of GitHub (docs/guides/pull-requests.md).
+
     make workspace NAME=network    # adds a workspace for a configuration of your own
     make down                      # stops everything and deletes its data
 """
@@ -99,8 +103,9 @@ def up():
     say("starting the emulator")
     stack = Stack.start(NAME, keep=True)
     try:
-        slack = slack_beside(stack)
-        gate = deploy.deploy_gate(stack, engine=deploy.confined_engine(stack), provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack)
+        slack, github = beside(stack, "local.slack"), beside(stack, "local.github_beside")
+        gate = deploy.deploy_gate(
+            stack, engine=deploy.confined_engine(stack), provider_mirror=mirror and os.path.abspath(mirror), say=say, slack=slack, github=github)
         workspace = plangate(gate, "workspace", "new-id")["id"]
         say(f"deploying infra/workspace.yaml for the workspace {workspace}")
         outputs = gate.workspace(workspace)
@@ -108,10 +113,12 @@ def up():
         for person in shop.PEOPLE:
             gate.person(person)
         for kind, identity, spec in shop.documents(gate, workspace, outputs):
-            put(gate, kind, identity, spec)
+            forge = {"forge": [{"host": github.host, "user": github.users[spec["person"]]}]} if kind == "principal" else {}
+            put(gate, kind, identity, {**spec, **forge})
+        add_pipeline(gate)
         known = {
             "outputs": gate.outputs, "administrator": gate.administrator, "engine": dataclasses.asdict(gate.engine),
-            "mirror": mirror and os.path.abspath(mirror), "workspace": workspace, "slack": slack.api.removesuffix("/api")}
+            "mirror": mirror and os.path.abspath(mirror), "workspace": workspace, "slack": slack.api.removesuffix("/api"), "github": github.page}
         (stack.directory / "gate.json").write_text(json.dumps(known))
     except BaseException:
         stack.stop()
@@ -125,6 +132,13 @@ def put(gate, kind, identity, spec):
     plangate(gate, kind, "put", "-", stdin=json.dumps(document))
 
 
+def add_pipeline(gate):
+    """Lets the job of the stand-in for GitHub plan in every workspace."""
+    name = github_beside.PIPELINE
+    put(gate, "principal", name, {"person": name, "bot": True, "iam": [{"account": ACCOUNT, "role": name}]})
+    put(gate, "grant", name, {"person": name, "workspaces": ["*"], "actions": ["read", "propose"]})
+
+
 def running() -> deploy.Gate:
     """The gate of the running stack."""
     stack = Stack.load(NAME)
@@ -132,7 +146,7 @@ def running() -> deploy.Gate:
     return deploy.Gate(stack, "plangate", known["outputs"], deploy.Engine(**known["engine"]), known["administrator"])
 
 
-def add_workspace(name: str) -> None:
+def add_workspace(name: str, pull_requests: bool = False) -> None:
     """Adds a workspace without secrets, in which alice and bob may do the same as in `shop`. It may manage everything in the emulator."""
     gate = running()
     documents = plangate(gate, "workspace", "list")["documents"]
@@ -145,9 +159,12 @@ def add_workspace(name: str) -> None:
     gate.stack.client("iam").put_role_policy(RoleName="administrator", PolicyName="adopt", PolicyDocument=json.dumps(ADOPT))
     for kind, identity, spec in shop.documents(gate, workspace, outputs):
         if kind == "workspace":
-            put(gate, kind, identity, {**spec, "name": name, "secrets": []})
+            put(gate, kind, identity, {**spec, **(PULL_REQUESTS if pull_requests else {}), "name": name, "secrets": []})
         elif kind == "grant":
             put(gate, kind, f"{spec['person']}-in-{workspace}", spec)
+    if pull_requests:
+        print(f"\nThe workspace `{name}` is ready. Push a branch with the folder `{name}` to {github_beside.remote(gate.stack).relative_to(ROOT)}")
+        return
     print(f"""
 The workspace `{name}` is ready. Propose the folder with your configuration, as alice:
 
@@ -198,6 +215,7 @@ def main():
     parser = argparse.ArgumentParser(prog="python -m local.play", description=__doc__.splitlines()[0])
     parser.add_argument("command", choices=("up", "workspace", "review", "as", "down"))
     parser.add_argument("name", nargs="?", help="a person, or the name of the new workspace")
+    parser.add_argument("--pull-requests", action="store_true", help="the new workspace is changed through the stand-in for GitHub")
     arguments = parser.parse_args()
     try:
         if arguments.command == "up":
@@ -205,7 +223,7 @@ def main():
         elif arguments.command == "workspace":
             if not arguments.name:
                 raise StackError("name the workspace: make workspace NAME=network")
-            add_workspace(arguments.name)
+            add_workspace(arguments.name, arguments.pull_requests)
         elif arguments.command == "review":
             require_review()
         elif arguments.command == "as":

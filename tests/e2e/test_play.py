@@ -78,7 +78,7 @@ def test_a_newcomer_adopts_a_state_and_has_a_weaker_policy_reviewed(stack: None,
     play.require_review()
     play.add_workspace("network")
 
-    weaker, = re.findall(r"^    (sed .+)$", (ROOT / "docs/guides/getting-started.md").read_text(), re.M)
+    weaker, = re.findall(r"^(sed .+)$", (ROOT / "docs/guides/getting-started.md").read_text(), re.M)
     waiting = shell("alice", weaker)
     assert waiting.returncode == 8, waiting
     change = re.search(r"chg-\w+", waiting.stdout + waiting.stderr)[0]

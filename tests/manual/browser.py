@@ -1,0 +1,17 @@
+"""Reads the pages that `make up` has in place of GitHub and Slack, and sends their forms."""
+
+import urllib.parse
+import urllib.request
+
+from local.stack import PATIENCE, wait_for
+
+
+def fetch(address: str, **form: str) -> str:
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    with direct.open(address, urllib.parse.urlencode(form).encode() if form else None, PATIENCE) as answer:
+        return answer.read().decode()
+
+
+def showing(address: str, part: str) -> str:
+    """The text at an address, once it has this part."""
+    return wait_for(lambda: part in (text := fetch(address)) and text, PATIENCE, f"`{part}` in {address}", pause=0.2)

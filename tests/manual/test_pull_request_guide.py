@@ -1,0 +1,71 @@
+"""Plays docs/guides/pull-requests.md with git, and on the page that `make up` has in place of GitHub."""
+
+import re
+import urllib.error
+
+import pytest
+
+from local.stack import STATE
+from tests.manual.browser import fetch, showing
+from tests.manual.examples import Examples
+
+QUEUE = """resource "terraform_data" "queue" {
+  input = { name = "orders", consumers = 2 }
+}
+"""
+
+
+@pytest.fixture
+def clone(laptop, tmp_path):
+    """Alice's terminal in a clone of plangate, which has this stack."""
+    alice = laptop.terminal(tmp_path / "plangate")
+    (alice.folder / ".plangate").mkdir()
+    (alice.folder / ".plangate/play").symlink_to(STATE / laptop.name)
+    return alice
+
+
+@pytest.mark.story
+def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
+    alice, bob = laptop.terminal(tmp_path / "playground"), laptop.terminal(tmp_path / "plangate")
+    with Examples("pull-request") as examples:
+        prepare = "make workspace NAME=orders PULL_REQUESTS=1\ngit clone .plangate/play/github/acme+infrastructure.git ../playground"
+        clone.output(prepare)
+        examples.given("prepare", "sh", f"{prepare}\ncd ../playground")
+        alice.write({"orders/main.tf": QUEUE})
+        examples.given("configuration", "hcl", QUEUE)
+        commands = ["git switch -qc queue", "git add orders", 'git commit -qm "Add a queue for orders"', "git push -q origin queue"]
+        pushed = "".join(map(alice.run, commands))
+        examples.console("push", pushed)
+        page = re.search(r"http://\S+", pushed)[0]
+        examples.comment("planned", showing(f"{page}.md", "1 to add"))
+        assert "<b>plangate[bot]</b>" in showing(page, "Log of the job")
+
+        fetch(page, action="review", person="bob")
+        fetch(page, action="merge", person="alice")
+        examples.comment("waiting", showing(f"{page}.md", "waits for approval"))
+        examples.console("approve", bob.become("bob"), bob.run("plangate approve --pull-request 1", answers=[("[y/N]", "y")]))
+        examples.comment("applied", showing(f"{page}.md", ": applied"))
+    assert "terraform_data.queue" in bob.output("plangate state list orders")
+
+
+def test_the_page_follows_further_pushes_comments_and_conflicts(laptop, tmp_path):
+    alice = laptop.terminal(tmp_path / "playground")
+    alice.output("make workspace NAME=notes PULL_REQUESTS=1")
+    alice.output(f"git clone {STATE / laptop.name}/github/acme+infrastructure.git . && git switch --create notes")
+    alice.write({"notes.txt": "one"})
+    alice.commit("Take notes")
+    page = re.search(r"http://\S+", alice.output("git push origin notes"))[0]
+    fetch(page, action="comment", person="bob", text="/plangate help")
+    showing(page, "👍")
+    with pytest.raises(urllib.error.HTTPError, match="409"):
+        fetch(page, action="review", person="alice")
+
+    on_main = "git switch main && echo two >notes.txt && git add . && git commit -m Other && git push origin main"
+    assert "Only pull requests are planned" in alice.output(on_main)
+    assert page in alice.output("git switch notes && git commit --allow-empty -m Again && git push origin notes")
+    showing(page, "main has changed the same file")
+    with pytest.raises(urllib.error.HTTPError, match="409"):
+        fetch(page, action="merge", person="alice")
+    alice.output("git push origin :notes")
+    assert "· closed ·" in fetch(page)
+    assert "no commit in common" in alice.output("git switch --orphan foreign && git commit --allow-empty -m Foreign && git push origin foreign")
