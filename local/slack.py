@@ -431,6 +431,8 @@ def _handler(slack):
         def do_GET(self):
             if slack.page is None:
                 self.answer(404, {}, b"")
+            elif self.path == "/newest.txt":
+                self.answer(200, {"Content-Type": "text/plain; charset=utf-8"}, slack.page.newest().encode())
             else:
                 self.answer(200, {"Content-Type": "text/html; charset=utf-8"}, slack.page.shown().encode())
 
@@ -479,6 +481,10 @@ class Page:
                 parts.append(_form(f"Reject as {person}", '<input name=reason placeholder="Why?">', view=view, person=person))
         parts += [f"<p>To {html.escape(user)} alone: {html.escape(text)}" for user, text in self._slack.told]
         return "".join(parts)
+
+    def newest(self):
+        """The newest message as text, with its buttons in brackets."""
+        return "".join(slack_blocks.plain(message.blocks) for message in self._slack.messages[-1:])
 
     def done(self, form):
         """Does what a form of the page says."""

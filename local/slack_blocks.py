@@ -2,6 +2,7 @@
 
 import datetime
 import html
+import re
 from typing import Any
 
 STYLE = """
@@ -58,3 +59,12 @@ def drawn(block: dict[str, Any]) -> str:
 def message(blocks: list[dict[str, Any]]) -> str:
     """A message as HTML."""
     return "".join(drawn(block) for block in blocks)
+
+
+def plain(blocks: list[dict[str, Any]]) -> str:
+    """A message as text, with its buttons in brackets."""
+    def text(block: dict[str, Any]) -> str:
+        if block["type"] == "actions":
+            return " ".join(f"[{button['text']['text']}]" for button in block["elements"])
+        return html.unescape(re.sub(r"<[^>]+>", "", re.sub(r"</(div|pre)>", "\n", drawn(block)))).strip("\n")
+    return "".join(f"{text(block)}\n\n" for block in blocks)

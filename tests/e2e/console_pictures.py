@@ -1,6 +1,6 @@
 """Draws the console with an estate of 30 workspaces: PYTHONPATH=. .venv/bin/python tests/e2e/console_pictures.py [FOLDER]
 
-It renews the pictures of the manual. FOLDER gets every page, wide and for a phone. It needs the providers of `make real-tools`.
+`make pictures` renews those of the manual with it. FOLDER gets every page, wide and for a phone. It needs the providers of `make real-tools`.
 """
 
 import contextlib

@@ -23,9 +23,9 @@ from runs import ACTIONS
 class Move:
     """`top` is the checkout, and `bucket` the old backend, which the administrator could also write."""
 
-    def __init__(self, world, folder: pathlib.Path, monkeypatch) -> None:
+    def __init__(self, world, folder: pathlib.Path, monkeypatch, bucket: str | None = None) -> None:
         self.world, self.folder, self.top, self.settings = world, folder, folder / "infra", folder / "deploy.json"
-        self.bucket, self.program = f"old-{secrets.token_hex(6)}", deploy.binary("plangate", "dev")
+        self.bucket, self.program = bucket or f"old-{secrets.token_hex(6)}", deploy.binary("plangate", "dev")
         for name in ("infra/.git", "scratch", "release"):
             (folder / name).mkdir(parents=True)
         s3, engine = world.stack.client("s3"), world.gate.engine

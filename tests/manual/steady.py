@@ -3,6 +3,7 @@
 import datetime
 import hashlib
 import re
+import uuid
 
 HEX, BASE32 = "0123456789abcdef", "0123456789abcdefghjkmnpqrstvwxyz"
 # The moment at which every story takes place.
@@ -28,6 +29,7 @@ class Steady:
         # The first ten characters of such an id are its time.
         text = re.sub(rf"\b01([{BASE32}]{{24}}|[{BASE32}]{{10}})\b", lambda found: "01m8" + self.drawn("id", found[0], 12, BASE32)[4:], text)
         text = re.sub(rf"(?<=\bws-)[{BASE32}]{{16}}\b", lambda found: self.drawn("workspace", found[0], 16, BASE32), text)
+        text = re.sub(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", lambda found: str(uuid.UUID(self.drawn("uuid", found[0], 36, HEX)[:32])), text)
         # Without a letter, it is a commit only where the text says so: an account's number has to stay.
         digest = r"(?<![\w-])(?!01m8)(?=\d*[a-f])[0-9a-f]{7,64}(?![\w-])|(?:(?<=commit )|(?<=sha256:)|(?<=`))\d{7,8}\b|(?<=sha256:)\d{12}\b"
         return re.sub(digest, lambda found: self.drawn("digest", found[0], 7, HEX), text)

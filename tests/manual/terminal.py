@@ -15,7 +15,7 @@ from local.stack import PATIENCE, ROOT
 
 # The suite has built everything already.
 MAKE = f'make() {{ command make --no-print-directory -C "{ROOT}" -o ready -o setup "$@"; }}'
-PASSED_ON = ("PLANGATE_ENGINE", "PLANGATE_TERRAGRUNT", "CARGO_TARGET_DIR")
+PASSED_ON = ("PLANGATE_ENGINE", "PLANGATE_TERRAGRUNT", "PLANGATE_PROVIDER_MIRROR", "CARGO_TARGET_DIR")
 GIT = {"GIT_CONFIG_NOSYSTEM": "1", **{f"GIT_{who}_{what}": value for who in ("AUTHOR", "COMMITTER")
                                       for what, value in (("NAME", "Alice"), ("EMAIL", "alice@example.com"))}}
 

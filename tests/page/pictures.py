@@ -1,4 +1,4 @@
-"""Draws the pictures of the page in README.md and docs/guides/approving.md: .venv/bin/python -m tests.page.pictures"""
+"""Draws the pictures of the page in README.md and docs/guides/approving.md, for `make pictures`."""
 
 import pathlib
 import tempfile

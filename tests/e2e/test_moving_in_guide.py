@@ -1,0 +1,92 @@
+"""Plays docs/guides/moving-in.md, and then docs/guides/layers.md with the workspaces that have moved in."""
+
+import re
+import shutil
+
+import pytest
+
+from gate import gate_of_its_own
+from moving_in import Move
+from tests.manual.examples import Examples
+from tests.manual.terminal import Terminal
+
+NETWORK = """# network/main.tf
+terraform {
+  backend "s3" {
+    bucket = "acme-states"
+    key    = "network.tfstate"
+    region = "eu-central-1"
+  }
+}
+
+resource "terraform_data" "vpc" {
+  input = "vpc-0a1b"
+}
+
+output "vpc_id" {
+  value = terraform_data.vpc.input
+}
+"""
+APP = """# app/main.tf
+terraform {
+  backend "s3" {
+    bucket = "acme-states"
+    key    = "app.tfstate"
+    region = "eu-central-1"
+  }
+}
+
+data "terraform_remote_state" "network" {
+  backend = "s3"
+  config  = { bucket = "acme-states", key = "network.tfstate", region = "eu-central-1" }
+}
+
+resource "terraform_data" "app" {
+  input = data.terraform_remote_state.network.outputs.vpc_id
+}
+"""
+
+
+@pytest.fixture(scope="module")
+def world():
+    """The names of workspaces come from the folders, so other tests could have them."""
+    with gate_of_its_own("moving-in-guide") as world:
+        yield world
+
+
+def terminal(move, person):
+    variables = {**move.world.stack.environment(person.session), "PLANGATE_API": move.world.gate.api, **move.variables}
+    return Terminal(move.top, variables)
+
+
+def test_two_layers_move_in_and_are_changed_in_their_order(world, tmp_path, monkeypatch):
+    move = Move(world, tmp_path, monkeypatch, "acme-states")
+    administrator, alice = terminal(move, world.admin), terminal(move, world.person("alice"))
+    shutil.rmtree(move.top / ".git")
+    move.write({"network/main.tf": NETWORK, "app/main.tf": APP})
+    for folder in ("network", "app"):
+        move.before(folder, "$ENGINE init && $ENGINE apply -auto-approve")
+    alice.commit("Begin")
+
+    with Examples("moving-in") as examples:
+        examples.given("network", "hcl", NETWORK)
+        examples.given("app", "hcl", APP)
+        examples.console("init", administrator.run(f"plangate repo init --settings ../deploy.json --adopter {world.admin.arn}"))
+        examples.block("assignment", "yaml", (move.top / "plangate.yaml").read_text())
+        engine = world.gate.engine
+        examples.block("settings", "json", move.settings.read_text().replace(f'"{engine.name}"', '"opentofu"').replace(engine.version, "1.11.5"))
+        alice.commit("Move into plangate")
+        ids = move.installs()
+        adopted = administrator.run("plangate repo adopt")
+        examples.console("adopt", adopted)
+    move.completes(adopted)
+
+    world.grant("alice", list(ids.values()), ["read-outputs"])
+    with Examples("layers") as examples:
+        examples.console("output", alice.run("plangate output network"))
+        alice.output("git switch --create larger")
+        move.write({"network/main.tf": NETWORK.replace("0a1b", "2c3d"), "app/main.tf": APP + '\nresource "terraform_data" "worker" {}\n'})
+        alice.commit("Move to a larger network")
+        proposed = alice.run("plangate repo propose --target main", expect=8)
+        examples.console("order", proposed)
+    alice.output(f"plangate cancel {re.search(r'run-[0-9a-z]+', proposed)[0]} --reason 'only an example'")
