@@ -190,7 +190,7 @@ pub(crate) enum Command {
     BreakGlass(BreakGlass),
     /// Print a page of the manual, such as one that a message names
     Docs {
-        /// A path as messages have it, like `docs/guides/slack.md`, or a name like `slack`. `#ANCHOR` after it selects a section. Default: the list of pages
+        /// A path as a message prints it, or a name like `slack`. `#ANCHOR` after it selects a section. Default: the list of pages
         page: Option<String>,
     },
     /// Print the completion script of a shell
