@@ -18,7 +18,7 @@ class Steady:
 
     def __init__(self, story: str) -> None:
         self.story = story
-        self.numbers: dict[str, dict[str, int]] = {}
+        self.seen: dict[str, list[str]] = {}
 
     def __call__(self, text: str) -> str:
         for step in (self.ids, addresses, times, ages, engine):
@@ -26,18 +26,20 @@ class Steady:
         return text
 
     def ids(self, text: str) -> str:
-        # The first ten characters of such an id are its time.
-        text = re.sub(rf"\b01([{BASE32}]{{24}}|[{BASE32}]{{10}})\b", lambda found: "01m8" + self.drawn("id", found[0], 12, BASE32)[4:], text)
-        text = re.sub(rf"(?<=\bws-)[{BASE32}]{{16}}\b", lambda found: self.drawn("workspace", found[0], 16, BASE32), text)
-        text = re.sub(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", lambda found: str(uuid.UUID(self.drawn("uuid", found[0], 36, HEX)[:32])), text)
+        # The id of a run or a change begins with its time, which tells it from a digest.
+        text = re.sub(rf"\b01[g-z]([{BASE32}]{{23}}|[{BASE32}]{{9}})\b", lambda found: "01m8" + self.drawn("id", found[0], BASE32)[4:], text)
+        text = re.sub(rf"(?<=\bws-)[{BASE32}]{{16}}\b", lambda found: self.drawn("workspace", found[0], BASE32), text)
+        text = re.sub(r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b", lambda found: str(uuid.UUID(self.drawn("uuid", found[0], HEX)[:32])), text)
         # Without a letter, it is a commit only where the text says so: an account's number has to stay.
-        digest = r"(?<![\w-])(?!01m8)(?=\d*[a-f])[0-9a-f]{7,64}(?![\w-])|(?:(?<=commit )|(?<=sha256:)|(?<=`))\d{7,8}\b|(?<=sha256:)\d{12}\b"
-        return re.sub(digest, lambda found: self.drawn("digest", found[0], 7, HEX), text)
+        digest = r"(?<![\w-])(?!01m8)(?=\d*[a-f])[0-9a-f]{7,64}(?![\w-]|\.execute-api)|(?:(?<=commit )|(?<=sha256:)|(?<=`))\d{7,8}\b|(?<=sha256:)\d{12}\b"
+        return re.sub(digest, lambda found: self.drawn("digest", found[0], HEX), text)
 
-    def drawn(self, kind: str, value: str, significant: int, alphabet: str) -> str:
+    def drawn(self, kind: str, value: str, alphabet: str) -> str:
         """A value of the same length, which depends only on how many of its kind the story has shown before."""
-        seen = self.numbers.setdefault(kind, {})
-        number = seen.setdefault(value[:significant], len(seen))
+        seen = self.seen.setdefault(kind, [])
+        number = next((number for number, other in enumerate(seen) if other.startswith(value) or value.startswith(other)), len(seen))
+        if number == len(seen):
+            seen.append(value)
         return "".join(alphabet[byte % len(alphabet)] for byte in hashlib.sha512(f"{self.story} {kind} {number}".encode()).digest()[:len(value)])
 
 

@@ -17,7 +17,7 @@ from local.stack import PATIENCE, ROOT
 MAKE = f'make() {{ command make --no-print-directory -C "{ROOT}" -o ready -o setup "$@"; }}'
 PASSED_ON = ("PLANGATE_ENGINE", "PLANGATE_TERRAGRUNT", "PLANGATE_PROVIDER_MIRROR", "CARGO_TARGET_DIR")
 GIT = {"GIT_CONFIG_NOSYSTEM": "1", **{f"GIT_{who}_{what}": value for who in ("AUTHOR", "COMMITTER")
-                                      for what, value in (("NAME", "Alice"), ("EMAIL", "alice@example.com"))}}
+                                      for what, value in (("NAME", "Alice"), ("EMAIL", "alice@example.com"), ("DATE", "2026-01-05T09:00:00Z"))}}
 
 
 class Terminal:
