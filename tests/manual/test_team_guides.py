@@ -88,12 +88,12 @@ def test_a_team_works_as_the_guides_say(laptop, tmp_path):
         first = propose()
         examples.console("status", bob.run("plangate status"))
         approved(first)
-        examples.console("first-run", alice.run("plangate runs"))
+        examples.console("first-run", alice.run("plangate runs --workspace shop"))
 
         change_shop(administrator, json.loads(blocks("guides/tutorial.md", "json")[-1])["workspaces"]["shop"])
         edit("Summer sale", "Autumn sale")
         propose(expect=0)
-        examples.console("automatic", excerpt(alice.run("plangate show latest"), "  status", "  finding", "  changes", "  decided"))
+        examples.console("automatic", excerpt(alice.run("plangate show latest"), "  status", "  changes", "  decided"))
         examples.console("report", auditor.run("plangate audit report > report.csv"), auditor.run("cut -d , -f 1-3,6,7,10 report.csv").replace("\ufeff", ""))
 
         edit("shop:1.4.2", "shop:2.0.0")
@@ -106,7 +106,7 @@ def test_a_team_works_as_the_guides_say(laptop, tmp_path):
         edit("Autumn sale", "Winter sale")
         edit("replicas = 2", "replicas = 3")
         partial = propose(" --target terraform_data.banner")
-        examples.console("partial", excerpt(partial, "This plan is partial", "  ~ ", " +~ input", "Partial plan"))
+        examples.console("partial", excerpt(partial, "  ~ ", " +~ input", "Partial plan"))
         examples.console("after-partial", excerpt(until(alice, f"plangate show {approved(partial)}", "change left"), "  status", "  confirmation"))
 
         edit("replicas = 3", "replicas = 2")
