@@ -78,7 +78,8 @@ def test_two_layers_move_in_and_are_changed_in_their_order(world, tmp_path, monk
         alice.commit("Move into plangate")
         ids = move.installs()
         adopted = administrator.run("plangate repo adopt")
-        examples.console("adopt", adopted)
+        # The states are adopted at the same time, and each is reported when it is done.
+        examples.console("adopt", re.sub(r"(?m)^(network: .*\n)(app: .*\n)", r"\2\1", adopted))
     move.completes(adopted)
 
     world.grant("alice", list(ids.values()), ["read-outputs"])
