@@ -115,6 +115,7 @@ test-real: setup build real-tools descriptions ## take configurations through th
 	@$(if $(PLANGATE_TERRAFORM),,$(PYTHON) -m local.tools terraform)
 	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile $(REAL_TESTS)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))
+	@$(REAL) cargo test --locked --workspace --lib -- --ignored a_replayed_schema
 	@PLANGATE_ENGINE="$(REAL_TERRAFORM)" cargo test --locked --workspace --test runner newer_engines
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) the_engine_is_another_user,$(call skip,only root can start the engine as another user))
 

@@ -129,7 +129,7 @@ Parameters:
   LogRetentionDays: {Type: Number, Default: 365, AllowedValues: [30, 60, 90, 180, 365, 400, 731, 1096, 1827, 3653], Description: Days for which the log of the review function is kept.}
   ArtifactDays: {Type: Number, Default: 90, MinValue: 8, Description: "Days after which plan artifacts are deleted, because they contain secrets. Longer than any plan is valid."}
   # More than two weeks, because a plan renews packages that are a week old, and can be applied for another week.
-  ProviderDays: {Type: Number, Default: 30, MinValue: 15, Description: "Days after which provider packages that no plan uses any more are deleted from the workspace's bucket."}
+  ProviderDays: {Type: Number, Default: 30, MinValue: 15, Description: "Days after which provider packages that no plan uses any more, and recorded schemas, are deleted from the workspace's bucket."}
 
 Conditions:
   HasGateName: !Not [!Equals [!Ref GateName, ""]]
@@ -363,6 +363,7 @@ Resources:
         - {Id: abandoned-uploads, Status: Enabled, AbortIncompleteMultipartUpload: {DaysAfterInitiation: 1}}
         - {Id: artifacts, Status: Enabled, Prefix: artifacts/, ExpirationInDays: !Ref ArtifactDays, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
         - {Id: providers, Status: Enabled, Prefix: providers/, ExpirationInDays: !Ref ProviderDays, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
+        - {Id: schemas, Status: Enabled, Prefix: schemas/, ExpirationInDays: !Ref ProviderDays, NoncurrentVersionExpiration: {NoncurrentDays: 1}}
 
   # Reading and writing is for the workspace's roles alone. Deleting and the bucket's own settings stay with the account's
   # administrators, so that nobody is locked out.
@@ -453,6 +454,12 @@ Resources:
           Condition:
             "Null": {s3:x-amz-server-side-encryption: "false"}
             StringNotEquals: {s3:x-amz-server-side-encryption: aws:kms}
+        - Sid: OnlyAppliesRecordSchemas # whatever the policies of a plan allow: a schema decides what a change shows
+          Effect: Deny
+          Principal: "*"
+          Action: [s3:PutObject, s3:ReplicateObject]
+          Resource: !Sub ${StateBucket.Arn}/schemas/*
+          Condition: {ArnNotEquals: {aws:PrincipalArn: !GetAtt ApplyRole.Arn}}
         - Sid: ArtifactsCreateOnly
           Effect: Deny
           Principal: "*"
@@ -508,6 +515,10 @@ Resources:
             Effect: Allow
             Action: [s3:GetObject, s3:PutObject]
             Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/providers/*
+          - Sid: ReadSchemas
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/schemas/*
           - Sid: UseSealedKey
             Effect: Allow
             Action: [kms:Decrypt, kms:GenerateDataKey]
@@ -593,6 +604,14 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub arn:${AWS::Partition}:s3:::${ExchangeBucket}/outputs/*/head.json
+      - PolicyName: schemas
+        PolicyDocument:
+          Version: "2012-10-17"
+          Statement:
+          - Sid: RecordSchemas
+            Effect: Allow
+            Action: [s3:GetObject, s3:PutObject]
+            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/schemas/*
       - PolicyName: wait-ahead # for `apply_ahead_minutes`
         PolicyDocument:
           Version: "2012-10-17"

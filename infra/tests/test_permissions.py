@@ -477,6 +477,17 @@ def test_plan_keeps_provider_packages_which_apply_only_reads(gate):
         assert refused(theirs.get_object, **package) and refused(theirs.put_object, **package, Body=b"forged")
 
 
+def test_only_apply_records_schemas_and_only_its_workspace_reads_them(gate):
+    plan, apply = (gate.client(f"plangate-{OURS}-{phase}", "s3") for phase in ("plan", "apply"))
+    schema = {"Bucket": gate.ours["StateBucket"], "Key": "schemas/linux_amd64/package.zip"}
+    apply.put_object(**schema, Body=b"schema")
+    assert refused(plan.put_object, **schema, Body=b"forged")
+    assert [role.get_object(**schema)["Body"].read() for role in (plan, apply)] == [b"schema"] * 2
+    for phase in ("plan", "apply"):
+        theirs = gate.client(f"{THEIRS}-{phase}", "s3")
+        assert refused(theirs.get_object, **schema) and refused(theirs.put_object, **schema, Body=b"forged")
+
+
 def test_apply_locks_and_writes_the_state(gate):
     s3, bucket = gate.client(f"plangate-{OURS}-apply", "s3"), gate.ours["StateBucket"]
     lock = {"Bucket": bucket, "Key": "state/terraform.tfstate.tflock"}

@@ -173,6 +173,16 @@ def test_an_administrator_of_the_account_opens_the_log_of_a_reviewer_and_nothing
     assert [key.name for key, actions in zip(keys, answers, strict=True) if "kms:Decrypt" in actions] == ["SealedKey through logs"]
 
 
+def test_no_policy_lets_another_role_than_that_of_applies_record_a_schema():
+    stack = workspace(WORKSPACES["ordinary"][1], gate("own"), [])
+    objects, = (each for each in stack.resources() if (each.name, each.kind) == ("StateBucket", "s3:object"))
+    schema = dataclasses.replace(objects, arn=f"{objects.arn.partition('/')[0]}/schemas/linux_arm64/package.zip")
+    everything = [{"Version": "2012-10-17", "Statement": each} for each in POLICIES["AdministratorAccess"]]
+    roles = [stack.role(role, everything) for role in ("ApplyRole", "PlanRole", "BreakGlassRole")]
+    allowed = simulate(roles, [schema], [(role, 0) for role in range(len(roles))])
+    assert ["s3:PutObject" in actions for actions in allowed] == [True, False, False]
+
+
 def test_the_fullest_lists_fit_into_the_inline_policies_of_each_role():
     stack = workspace("ws-aaaaaaaaaaaaaaaa", gate("a" * 16), [])
     stack.template.values |= {"GateSecretArns": "s", "GateResourceArns": "r" * control_planes.ROOM}

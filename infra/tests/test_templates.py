@@ -183,7 +183,7 @@ def documents_expire(found):
                 days = texts(rules[prefix]["ExpirationInDays"])[0].strip("${}") if prefix in rules else None
                 if days is None or found["Parameters"][days].get("MinValue", 0) <= 7 or "NoncurrentVersionExpiration" not in rules[prefix]:
                     yield f"{name}: {prefix} stays, or goes too early"
-                if others := set(rules) - {prefix, "queries/", "providers/", "waiting/"}:  # results of auditors; packages that registries have; objects of tasks that have ended
+                if others := set(rules) - {prefix, "queries/", "providers/", "schemas/", "waiting/"}:  # results of auditors; what providers have; objects of tasks that have ended
                     yield f"{name}: {sorted(others)} expire too"
 
 

@@ -17,7 +17,9 @@ mod folder;
 mod image;
 mod order;
 mod phase_context;
+mod plan_file;
 mod providers;
+mod schemas;
 mod state;
 
 use std::io::Write;

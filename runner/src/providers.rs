@@ -17,9 +17,9 @@ use plangate_records::failure::FailureReason;
 use crate::error::{Result, RunnerError};
 use crate::providers::package_hash::{h1, hash_package};
 
-/// An installed package that the lock file names.
-#[derive(Debug)]
-pub(crate) struct Installed {
+/// An unpacked package whose hash the lock file has.
+#[derive(Debug, Clone)]
+pub(crate) struct Package {
     /// The address of its provider.
     pub(crate) source: String,
     /// The version of its provider.
@@ -28,6 +28,12 @@ pub(crate) struct Installed {
     pub(crate) path: PathBuf,
     /// The digest in its `h1` hash.
     pub(crate) digest: Digest,
+}
+
+/// A package that the engine has installed.
+#[derive(Debug)]
+pub(crate) struct Installed {
+    pub(crate) package: Package,
     /// The bytes of its files.
     pub(crate) bytes: u64,
 }
@@ -67,7 +73,8 @@ pub(crate) fn check(
             return invalid("the lock file has no `h1` hash of the package");
         }
         let (source, version) = (provider.source.clone(), provider.version.clone());
-        installed.push(Installed { source, version, path, digest: found.digest, bytes: found.bytes });
+        installed
+            .push(Installed { package: Package { source, version, path, digest: found.digest }, bytes: found.bytes });
     }
     Ok(installed)
 }

@@ -75,4 +75,8 @@ def test_a_packaged_function_a_password_a_key_and_a_rotation_are_applied_as_plan
         run.approve()
         run.ended_well("applied")
         assert run.record["plan"]["lock_file"] != "none"
-        shop.propose().ended_well("no_changes")
+        again = shop.propose()
+        again.ended_well("no_changes")
+    assert world.person("alice").cli("log", run.id, "--phase", "apply").out.count("its schema is recorded for later runs") == len(PROVIDERS)
+    log = world.person("alice").cli("log", again.id).out
+    assert "show with recorded schemas ended with exit code 0" in log and "plangate: show ended" not in log

@@ -25,8 +25,12 @@ use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
 use crate::phases::publish::Publisher;
 use crate::phases::sensitive_state;
+use crate::phases::show::GivenPlan;
 use crate::phases::signed_variables::GivenValues;
-use crate::phases::{approvers, hidden_places, new_attributes, partial, secrets, sections, sensitive, written_files};
+use crate::phases::{
+    approvers, hidden_places, new_attributes, partial, secrets, sections, sensitive, show, written_files,
+};
+use crate::schemas::Schemas;
 use crate::{order, state};
 
 /// How long the engine waits for the state's own lock, which nobody else of the gate holds.
@@ -77,12 +81,18 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     // Engines apply the configuration in the plan file, which the signature of a bundle does not cover.
     let compared = if is_signed { Some(approvers::check_plan_file(context, &prepared, &artifact)?) } else { None };
     let given = if is_signed { Some(GivenValues::of(context, &prepared)?) } else { None };
-    prepared.initialise(context)?;
+    let installed = prepared.initialise(context)?;
     prepared.pinned.check_plan_file(&artifact)?;
+    let mut schemas = Schemas::fetch(context, &prepared.packages(&installed), &prepared.platform);
+    // Only now is it known which providers this apply starts anyway. No other one may run.
+    if !prepared.configuration.init_starts_programs() {
+        schemas.record(context, &prepared.engine, &prepared.folder);
+    }
 
     written_files::restore(context, &prepared.folder, &artifact)?;
-    let plan = prepared.folder.give("plan.tfplan", compared.as_ref().unwrap_or(&artifact))?;
-    let document = prepared.show(context, &plan)?;
+    let plan = GivenPlan::new(&prepared, compared.as_ref().unwrap_or(&artifact))?;
+    let document = show::document(context, &mut prepared, &plan, &schemas.stored)?;
+    show::store_schemas(context, &mut prepared, &plan, &schemas, &document);
     prepared.reads.learn(context.order, &document)?;
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
@@ -112,7 +122,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     Interruption::of(context).check()?;
     let of_configuration = sensitive::of_configuration(&prepared.configuration);
     let publisher = Publisher { document, redactions: withhold, of_configuration };
-    Ok(Ready { prepared, plan, variables, before, copies, publisher })
+    Ok(Ready { prepared, plan: plan.path, variables, before, copies, publisher })
 }
 
 /// The identity of the state, if it is still that of the plan (`R12`).

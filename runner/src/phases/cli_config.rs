@@ -48,7 +48,7 @@ pub(crate) fn content(
     let quoted = |text: &str| serde_json::Value::from(text).to_string();
     let in_folder =
         |path: &Path| format!("  filesystem_mirror {{\n    path = {}\n  }}\n", quoted(&path.to_string_lossy()));
-    let providers: Vec<String> = kept.providers.iter().map(|provider| quoted(provider)).collect();
+    let providers: Vec<String> = kept.providers.keys().map(|provider| quoted(provider)).collect();
     let others = match providers.as_slice() {
         [] => String::new(),
         kept => format!("    exclude = [{}]\n", kept.join(", ")),
@@ -82,7 +82,10 @@ pub(crate) fn origin(folder: Option<&Path>, sources: Option<&ProviderSources>) -
 
 #[cfg(test)]
 mod tests {
+    use plangate_base::digest::Digest;
+
     use super::*;
+    use crate::providers::Package;
 
     #[test]
     fn the_file_always_names_the_sources_of_providers() {
@@ -103,7 +106,14 @@ mod tests {
 
     #[test]
     fn neither_a_registry_nor_a_mirror_is_asked_for_a_kept_package() {
-        let providers = ["registry.terraform.io/hashicorp/aws", "a.example:8443/b/c"].map(str::to_owned).into();
+        let package = Package {
+            source: String::new(),
+            version: String::new(),
+            path: "/work/kept".into(),
+            digest: Digest::of(b""),
+        };
+        let sources = ["registry.terraform.io/hashicorp/aws", "a.example:8443/b/c"];
+        let providers = sources.map(|source| (source.to_owned(), package.clone())).into();
         let kept = KeptPackages { mirror: "/work/kept".into(), providers, ..KeptPackages::default() };
         let network_mirror = Some("https://mirror.example.com/p/".to_owned());
         let sources = ProviderSources { credentials: Vec::new(), network_mirror };

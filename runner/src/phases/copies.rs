@@ -13,7 +13,7 @@ use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::log::mask::copied_parts;
 use crate::phase_context::PhaseContext;
-use crate::phases::plan_file;
+use crate::plan_file;
 
 /// The name of the list in a plan file. Engines ignore it.
 const MEMBER: &str = "plangate/copies.json";

@@ -9,7 +9,7 @@ use crate::cloud::{Place, overwrite};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
-use crate::phases::plan_file;
+use crate::plan_file;
 
 /// The name of the values in a plan file.
 const MEMBER: &str = "plangate/former.json";

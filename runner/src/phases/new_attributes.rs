@@ -5,7 +5,7 @@ use plangate_plan::drift::StoredAttributes;
 
 use crate::error::{Result, RunnerError};
 use crate::phase_context::PhaseContext;
-use crate::phases::plan_file;
+use crate::plan_file;
 
 /// Their name in a plan file.
 const MEMBER: &str = "plangate/new-attributes.json";

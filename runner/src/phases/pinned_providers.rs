@@ -18,7 +18,7 @@ use crate::cloud::{Place, overwrite};
 use crate::error::{Result, RunnerError, io};
 use crate::folder::{Folder, create_new, read_plain};
 use crate::phase_context::PhaseContext;
-use crate::phases::plan_file;
+use crate::plan_file;
 
 /// The member of a plan file with the entries that came from the last apply. So digest and signatures cover them.
 const MEMBER: &str = "plangate/applied.lock.hcl";

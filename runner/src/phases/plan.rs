@@ -24,11 +24,14 @@ use crate::phases::copies::Copies;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
 use crate::phases::sensitive_state;
+use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, local_exec, new_attributes, partial, secrets, sections, sensitive, tokens,
+    approvers, hidden_places, local_exec, new_attributes, partial, secrets, sections, sensitive, show, tokens,
 };
+use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
+use crate::schemas::Schemas;
 use crate::state;
 
 /// What to do if the configuration reads the state of another workspace without permission.
@@ -50,13 +53,14 @@ pub(crate) fn plan(context: &mut PhaseContext<'_>) -> Result<Planned> {
     let secrets = secrets::resolve(context.cloud, &context.order.secrets, context.log)?;
     let mut prepared = Prepared::unpack(context, &secrets)?;
     let installed = prepared.initialise(context)?;
+    let packages = prepared.packages(&installed);
     let new = NewPackages::open(context, installed, &prepared.kept, &prepared.platform, &prepared.folder);
-    let planned = new.store_during(context, |context| plan_initialised(context, &mut prepared))?;
+    let planned = new.store_during(context, |context| plan_initialised(context, &mut prepared, &packages))?;
     Ok(Planned { approvers: approvers.as_ref().map(Approvers::summary), ..planned })
 }
 
 /// Plans in an initialised folder.
-fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> Result<Planned> {
+fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, packages: &[Package]) -> Result<Planned> {
     let limits = &context.config.limits;
     let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
@@ -79,8 +83,9 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared) -> 
     state::check_artifact(&artifact, &before, limits.document_bytes)?;
 
     // What is shown is the copy that is stored, not what the engine could still write to.
-    let copy = prepared.folder.give("plan.tfplan", &artifact)?;
-    let document = prepared.show(context, &copy)?;
+    let copy = GivenPlan::new(prepared, &artifact)?;
+    let schemas = Schemas::fetch(context, packages, &prepared.platform);
+    let document = show::document(context, prepared, &copy, &schemas.stored)?;
     sensitive::learn_plan(&document, &Redactions::nothing(), &prepared.configuration, context.log)?;
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options)?;

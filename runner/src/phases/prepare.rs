@@ -25,9 +25,9 @@ use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
 use crate::phases::{backend, cli_config, inputs, sensitive};
 use crate::providers;
-use crate::providers::Installed;
 use crate::providers::kept_packages::{KeptPackages, label};
 use crate::providers::package_hash::file_digest;
+use crate::providers::{Installed, Package};
 use crate::stop::Stop;
 
 /// The name of the engine's own configuration file.
@@ -215,7 +215,7 @@ impl Prepared {
         self.kept.link(lock, &self.platform, &self.folder)?;
         let installed = providers::check(lock, &self.folder.data(), &self.platform, self.dialect, &self.kept.mirror)?;
         let origin = cli_config::origin(context.config.provider_mirror.as_deref(), context.order.providers.as_ref());
-        for Installed { source, version, bytes, .. } in &installed {
+        for Installed { package: Package { source, version, .. }, bytes } in &installed {
             context.log.text(&format!("plangate: provider {source} {version}: from {origin}, {bytes} bytes unpacked"));
         }
         let record = read_plain(&self.folder.data().join("terraform.tfstate"), 1024 * 1024)
@@ -224,28 +224,21 @@ impl Prepared {
         Ok(installed)
     }
 
+    /// The package of each provider that the engine needs. `installed` is the result of [`Self::initialise`].
+    pub(crate) fn packages(&self, installed: &[Installed]) -> Vec<Package> {
+        let package = |source: &String| {
+            let of_init = installed.iter().map(|one| &one.package).find(|package| package.source == *source);
+            of_init.or_else(|| self.kept.providers.get(source)).cloned()
+        };
+        self.pinned.lock().providers().iter().filter_map(|provider| package(&provider.source)).collect()
+    }
+
     /// The failure of a `command` of the engine for which the lock file does not fit the configuration.
     pub(crate) fn lock_rejected(&self, command: &str) -> RunnerError {
         let (program, lock) = (self.dialect.program(), self.dialect.lock_command());
         let detail =
             format!("`{command}` rejected the lock file: run `{program} init`, then `{lock}`, and commit the file");
         RunnerError::failed(FailureReason::LockFileInvalid, detail)
-    }
-
-    /// `show -json` of a plan file: its document.
-    pub(crate) fn show(&self, context: &mut PhaseContext<'_>, plan: &Path) -> Result<Vec<u8>> {
-        let mut arguments: Vec<OsString> = ["show", "-json"].map(OsString::from).into();
-        if abilities::reads_variables_early(&context.order.engine) {
-            arguments.extend(self.variable_arguments());
-        }
-        arguments.push(plan.into());
-        let ended = self.run(context, "show", &arguments, Output::Keep(context.config.limits.document_bytes))?;
-        let failed = |detail: String| Err(RunnerError::failed(FailureReason::PlanErrored, detail));
-        if ended.stopped == Some(Stopped::Output) {
-            return failed(format!("the plan document exceeds {} bytes", context.config.limits.document_bytes));
-        }
-        check_stopped(&ended, context)?;
-        if ended.code == 0 { Ok(ended.kept) } else { failed(format!("`show` ended with exit code {}", ended.code)) }
     }
 
     /// Runs the engine and says so in the log.

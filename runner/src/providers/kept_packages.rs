@@ -3,7 +3,7 @@
 //! Nobody trusts the bucket: each package is compared with the lock file before the engine can see it. Whatever is missing, damaged or out of
 //! reach there is installed as if the bucket kept nothing.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::fs;
 use std::io::Read as _;
@@ -20,6 +20,7 @@ use crate::cloud::{Cloud, LISTED, Listed, Place};
 use crate::error::{Result, RunnerError, io};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
+use crate::providers::Package;
 use crate::providers::native::is_native;
 use crate::providers::package_archive::unpack;
 use crate::providers::package_hash::digest_of_h1;
@@ -40,8 +41,8 @@ const RENEWED_AFTER_SECONDS: i64 = 7 * 24 * 3600;
 pub(crate) struct KeptPackages {
     /// A mirror with these packages.
     pub(crate) mirror: PathBuf,
-    /// The addresses of their providers, such as `registry.opentofu.org/hashicorp/aws`.
-    pub(crate) providers: BTreeSet<String>,
+    /// The packages by the addresses of their providers, such as `registry.opentofu.org/hashicorp/aws`.
+    pub(crate) providers: BTreeMap<String, Package>,
     /// How many bytes the bucket can take in addition. None if it keeps nothing for this phase.
     pub(crate) room: Option<u64>,
 }
@@ -91,7 +92,7 @@ impl KeptPackages {
     /// `init` calls no provider. Every later command compares the packages with the lock file before it starts one.
     pub(crate) fn skipped_by_init(&self) -> Option<(OsString, OsString)> {
         let nowhere = json!({"Protocol": "grpc", "ProtocolVersion": 5, "Pid": 0, "Test": true, "Addr": {"Network": "unix", "String": "/nowhere"}});
-        let all: Map<_, _> = self.providers.iter().map(|provider| (provider.clone(), nowhere.clone())).collect();
+        let all: Map<_, _> = self.providers.keys().map(|provider| (provider.clone(), nowhere.clone())).collect();
         (!all.is_empty()).then(|| ("TF_REATTACH_PROVIDERS".into(), Value::Object(all).to_string().into()))
     }
 
@@ -101,7 +102,7 @@ impl KeptPackages {
     /// A link cannot be made.
     pub(crate) fn link(&self, lock: &LockFile, platform: &str, folder: &Folder) -> Result<()> {
         let installed = folder.data().join("providers");
-        for provider in lock.providers().iter().filter(|provider| self.providers.contains(&provider.source)) {
+        for provider in lock.providers().iter().filter(|provider| self.providers.contains_key(&provider.source)) {
             let version = Path::new(&provider.source).join(&provider.version);
             let link = installed.join(&version).join(platform);
             if !link.exists() {
@@ -126,8 +127,10 @@ impl KeptPackages {
         let label = label(&provider.source, &provider.version);
         let package = self.mirror.join(&provider.source).join(&provider.version).join(platform);
         let place = Place { bucket: &context.order.sealed.bucket, key: &object.key };
+        let (source, version) = (provider.source.clone(), provider.version.clone());
+        let verified = Package { source, version, path: package.clone(), digest: *digest };
         if context.early.is_some_and(|folder| move_early(&early_package(folder, platform, digest), &package).is_ok()) {
-            self.providers.insert(provider.source.clone());
+            self.providers.insert(provider.source.clone(), verified);
             context.log.text(&format!("{label}: from the workspace's bucket, unpacked ahead"));
             return true;
         }
@@ -136,7 +139,7 @@ impl KeptPackages {
             context.log.text(&format!("{label}: the kept package is not used: {error}"));
             return false;
         }
-        self.providers.insert(provider.source.clone());
+        self.providers.insert(provider.source.clone(), verified);
         let (bytes, time) = (object.bytes, began.elapsed().as_millis());
         context.log.text(&format!("{label}: from the workspace's bucket, {bytes} bytes in {time} ms"));
         let age = (context.clock)().unix_seconds().saturating_sub(object.written);

@@ -49,7 +49,7 @@ impl NewPackages {
             let opened = if installed.bytes > UNPACKED_BYTES {
                 Err(std::io::Error::other("it is too large"))
             } else {
-                OpenPackage::open(&installed.path)
+                OpenPackage::open(&installed.package.path)
             };
             match opened {
                 // The next plan stores the others.
@@ -59,7 +59,7 @@ impl NewPackages {
                     new.packages.push((installed, package));
                 }
                 Err(error) => {
-                    let label = label(&installed.source, &installed.version);
+                    let label = label(&installed.package.source, &installed.package.version);
                     context.log.text(&format!("{label}: {NOT_KEPT}: {error}"));
                 }
             }
@@ -92,7 +92,7 @@ impl NewPackages {
     fn store(mut self, cloud: &dyn Cloud, bucket: &str, stop: &Stop) -> Vec<String> {
         let mut lines = Vec::new();
         for (installed, package) in std::mem::take(&mut self.packages) {
-            let key = package_key(&self.platform, &installed.digest);
+            let key = package_key(&self.platform, &installed.package.digest);
             let place = Place { bucket, key: &key };
             // A role that may not write may not read either. It is asked before anything is compressed.
             if lines.is_empty()
@@ -102,7 +102,7 @@ impl NewPackages {
                     "plangate: providers are {NOT_KEPT}: {error}. If the workspace's stack is older than this release, run `plangate-install`"
                 )];
             }
-            let (label, began) = (label(&installed.source, &installed.version), Instant::now());
+            let (label, began) = (label(&installed.package.source, &installed.package.version), Instant::now());
             let stored = self.store_one(cloud, place, package, stop);
             let _ = fs::remove_file(&self.scratch);
             lines.push(match stored {

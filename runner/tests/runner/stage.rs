@@ -29,7 +29,7 @@ use serde_json::{Value, json};
 use crate::memory::Memory;
 
 pub(crate) const EXCHANGE: &str = "exchange";
-pub(crate) const SEALED: &str = "sealed";
+pub(crate) const SEALED: &str = "plangate-ws-0000000000000001-123456789012";
 pub(crate) const STATE_KEY: &str = "state/terraform.tfstate";
 pub(crate) const WS: &str = "ws-0000000000000001";
 pub(crate) const RUN: &str = "run-00000000000000000000000001";

@@ -18,7 +18,7 @@ use crate::configuration::literals::Literals;
 use crate::configuration::lock::{LOCK_FILE_NAME, LockFile};
 use crate::configuration::manifest::{EngineManifest, Installed, captured, package};
 use crate::configuration::notes::{Notes, ResolvedCall};
-use crate::configuration::programs::LocalExec;
+use crate::configuration::programs::{LocalExec, is_of_encryption};
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::{References, variables_of_providers};
 use crate::configuration::sole_references::{self, Definitions, Modules};
@@ -131,6 +131,12 @@ impl CheckedConfiguration {
     #[must_use]
     pub const fn programs(&self) -> &BTreeSet<Program> {
         &self.programs
+    }
+
+    /// Whether `init` already runs code of the configuration.
+    #[must_use]
+    pub fn init_starts_programs(&self) -> bool {
+        self.programs.iter().any(is_of_encryption)
     }
 
     /// The `local-exec` provisioners.

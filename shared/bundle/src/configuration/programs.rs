@@ -172,6 +172,11 @@ fn provider(name: &str, alias: Option<&str>, argument: &str) -> Program {
     program(&format!("provider.{name}{alias}"), argument)
 }
 
+/// Whether the program is one of OpenTofu's `encryption`, which every command of the engine starts.
+pub(crate) fn is_of_encryption(program: &Program) -> bool {
+    ENCRYPTION.iter().any(|(_, argument)| program.path == *argument)
+}
+
 fn encryption(kind: &str, name: &str) -> Option<Program> {
     let (_, argument) = ENCRYPTION.iter().find(|(block, _)| *block == kind)?;
     Some(program(&format!("{kind}.external.{name}"), argument))

@@ -15,6 +15,12 @@ pub fn role_of_session(caller: &str) -> Option<&str> {
     session(caller).map(|(_, _, name)| name)
 }
 
+/// The account in the ARN of a role.
+#[must_use]
+pub fn account_of_role(arn: &str) -> Option<&str> {
+    role(arn).map(|(_, account, _)| account)
+}
+
 /// The partition, the account and the name of the role.
 type Role<'a> = (&'a str, &'a str, &'a str);
 

@@ -1,0 +1,104 @@
+//! `show -json`: the document of a plan file. The engine gets the schemas of providers from recordings, where there are some.
+
+use std::borrow::Cow;
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use plangate_records::failure::FailureReason;
+
+use crate::engine::{Ended, Output, Stopped, abilities};
+use crate::error::{Result, RunnerError};
+use crate::phase_context::PhaseContext;
+use crate::phases::prepare::{Prepared, check_stopped};
+use crate::plan_file;
+use crate::schemas::excerpt::Excerpt;
+use crate::schemas::{Recordings, Schemas, replay};
+
+/// A plan file that the engine can read and not change.
+pub(super) struct GivenPlan<'a> {
+    pub(super) path: PathBuf,
+    bytes: Cow<'a, [u8]>,
+}
+
+impl<'a> GivenPlan<'a> {
+    /// Gives the engine a copy of `plan`.
+    pub(super) fn new(prepared: &Prepared, plan: &'a [u8]) -> Result<Self> {
+        let bytes = plan_file::without_schemas(plan).map_err(RunnerError::gate)?;
+        Ok(Self { path: prepared.folder.give("plan.tfplan", &bytes)?, bytes })
+    }
+}
+
+/// The document of a plan file.
+///
+/// # Errors
+/// `plan-errored`, or the phase has to end.
+pub(super) fn document(
+    context: &mut PhaseContext<'_>,
+    prepared: &mut Prepared,
+    plan: &GivenPlan<'_>,
+    recordings: &Recordings,
+) -> Result<Vec<u8>> {
+    if !recordings.is_empty() {
+        if let Some(document) = replayed(context, prepared, plan, recordings) {
+            return Ok(document);
+        }
+        context.log.text("plangate: the recorded schemas do not suffice, so `show` starts the providers");
+    }
+    let ended = run(context, prepared, "show", plan)?;
+    let failed = |detail: String| Err(RunnerError::failed(FailureReason::PlanErrored, detail));
+    if ended.stopped == Some(Stopped::Output) {
+        return failed(format!("the plan document exceeds {} bytes", context.config.limits.document_bytes));
+    }
+    check_stopped(&ended, context)?;
+    if ended.code == 0 { Ok(ended.kept) } else { failed(format!("`show` ended with exit code {}", ended.code)) }
+}
+
+/// Stores what this apply has recorded, if it gives the same `document` as the providers did. A provider is recorded without the environment
+/// of the workspace, and a variable there can change its schema.
+pub(super) fn store_schemas(
+    context: &mut PhaseContext<'_>,
+    prepared: &mut Prepared,
+    plan: &GivenPlan<'_>,
+    schemas: &Schemas,
+    document: &[u8],
+) {
+    if schemas.fresh.is_empty() {
+        return;
+    }
+    let all = schemas.stored.clone().into_iter().chain(schemas.fresh.clone()).collect();
+    if replayed(context, prepared, plan, &all).is_some_and(|replayed| replayed == document) {
+        schemas.store_fresh(context, &prepared.folder);
+    } else {
+        context.log.text("plangate: the recorded schemas give another document than the providers, and are not kept");
+    }
+}
+
+/// The document, if the engine has made it without an error, and has asked for nothing but what was recorded.
+fn replayed(
+    context: &mut PhaseContext<'_>,
+    prepared: &mut Prepared,
+    plan: &GivenPlan<'_>,
+    recordings: &Recordings,
+) -> Option<Vec<u8>> {
+    let members = plan_file::of_engine(&plan.bytes, context.config.limits.document_bytes).ok()?;
+    let excerpt = Excerpt::of(recordings, members)?;
+    let ended = replay::during(&excerpt.recordings, |variable| {
+        prepared.engine.environment.push(variable);
+        let ended = run(context, prepared, "show with recorded schemas", plan);
+        prepared.engine.environment.pop();
+        ended
+    });
+    match ended {
+        Ok(Some(Ok(Ended { code: 0, stopped: None, kept, .. }))) if excerpt.suffices_for(&kept) => Some(kept),
+        _ => None,
+    }
+}
+
+fn run(context: &mut PhaseContext<'_>, prepared: &Prepared, name: &str, plan: &GivenPlan<'_>) -> Result<Ended> {
+    let mut arguments: Vec<OsString> = ["show", "-json"].map(OsString::from).into();
+    if abilities::reads_variables_early(&context.order.engine) {
+        arguments.extend(prepared.variable_arguments());
+    }
+    arguments.push(plan.path.clone().into());
+    prepared.run(context, name, &arguments, Output::Keep(context.config.limits.document_bytes))
+}
