@@ -215,6 +215,9 @@ def environment(token_file):
     session = re.sub(r"[^\w+=,.@-]", "-", os.environ.get("GITHUB_RUN_ID") or os.environ.get("CI_PIPELINE_ID") or "pipeline", flags=re.ASCII)
     given = {name: value for name, value in os.environ.items()
              if value and (name in kept or name.upper() in PROXIES or name.startswith(MODULES + ENGINE))}
+    # Scanners and the search for variants need a plan of each workspace at once. The apply of a later layer has none yet.
+    if not os.environ.get("PLANGATE_PLAN_JSON") and not searches():
+        given["PLANGATE_PLAN_ONCE"] = "true"
     return {**given, "NO_COLOR": "1", "AWS_WEB_IDENTITY_TOKEN_FILE": token_file,
             "AWS_ROLE_ARN": need("PLANGATE_ROLE"), "AWS_ROLE_SESSION_NAME": f"plangate-{session}"[:64]}
 
@@ -354,6 +357,12 @@ def overall(statuses):
     return without[0] if without else "planned" if "planned" in statuses else "no_changes"
 
 
+def status_of_plan(workspace):
+    """The status of a workspace's plan. The apply that a merge has proposed goes on after its plan."""
+    goes_on = workspace.get("kind") == "applicable" and workspace["status"] not in ("failed", "no_changes")
+    return "planned" if goes_on else workspace["status"]
+
+
 def plan_repository(job, gate):
     """Plans the workspaces that the change touches; gives the exit code."""
     code, answer = gate("--json", "repo", "plan", *on_behalf(), folder=os.environ.get("PLANGATE_FOLDER") or ".")
@@ -363,7 +372,7 @@ def plan_repository(job, gate):
     touched = [each for each in answer["workspaces"] if each["affected"]]
     text = answer["comment"] or ""
     runs = {each["name"]: {"run": each["run"], "status": each["status"]} for each in touched}
-    job.tell("", overall([each["status"] for each in touched]), text, runs)
+    job.tell("", overall([status_of_plan(each) for each in touched]), text, runs)
     if text and comments(job):
         put_up(job, text)
     if searches():

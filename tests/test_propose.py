@@ -177,6 +177,20 @@ def test_without_a_workspace_the_whole_repository_is_planned(job):
     assert [each["body"] for each in job.forge.comments] == [f"{MARKER}\nall changes"]
 
 
+@pytest.mark.parametrize(("variables", "plans_once"), [({}, True), ({"PLANGATE_PLAN_JSON": "plans"}, False), ({"PLANGATE_REASSEMBLE": "true"}, False)])
+def test_a_job_that_reads_the_plans_of_a_merge_keeps_its_own(job, variables, plans_once):
+    code, said = plan(job, 0, repository(published=True), **variables)
+    assert (code, "PLANGATE_PLAN_ONCE" in job.calls[0][1]) == (0, plans_once), said
+
+
+@pytest.mark.parametrize(("status", "overall"), [("awaiting_approval", "planned"), ("proposed", "planned"), ("failed", "failed")])
+def test_the_status_of_a_merge_is_that_of_its_plan_also_if_an_apply_makes_it(job, status, overall):
+    answer = repository(published=True, production=status)
+    answer["workspaces"][0]["kind"] = "applicable"
+    plan(job, 0, answer)
+    assert job.outputs["status"] == overall
+
+
 def test_the_comment_is_left_to_plangate_where_it_writes_one(job):
     code, said = plan(job, 4, repository(published=True, production="failed", test="planned"), PLANGATE_COMMENT_TOKEN="")
     assert (code, job.outputs["status"], job.forge.comments) == (4, "failed", []), said

@@ -7,4 +7,5 @@ pub(crate) mod plan;
 pub(crate) mod public_env;
 mod report;
 mod results;
+mod uploads;
 mod workspaces;

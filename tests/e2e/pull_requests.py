@@ -1,6 +1,7 @@
 """A team's repository on GitHub or GitLab as the tests of pull requests use it: three environments, two modules, a workspace for each environment, and
 the pipeline that plans each push."""
 
+import json
 import pathlib
 import subprocess
 
@@ -99,6 +100,12 @@ class TeamRepository:
         self.forge.merge(pull, by, **how)
         self.pipeline.plans(pull)
 
+    def merges_and_plans_once(self, by, pull, **how):
+        """The same with a job of this release, which begins after the webhook as on a real forge. Returns what it reports of each workspace."""
+        self.forge.merge(pull, by, **how)
+        self.comment(pull, pull.merge_commit[:7])
+        return [one for one in self.pipeline.plans(pull, "--plan-once")["workspaces"] if one["affected"]]
+
     # -- what they see --------------------------------------------------------------------------------------------
 
     def status(self, pull, environment=None):
@@ -154,13 +161,14 @@ class Pipeline:
     def __init__(self, world, folder):
         self.world, self.folder, self.jobs = world, folder, 0
 
-    def plans(self, pull, expect=0):
+    def plans(self, pull, *options, expect=0):
         """Plans the newest commit of a pull request, or its merge."""
         self.jobs += 1
         job = (on_github if isinstance(pull, PullRequest) else on_gitlab)(pull, self.folder / f"job-{self.jobs}")
-        command = [str(deploy.binary("plangate", "dev")), "--json", "repo", "plan"]
+        command = [str(deploy.binary("plangate", "dev")), "--json", "repo", "plan", *options]
         done = subprocess.run(
             command, cwd=job.checkout, env={**self.world.stranger(PIPELINE).environment, **job.variables}, stdin=subprocess.DEVNULL,
             capture_output=True, text=True, timeout=PATIENCE)
         self.world.heard("a pipeline's log", done.stdout + done.stderr)
         assert done.returncode == expect, done
+        return json.loads(done.stdout or "null")

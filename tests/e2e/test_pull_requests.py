@@ -150,8 +150,9 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
     github.review(change, REVIEWER)
     queued = github.enqueue(change, AUTHOR)
     github.server.wait(lambda: ("plangate", "success") in [(each.name, each.state) for each in shop.repository.latest(queued)], "the queue's status")
-    shop.merges(AUTHOR, change, squash=True)
-    runs = [shop.newest(name, 3).wait("awaiting_approval") for name in shop.workspaces]
+    reported = shop.merges_and_plans_once(AUTHOR, change, squash=True)
+    runs = [shop.newest(name, 2).wait("awaiting_approval") for name in shop.workspaces]
+    assert {(one["run"], one["kind"]) for one in reported} == {(run.id, "applicable") for run in runs}
     assert {run.record["purpose"]["commit"] for run in runs} == {change.merge_commit}
     message = world.slack.about("3 changes wait")
     assert message.text.count("the same plan as in #") == 3 and all(run.digest in message.text for run in runs)
@@ -160,6 +161,16 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
         run.ended_well("applied")
     world.slack.wait(lambda: not message.buttons, "the button to go")
     assert "only from pull requests" in str(world.person(AUTHOR).cli("propose", "--again", runs[0].id, expect=3))
+
+
+def test_the_job_of_a_merge_plans_by_itself_if_no_apply_is_proposed(world, team):
+    shop = team(environments=("production",), rules={"apply": "after-merge", "propose_on_merge": True})
+    change = shop.opens(AUTHOR, "unreviewed", larger(3))
+    shop.comment(change, "Before you merge")
+    reported, = shop.merges_and_plans_once(AUTHOR, change)
+    assert (reported["kind"], reported["status"]) == ("plan-only", "planned")
+    world.github.review(change, REVIEWER)
+    assert shop.newest("production", 3).wait("awaiting_approval").record["derived_from"] == reported["run"]
 
 
 def test_one_pull_request_applies_three_layers_in_two_environments_in_order(world, tmp_path):

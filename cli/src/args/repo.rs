@@ -136,6 +136,10 @@ pub(crate) struct RepoPlan {
     /// The person that a bot proposes for
     #[arg(long, value_name = "PERSON", value_parser = person)]
     pub(crate) on_behalf_of: Option<Person>,
+    /// After a merge, make no plan-only run where `propose_on_merge` proposes the apply anyway, and report that run instead. Only for
+    /// `repo plan`. PLANGATE_PLAN_ONCE=true does the same
+    #[arg(long)]
+    pub(crate) plan_once: bool,
     /// End when all runs are proposed, without their results
     #[arg(long)]
     pub(crate) no_wait: bool,

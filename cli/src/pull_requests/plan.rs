@@ -1,17 +1,19 @@
 //! `plangate repo plan` and `plangate repo propose`
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Limits, SETTINGS_FILE_NAMES, STACK_FOLDER, Source, configuration_folders};
 use plangate_records::config::repository::{RepositorySettings, fits, plain};
 use plangate_records::run::Origin;
-use plangate_wire::{ProposeRequest, RunView};
+use plangate_wire::{ProposeRequest, ReportedResult, RunView};
 
 use super::change::Changeset;
 use super::order::Order;
 use super::report;
 use super::results::{self, PlannedWorkspace, Results};
+use super::uploads::{self, Progress};
 use super::workspaces::{self, RepositoryWorkspace};
 use crate::api::Api;
 use crate::api::configuration::proposed_workspace;
@@ -117,10 +119,10 @@ fn stack_units(top: &Path, settings: &RepositorySettings) -> Result<Vec<PathBuf>
 /// The change cannot be found, its order has a cycle, or the API does not respond. A workspace that cannot be planned is a part of the result.
 pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Exit, CliError> {
     let mut checkout = Checkout::read(api, console, args)?;
-    let report = |checkout: &Checkout, runs: &[Result<RunView, CliError>]| {
+    let report = |checkout: &Checkout, results: &[ReportedResult]| {
         let ((affected, unaffected), order) = (checkout.partition(), Order::of(&checkout.workspaces)?);
         order.of_change()?;
-        report::send(api, console, &checkout.change, &order, (&affected, &unaffected), runs)
+        report::send(api, console, &checkout.change, &order, (&affected, &unaffected), results)
     };
     // The pull request shows at once what will be planned.
     let mut answer = report(&checkout, &[])?;
@@ -130,18 +132,48 @@ pub(crate) fn plan(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<
     }
     let notices = checkout.introduce(console);
     let ((affected, unaffected), background) = (checkout.partition(), Background::of(&checkout.top));
-    let runs = in_parallel(&affected, |workspace| {
-        send(api, console, workspace, checkout.upload(api, console, workspace, (Kind::PlanOnly, &background), args))
+    let undecided = answer.as_ref().filter(|_| uploads::is_wanted(args)).map_or(&[][..], |answer| &answer.undecided);
+    let progress = in_parallel(&affected, |workspace| {
+        match checkout.upload(api, console, workspace, (Kind::PlanOnly, &background), args) {
+            Ok(request) if undecided.contains(&request.workspace) => Progress::Uploaded(Box::new(request)),
+            request => Progress::Planned(Box::new(send(api, console, workspace, request))),
+        }
     });
+    let mut results: Vec<ReportedResult> = progress.iter().map(Progress::result).collect();
+    let applies = match progress.iter().any(|one| matches!(one, Progress::Uploaded(_))) {
+        true => uploads::await_applies(args, || report(&checkout, &results))?,
+        false => BTreeMap::new(),
+    };
+    let mut runs = Vec::new();
+    for ((workspace, progress), result) in affected.iter().zip(progress).zip(&mut results) {
+        runs.push(match progress {
+            Progress::Planned(run) => *run,
+            Progress::Uploaded(request) => match uploads::apply_of(api, &applies, &request)? {
+                Some(apply) => {
+                    console.note(&format!(
+                        "{}: the merge has proposed its apply, {}",
+                        inert(workspace.name()),
+                        apply.run.id
+                    ));
+                    Ok(apply)
+                }
+                None => {
+                    let run = send(api, console, workspace, Ok(*request));
+                    *result = report::result(&run);
+                    run
+                }
+            },
+        });
+    }
     if !affected.is_empty() {
-        answer = report(&checkout, &runs)?;
+        answer = report(&checkout, &results)?;
     }
     let order = Order::of(&checkout.workspaces)?.of_change()?;
     let earlier = |workspace: &RepositoryWorkspace| {
         let places = order.iter().filter(|(one, _)| std::ptr::eq(*one, workspace)).flat_map(|(_, earlier)| earlier);
         places.filter_map(|place| Some(order.get(*place)?.0)).collect()
     };
-    let planned = affected.into_iter().zip(runs).map(|(one, run)| PlannedWorkspace::new(one, earlier(one), run));
+    let planned = affected.into_iter().zip(runs).map(|(one, run)| PlannedWorkspace::of_plan(one, earlier(one), run));
     let planned = results::awaited(api, console, planned.collect(), args)?;
     let is_published = answer.is_some_and(|answer| answer.published);
     Results { change: &checkout.change, is_published, planned, unaffected, notices, is_awaited: !args.no_wait }

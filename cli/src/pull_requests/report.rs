@@ -19,7 +19,7 @@ use crate::output::console::Console;
 /// The maximum length of a message, in characters.
 const MESSAGE_LIMIT: usize = 2000;
 
-/// Sends a report, and returns the answer if it was taken. `runs` are those of the affected workspaces, as soon
+/// Sends a report, and returns the answer if it was taken. `results` are those of the affected workspaces, as soon
 /// as there are any.
 ///
 /// # Errors
@@ -30,11 +30,11 @@ pub(super) fn send(
     change: &Changeset,
     order: &Order<'_>,
     (affected, unaffected): (&[&RepositoryWorkspace], &[&RepositoryWorkspace]),
-    runs: &[Result<RunView, CliError>],
+    results: &[ReportedResult],
 ) -> Result<Option<PullRequestAnswer>, CliError> {
     let pushed = change.push.as_ref().map(|push| &push.repository);
     let Some(repository) = pushed.or(change.pull_request.as_ref().map(|id| &id.repository)) else { return Ok(None) };
-    let touched = affected.iter().enumerate().map(|(position, workspace)| (workspace, result(runs.get(position))));
+    let touched = affected.iter().zip(results.iter().cloned().chain(std::iter::repeat(ReportedResult::Waiting {})));
     let all = touched.chain(unaffected.iter().map(|workspace| (workspace, ReportedResult::Unaffected {})));
     // `repo check` reports a workspace with two folders as a problem.
     let mut seen = BTreeSet::new();
@@ -97,10 +97,10 @@ pub(super) fn send(
     }
 }
 
-fn result(run: Option<&Result<RunView, CliError>>) -> ReportedResult {
+/// The result of a workspace with this plan-only run.
+pub(super) fn result(run: &Result<RunView, CliError>) -> ReportedResult {
     match run {
-        None => ReportedResult::Waiting {},
-        Some(Ok(view)) => ReportedResult::Planned { run: view.run.id.clone() },
-        Some(Err(error)) => ReportedResult::Failed { message: error.to_string().chars().take(MESSAGE_LIMIT).collect() },
+        Ok(view) => ReportedResult::Planned { run: view.run.id.clone() },
+        Err(error) => ReportedResult::Failed { message: error.to_string().chars().take(MESSAGE_LIMIT).collect() },
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
 use plangate_plan::projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
@@ -33,6 +34,8 @@ pub(super) struct PlannedWorkspace<'a> {
     /// The names of the workspaces of the change that come before it, in backticks.
     earlier: String,
     run: Result<RunView, CliError>,
+    /// Whether the run is an apply that a merge has proposed. Only its plan concerns the job.
+    is_of_merge: bool,
     projection: Option<VerifiedProjection>,
     /// The engine's first error.
     engine_error: Option<String>,
@@ -45,7 +48,17 @@ impl<'a> PlannedWorkspace<'a> {
         run: Result<RunView, CliError>,
     ) -> Self {
         let earlier = Vec::from_iter(earlier.into_iter().map(|one| format!("`{}`", inert(one.name())))).join(", ");
-        Self { workspace, earlier, run, projection: None, engine_error: None }
+        Self { workspace, earlier, run, is_of_merge: false, projection: None, engine_error: None }
+    }
+
+    /// The same for a job that has only asked for a plan.
+    pub(super) fn of_plan(
+        workspace: &'a RepositoryWorkspace,
+        earlier: Vec<&RepositoryWorkspace>,
+        run: Result<RunView, CliError>,
+    ) -> Self {
+        let is_of_merge = run.as_ref().is_ok_and(|view| view.run.kind == Kind::Applicable);
+        Self { is_of_merge, ..Self::new(workspace, earlier, run) }
     }
 
     /// The run that a later workspace waits for.
@@ -75,6 +88,7 @@ impl<'a> PlannedWorkspace<'a> {
                 summary.trim_start_matches("Plan: ").trim_end_matches('.').to_owned()
             }
             (Status::NoChanges, _) => "no changes".to_owned(),
+            (status, _) if self.is_of_merge && !status.is_terminal() => "apply proposed".to_owned(),
             (Status::Failed, _) => {
                 let reason = view.run.failure.as_ref().map_or("", |failure| failure.reason.code());
                 format!("failed: {reason}")
@@ -100,13 +114,21 @@ pub(super) fn awaited<'a>(
     read(api, planned)
 }
 
+fn has_failed_to_plan(view: &RunView) -> bool {
+    view.run.status == Status::Failed && view.run.projection.is_none()
+}
+
 /// Whether a run is about to change. One that comes after others rests only while one of them is open.
 fn any_moves(planned: &[PlannedWorkspace<'_>]) -> bool {
     let runs = || planned.iter().filter_map(|planned| Some(&planned.run.as_ref().ok()?.run));
     let ended: BTreeMap<&RunId, bool> =
         runs().filter(|run| run.status.is_terminal()).map(|run| (&run.id, run.has_succeeded())).collect();
-    runs().any(|run| match run.awaited() {
+    let mut followed =
+        planned.iter().filter_map(|planned| Some((&planned.run.as_ref().ok()?.run, planned.is_of_merge)));
+    followed.any(|(run, is_of_merge)| match run.awaited() {
+        [] if is_of_merge => run.projection.is_none() && !Until::Queued.is_reached(run),
         [] => !Until::Queued.is_reached(run),
+        _ if is_of_merge => false,
         earlier => {
             let ends = || earlier.iter().map(|earlier| ended.get(&earlier.run));
             ends().all(|end| end.is_some()) || ends().any(|end| end == Some(&false))
@@ -192,6 +214,8 @@ struct WorkspaceOutput<'a> {
     folder: &'a str,
     affected: bool,
     run: Option<&'a RunId>,
+    /// `applicable` if the merge has proposed its apply without a plan-only run.
+    kind: Option<Kind>,
     status: Option<Status>,
     summary: Option<String>,
     /// Why there is no run.
@@ -206,6 +230,7 @@ impl<'a> WorkspaceOutput<'a> {
             folder: &workspace.folder,
             affected: false,
             run: None,
+            kind: None,
             status: None,
             summary: None,
             error: None,
@@ -228,6 +253,8 @@ impl Results<'_> {
         let mut exits = self.planned.iter().map(|planned| match &planned.run {
             Err(error) => error.exit(),
             Ok(view) if planned.is_deferred() || !view.run.awaited().is_empty() => Exit::Success,
+            // What people decide about a merge is no result of its job.
+            Ok(view) if planned.is_of_merge && !has_failed_to_plan(view) => Exit::Success,
             Ok(view) if view.run.status.is_terminal() || self.is_awaited => Exit::of(view.run.status),
             Ok(_) => Exit::Success,
         });
@@ -240,6 +267,7 @@ impl Results<'_> {
             WorkspaceOutput {
                 affected: true,
                 run: view.map(|view| &view.run.id),
+                kind: view.map(|view| view.run.kind),
                 status: view.map(|view| view.run.status),
                 summary: Some(planned.summary(change.as_ref())),
                 error: planned.run.as_ref().err().map(ToString::to_string),

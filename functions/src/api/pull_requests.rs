@@ -3,6 +3,7 @@
 use plangate_control::Error;
 use plangate_control::access::Caller;
 use plangate_control::pull_requests::reports::{applied_before, put_report};
+use plangate_control::pull_requests::uploads::{Uploads, uploads};
 use plangate_wire::{PullRequestAnswer, PullRequestReport};
 
 use crate::api::context::RequestContext;
@@ -21,7 +22,9 @@ pub(crate) async fn report(
     put_report(&context.step(), caller, &report).await?;
     let host = report.repository().map_or("", |repository| repository.host());
     let published = context.forges.split(',').any(|forge| host_of(forge).eq_ignore_ascii_case(host));
-    Ok(HttpAnswer::of(200, &PullRequestAnswer { published, applied: applied_before(context.store, &report).await? })?)
+    let applied = applied_before(context.store, &report).await?;
+    let Uploads { undecided, proposed } = uploads(&context.step(), caller, &report).await?;
+    Ok(HttpAnswer::of(200, &PullRequestAnswer { published, applied, undecided, proposed })?)
 }
 
 /// The host of a forge, which the settings can also give as a web address. Names of repositories contain no port.

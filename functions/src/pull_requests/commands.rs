@@ -326,7 +326,13 @@ impl Judge<'_> {
             Some(ReportedResult::Unaffected {}) => {
                 Err(nothing_to_do(&format!("The newest commit `{commit}` does not affect it.")))
             }
-            Some(ReportedResult::Waiting {}) => {
+            // The merge has proposed its apply without a plan-only run. Each later run has that bundle.
+            Some(ReportedResult::Uploaded { bundle, .. })
+                if let Some(run) = self.situation.newest_run(workspace).filter(|run| run.bundle.digest == *bundle) =>
+            {
+                Ok(run)
+            }
+            Some(ReportedResult::Waiting {} | ReportedResult::Uploaded { .. }) => {
                 Err(format!("The pipeline has not planned the newest commit `{commit}` yet. Wait for it.").into())
             }
             Some(ReportedResult::Failed { .. }) => {

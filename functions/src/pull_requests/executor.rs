@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
-use plangate_base::types::Kind;
+use plangate_base::purpose::Purpose;
+use plangate_base::types::{Kind, PlanOptions};
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::decide::decide;
-use plangate_control::pull_requests::proposals::{ApplyRequest, apply, end_reservation, plan_again};
+use plangate_control::pull_requests::proposals::{ApplyRequest, Basis, apply, end_reservation, plan_again};
 use plangate_control::renewals::renew;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
@@ -20,7 +21,7 @@ use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
 use plangate_records::run::{Choice, Run, Surface};
-use plangate_wire::{CancelRequest, DecisionRequest, Reason};
+use plangate_wire::{CancelRequest, DecisionRequest, Reason, ReportedResult};
 
 use crate::pull_requests::commands::{sentence, with_names};
 use crate::pull_requests::situation::{Situation, reported_runs};
@@ -34,6 +35,16 @@ pub(crate) struct CommandExecutor<'a> {
     pub(crate) id: &'a PullRequestId,
     /// What each apply of the command brings.
     pub(crate) contents: &'a BTreeMap<WorkspaceId, Contents>,
+}
+
+/// An apply that a command asks for.
+struct Wanted<'a> {
+    basis: Basis,
+    /// Whether a plan has found no changes in it.
+    has_no_changes: bool,
+    /// The workspaces that come before it.
+    earlier: &'a [WorkspaceId],
+    request: RequestId,
 }
 
 impl CommandExecutor<'_> {
@@ -55,7 +66,7 @@ impl CommandExecutor<'_> {
             Err(error) => return Err(error),
         };
         let applies =
-            command.actions.values().any(|action| matches!(action, Action::Apply { .. } | Action::Renew { .. }));
+            command.actions.values().any(|action| action.is_apply() || matches!(action, Action::Renew { .. }));
         let unordered = || command.actions.keys().map(|workspace| (workspace.clone(), Vec::new())).collect();
         let order = if applies { situation.order(command.actions.keys()) } else { Ok(unordered()) };
         let order = order.unwrap_or_else(|cycle| {
@@ -134,47 +145,19 @@ impl CommandExecutor<'_> {
                 plan_again(context, bucket, caller, &plan, &request).await
             }
             Action::Apply { bundle_of } => {
-                let plan = &self.plan(bundle_of, command, situation).await?;
-                let Contents { people, includes, rejected, .. } =
-                    self.contents.get(workspace).ok_or(Error::Contended)?;
-                let is_repeated = |run: &&Run| run.kind == Kind::Applicable && run.bundle.digest == plan.bundle.digest;
-                let first = situation.newest_run(workspace).filter(is_repeated);
-                // A push or the merge can lie between an interrupted command and its completion.
-                let is_outdated = plan.commit().is_some_and(|commit| commit != situation.commit())
-                    && !reported_runs(situation.report.as_ref())
-                        .filter_map(|(_, run)| situation.runs.get(run))
-                        .any(|run| run.bundle == plan.bundle);
-                let merged = situation.facts.merged_as.is_some() && !is_outdated;
-                let source = PullRequestSource {
-                    id: self.id.clone(),
-                    commit: if is_outdated { plan.commit() } else { None }.unwrap_or(situation.commit()).clone(),
-                    branch: situation.facts.target_branch.clone(),
-                    merged,
-                    includes: if is_outdated { Vec::new() } else { includes.clone() },
-                    reviewed: situation.survey.reviewed.get(workspace).cloned(),
-                    difference: None,
-                    verified_at: None,
-                    partly_reverted_by: None,
+                let plan = self.plan(bundle_of, command, situation).await?;
+                let wanted = Wanted {
+                    basis: Basis::to_apply(&plan)?,
+                    has_no_changes: plan.status == Status::NoChanges,
+                    earlier,
+                    request,
                 };
-                let parsed = Command::parse(&command.command).ok();
-                let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);
-                let urgency = parsed.and_then(|command| command.urgency);
-                let provenance = Provenance {
-                    pull_request: Some(source),
-                    repeats: first.map(RepeatedRun::of).or_else(|| rejected.clone()),
-                    makes_current: accepts && plan.status == Status::NoChanges,
-                    rollback: false,
-                    undoes_drift: false,
-                    cancels_waiting: urgency.as_ref().is_some_and(|urgency| urgency.cancels_waiting),
-                    urgent: urgency.map(|urgency| urgency.reason),
-                    renewal: None,
-                };
-                let changed_by =
-                    people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();
-                let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
-                let has_unknown_person = people.contains(&None);
-                let request = ApplyRequest { plan, changed_by, has_unknown_person, request, provenance, after };
-                apply(context, bucket, caller, &request).await
+                apply(context, bucket, caller, &self.apply_request(wanted, command, situation)?).await
+            }
+            Action::ApplyUpload { bundle } => {
+                let wanted =
+                    Wanted { basis: uploaded(situation, workspace, *bundle), has_no_changes: false, earlier, request };
+                apply(context, bucket, caller, &self.apply_request(wanted, command, situation)?).await
             }
             Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
             Action::Cancel { run } => {
@@ -194,6 +177,55 @@ impl CommandExecutor<'_> {
             }
         };
         run.map(Some)
+    }
+
+    /// Adds to an apply where it comes from, and who is behind it.
+    fn apply_request(
+        &self,
+        wanted: Wanted<'_>,
+        command: &AcceptedCommand,
+        situation: &Situation,
+    ) -> Result<ApplyRequest, Error> {
+        let Wanted { basis, has_no_changes, earlier, request } = wanted;
+        let workspace = &basis.workspace;
+        let commit = basis.purpose.as_ref().and_then(|purpose| purpose.commit.as_ref());
+        let Contents { people, includes, rejected, .. } = self.contents.get(workspace).ok_or(Error::Contended)?;
+        let is_repeated = |run: &&Run| run.kind == Kind::Applicable && run.bundle.digest == basis.bundle;
+        let first = situation.newest_run(workspace).filter(is_repeated);
+        // A push or the merge can lie between an interrupted command and its completion.
+        let is_outdated = commit.is_some_and(|commit| commit != situation.commit())
+            && !reported_runs(situation.report.as_ref())
+                .filter_map(|(_, run)| situation.runs.get(run))
+                .any(|run| run.bundle.digest == basis.bundle);
+        let merged = situation.facts.merged_as.is_some() && !is_outdated;
+        let source = PullRequestSource {
+            id: self.id.clone(),
+            commit: if is_outdated { commit } else { None }.unwrap_or(situation.commit()).clone(),
+            branch: situation.facts.target_branch.clone(),
+            merged,
+            includes: if is_outdated { Vec::new() } else { includes.clone() },
+            reviewed: situation.survey.reviewed.get(workspace).cloned(),
+            difference: None,
+            verified_at: None,
+            partly_reverted_by: None,
+        };
+        let parsed = Command::parse(&command.command).ok();
+        let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);
+        let urgency = parsed.and_then(|command| command.urgency);
+        let provenance = Provenance {
+            pull_request: Some(source),
+            repeats: first.map(RepeatedRun::of).or_else(|| rejected.clone()),
+            makes_current: accepts && has_no_changes,
+            rollback: false,
+            undoes_drift: false,
+            cancels_waiting: urgency.as_ref().is_some_and(|urgency| urgency.cancels_waiting),
+            urgent: urgency.map(|urgency| urgency.reason),
+            renewal: None,
+        };
+        let changed_by = people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();
+        let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
+        let has_unknown_person = people.contains(&None);
+        Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after })
     }
 
     /// A plan with the addresses of the command, and with this pull request in its purpose. The job of a merge does not know it.
@@ -241,11 +273,28 @@ impl CommandExecutor<'_> {
     }
 }
 
+/// The bundle that the job of the merge has uploaded. A repetition of the job can have replaced its report since.
+fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> Basis {
+    let mut purpose = match situation.reported(workspace).map(|one| &one.result) {
+        Some(ReportedResult::Uploaded { purpose: Some(purpose), .. }) => Purpose::clone(purpose),
+        _ => Purpose::default(),
+    };
+    purpose.commit = Some(situation.commit().clone());
+    purpose.pull_request = situation.facts.address.as_ref().and_then(|address| address.parse().ok());
+    Basis {
+        workspace: workspace.clone(),
+        bundle,
+        options: PlanOptions::default(),
+        purpose: Some(purpose),
+        derived_from: None,
+    }
+}
+
 /// What an action has done.
 const fn text(action: &Action) -> &'static str {
     match action {
         Action::Plan { .. } => "A new plan is being made.",
-        Action::Apply { .. } => "An apply was proposed. It begins with a plan of its own.",
+        Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It begins with a plan of its own.",
         Action::Renew { .. } => "The apply is planned again. A person decides on it.",
         Action::Unlock {} => "It is no longer reserved. What was applied remains until the next apply.",
         Action::Cancel { .. } => "The apply was canceled.",

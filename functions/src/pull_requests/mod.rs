@@ -37,6 +37,7 @@ mod survey;
 mod targets;
 #[cfg(test)]
 mod tests;
+mod uploads;
 mod wakes;
 
 use forges::ConfiguredForges;

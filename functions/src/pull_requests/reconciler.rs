@@ -46,6 +46,7 @@ use crate::pull_requests::situation::{Situation, Survey, is_open, reported_runs}
 use crate::pull_requests::stops::StopKeeper;
 use crate::pull_requests::survey::{Interruption, Surveyor};
 use crate::pull_requests::targets::{Mismatch, seen};
+use crate::pull_requests::uploads;
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
@@ -209,6 +210,7 @@ impl Worker<'_> {
         Box::pin(reconciler.follow_up()).await?;
         Box::pin(reconciler.update_stops()).await?;
         Box::pin(reconciler.answer_commands()).await?;
+        Box::pin(reconciler.propose_uploaded()).await?;
         Box::pin(reconciler.propose_merged()).await?;
         Box::pin(reconciler.publish()).await?;
         let record = &mut reconciler.leased.record;
@@ -333,17 +335,35 @@ impl Reconciler<'_> {
         StopKeeper { context, surveyor, situation, id }.update().await
     }
 
+    /// Whether the merge asks for applies. Of several merges in one push, the last one applies all.
+    fn merge_proposes(&self) -> bool {
+        let (situation, newest) = (&self.situation, self.leased.record.newest.as_ref());
+        situation.facts.merged_as.as_ref() == Some(situation.commit())
+            && newest.is_some_and(|newest| newest.since.seconds_until(situation.now) < PROPOSES_SECONDS)
+    }
+
+    /// Decides once about each bundle that the job of the merge has uploaded. The job plans those that get no apply here.
+    async fn propose_uploaded(&mut self) -> Result<(), Interruption> {
+        let record = &self.leased.record;
+        let mut bundles = uploads::uploaded(&self.situation);
+        bundles.retain(|workspace, _| !record.decided_uploads.contains(workspace));
+        let decided: Vec<WorkspaceId> = bundles.keys().cloned().collect();
+        bundles.retain(|workspace, _| !record.proposed.contains(workspace));
+        if !bundles.is_empty() && self.merge_proposes() {
+            let actions =
+                uploads::applies(self.context.store, &mut self.surveyor, &mut self.situation, &bundles).await?;
+            self.propose_for_merger(actions).await?;
+        }
+        self.leased.record.decided_uploads.extend(decided);
+        Ok(())
+    }
+
     /// Proposes the applies that the merge asks for, once each, as soon as nothing keeps them back.
     async fn propose_merged(&mut self) -> Result<(), Interruption> {
         let (situation, record) = (&self.situation, &self.leased.record);
-        let is_recent =
-            record.newest.as_ref().is_some_and(|newest| newest.since.seconds_until(situation.now) < PROPOSES_SECONDS);
         let plan = |workspace| situation.newest_run(workspace).filter(|run| run.kind == Kind::PlanOnly);
-        // Of several merges in one push, the last one applies all. The runs begin together, so that they can be approved together.
-        if situation.facts.merged_as.as_ref() != Some(situation.commit())
-            || !is_recent
-            || situation.newest.keys().filter_map(plan).any(is_open)
-        {
+        // The runs begin together, so that they can be approved together.
+        if !self.merge_proposes() || situation.newest.keys().filter_map(plan).any(is_open) {
             return Ok(());
         }
         let (mut actions, mut ahead) = (BTreeMap::new(), BTreeMap::new());
@@ -361,13 +381,19 @@ impl Reconciler<'_> {
                 }
             }
         }
+        self.situation.survey.ahead.extend(ahead);
+        self.propose_for_merger(actions).await
+    }
+
+    /// Proposes applies in the name of the merger, or else of the author.
+    async fn propose_for_merger(&mut self, mut actions: BTreeMap<WorkspaceId, Action>) -> Result<(), Interruption> {
+        let situation = &self.situation;
         // A later workspace is held back with the one before it. The answer to the merge names a cycle.
         for (workspace, earlier) in situation.order(actions.keys()).unwrap_or_default() {
             if earlier.iter().any(|one| !actions.contains_key(one) && situation.awaitable(one).is_none()) {
                 actions.remove(&workspace);
             }
         }
-        self.situation.survey.ahead.extend(ahead);
         if actions.is_empty() {
             return Ok(());
         }
@@ -479,7 +505,7 @@ impl Reconciler<'_> {
 
     async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), Interruption> {
         let mut contents = BTreeMap::new();
-        for (workspace, _) in command.actions.iter().filter(|(_, action)| matches!(action, Action::Apply { .. })) {
+        for (workspace, _) in command.actions.iter().filter(|(_, action)| action.is_apply()) {
             let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
             // The webhook of an earlier merge may be late or lost.
             for (id, cause, merge) in &found.held_back {

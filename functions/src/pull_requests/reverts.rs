@@ -14,9 +14,11 @@ use plangate_forge::{CallError, Forge};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::Run;
+use plangate_wire::ReportedResult;
 
 use crate::pull_requests::situation::{Situation, reported_runs};
 use crate::pull_requests::survey::Interruption;
+use crate::pull_requests::uploads::reviewed_plan;
 
 /// Compares what a merge has left to do with the pipeline's plans of the newest commit of the branch. The record keeps a revert,
 /// because the next commit need not plan the workspace.
@@ -41,7 +43,7 @@ pub(crate) async fn notice_reverts(
     let report = find_push_report(context.store, &record.id.repository, branch, &head).await?;
     for (workspace, later) in reported_runs(report.as_ref()).filter(|(workspace, _)| left.contains(workspace)) {
         let later = RunRow::load(context.store, later).await?.run;
-        let Some(found) = compare(context, situation, workspace, &later).await else { continue };
+        let Some(found) = compare(context, situation, workspace, &later).await? else { continue };
         // Otherwise the merge is only older than an apply, and its plan would undo that.
         let latest = situation.survey.histories.get(workspace).and_then(ApplyHistory::latest);
         if let Some(latest) = latest
@@ -62,21 +64,24 @@ pub(crate) async fn notice_reverts(
     Ok(())
 }
 
-/// A run in the queue has no plan yet, so the pipeline's plan of the merge counts, too.
+/// A run in the queue has no plan yet, so the pipeline's last plan counts, too: that of the merge, or else the reviewed one.
 async fn compare(
     context: &StepContext<'_>,
     situation: &Situation,
     workspace: &WorkspaceId,
     later: &Run,
-) -> Option<Revert> {
-    let reported = reported_runs(situation.report.as_ref()).find(|(id, _)| *id == workspace);
-    let of_pipeline = reported.and_then(|(_, run)| situation.runs.get(run));
-    for plan in situation.newest_run(workspace).into_iter().chain(of_pipeline) {
+) -> Result<Option<Revert>, Error> {
+    let of_pipeline = match situation.reported(workspace).map(|one| &one.result) {
+        Some(ReportedResult::Planned { run }) => situation.runs.get(run).cloned(),
+        Some(ReportedResult::Uploaded { .. }) => reviewed_plan(context.store, situation, workspace).await?,
+        _ => None,
+    };
+    for plan in situation.newest_run(workspace).into_iter().chain(&of_pipeline) {
         if let Some(found) = revert(context.objects, plan, later).await {
-            return Some(found);
+            return Ok(Some(found));
         }
     }
-    None
+    Ok(None)
 }
 
 /// The pull request that was merged as `commit`, or else the commit.

@@ -262,10 +262,12 @@ impl Situation {
             Some(ReportedResult::Unaffected {}) => Outcome::Unaffected,
             Some(ReportedResult::Waiting {}) => Outcome::Expected,
             Some(ReportedResult::Failed { message }) => Outcome::NotPlanned(message),
-            Some(ReportedResult::Planned { .. }) => match self.survey.deferred.get(workspace) {
-                Some(sources) if run.is_some_and(Run::lacks_outputs) => Outcome::Deferred(sources),
-                _ => run.map_or(Outcome::Expected, Outcome::Run),
-            },
+            Some(ReportedResult::Planned { .. } | ReportedResult::Uploaded { .. }) => {
+                match self.survey.deferred.get(workspace) {
+                    Some(sources) if run.is_some_and(Run::lacks_outputs) => Outcome::Deferred(sources),
+                    _ => run.map_or(Outcome::Expected, Outcome::Run),
+                }
+            }
             None if self.report.is_some() => Outcome::Unassigned,
             None => run.map_or(Outcome::Expected, Outcome::Run),
         }

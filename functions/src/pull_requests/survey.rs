@@ -43,6 +43,8 @@ pub(crate) struct Contents {
     pub(crate) people: BTreeSet<Option<Person>>,
     /// The last apply and those in progress, as far as the commit contains theirs.
     pub(crate) includes: Vec<RunId>,
+    /// Whether it brings another pull request, too.
+    pub(crate) has_others: bool,
     /// The apply of an earlier merge that is in progress.
     pub(crate) ahead: Option<Run>,
     /// The apply of an earlier merge that somebody has rejected.
@@ -305,6 +307,7 @@ impl<'a> Surveyor<'a> {
             {
                 continue;
             }
+            contents.has_others = true;
             if let Some(rejected) = run.as_ref().map(RepeatedRun::of).filter(|run| run.rejected_by.is_some()) {
                 contents.rejected = Some(RepeatedRun { since: situation.now, ..rejected });
             }
@@ -346,8 +349,8 @@ impl<'a> Surveyor<'a> {
                 Some(run) => (Some(run.clone()), true),
                 None => match self.reported(other, &earlier).await? {
                     Some(ReportedResult::Planned { run }) => (Some(run), true),
-                    Some(ReportedResult::Failed { .. } | ReportedResult::Waiting {}) => (None, true),
                     Some(ReportedResult::Unaffected {}) | None => (None, false),
+                    Some(_) => (None, true),
                 },
             };
             if !is_affected || self.run(run.as_ref()).await?.is_some_and(|run| run.has_succeeded()) {
@@ -392,6 +395,21 @@ impl<'a> Surveyor<'a> {
             Some(branch) => branch == situation.facts.target_branch,
             None => self.forge.default_branch().await? == situation.facts.target_branch,
         })
+    }
+
+    /// Whether the push of this merge has merged another pull request too. That one shows the same report.
+    pub(crate) async fn shares_push(&mut self, situation: &Situation) -> Result<bool, Interruption> {
+        let push = situation.report.as_ref().and_then(|report| report.push.as_ref());
+        let Some(push) = push.filter(|push| !push.earlier.is_empty()) else { return Ok(false) };
+        for (record, _) in followed(self.store).await? {
+            if record.id.repository.is_same(&self.id.repository)
+                && let Some(other) = self.other(record.id.number).await?
+                && other.merged_as.is_some_and(|merged| push.earlier.contains(&merged))
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Whether the planned commit is the newest one of the target branch.

@@ -56,6 +56,7 @@ pub enum Feature {
     StateUnlock,
     Objects,
     Console,
+    Uploads,
 }
 
 impl Feature {
@@ -86,6 +87,7 @@ impl Feature {
             Self::CutPrompts => (RecordFormat::V4, "the cause `prompt-cut` of a review"),
             Self::Objects => (RecordFormat::V4, "the objects of a workspace, or a finding about them"),
             Self::Console => (RecordFormat::V4, "a decision in the console"),
+            Self::Uploads => (RecordFormat::V4, "a merge without a plan-only run"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

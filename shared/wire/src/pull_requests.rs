@@ -1,7 +1,10 @@
 //! What a pipeline reports about a commit of a pull request.
 
+use std::collections::BTreeMap;
+
+use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::{CommitId, Label, RepositoryName};
+use plangate_base::purpose::{CommitId, Label, Purpose, RepositoryName};
 use plangate_base::schema;
 use plangate_records::pull_request::PullRequestId;
 use schemars::JsonSchema;
@@ -95,6 +98,14 @@ pub enum ReportedResult {
         /// The run.
         run: RunId,
     },
+    /// Its bundle is uploaded, and the merge can propose the apply from it. Only a bot reports this, and only for a push.
+    Uploaded {
+        /// The digest of the bundle.
+        bundle: Digest,
+        /// The purpose of the run.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        purpose: Option<Box<Purpose>>,
+    },
     /// It cannot be planned.
     Failed {
         /// Why, for people: at most 2,000 characters.
@@ -112,4 +123,11 @@ pub struct PullRequestAnswer {
     /// The workspaces that are reported as unaffected, and run an earlier commit of this pull request. The pipeline has to plan them too.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub applied: Vec<WorkspaceId>,
+    /// The workspaces in which the merge may propose its apply without a plan-only run. The pipeline can report them as `uploaded`, and
+    /// repeat that report until they have left this list.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub undecided: Vec<WorkspaceId>,
+    /// The applies that the merge has proposed for `uploaded` workspaces. The pipeline plans the others itself.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub proposed: BTreeMap<WorkspaceId, RunId>,
 }

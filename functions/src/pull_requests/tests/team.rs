@@ -4,6 +4,7 @@ mod cases;
 mod gate;
 mod machines;
 mod next_steps;
+mod one_plan;
 mod partial_plans;
 mod repository;
 mod simulation;

@@ -2,8 +2,9 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RequestId, RunId, WorkspaceId};
+use plangate_base::purpose::Purpose;
 use plangate_base::record_format::Feature;
-use plangate_base::types::Kind;
+use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::pull_request::PullRequestId;
@@ -40,7 +41,7 @@ pub async fn plan_again(
         context,
         bucket,
         caller,
-        plan,
+        &Basis::of(plan),
         (Kind::PlanOnly, request, &[]),
         proposer(caller),
         Provenance::default(),
@@ -48,11 +49,56 @@ pub async fn plan_again(
     .await
 }
 
+/// What a run of a pull request plans: a bundle that the pipeline has uploaded.
+#[derive(Debug, Clone)]
+pub struct Basis {
+    /// The workspace.
+    pub workspace: WorkspaceId,
+    /// The digest of the bundle.
+    pub bundle: Digest,
+    /// The options of the plan.
+    pub options: PlanOptions,
+    /// The reason and the commit.
+    pub purpose: Option<Purpose>,
+    /// The run that had this bundle before. The first apply of a merge can have none.
+    pub derived_from: Option<RunId>,
+}
+
+impl Basis {
+    fn of(run: &Run) -> Self {
+        Self {
+            workspace: run.workspace.clone(),
+            bundle: run.bundle.digest,
+            options: run.options.clone(),
+            purpose: run.purpose.as_deref().cloned(),
+            derived_from: Some(run.id.clone()),
+        }
+    }
+
+    /// The basis of a finished plan-only run, or of an apply that a merge has proposed without one and that has ended.
+    ///
+    /// # Errors
+    /// It is another run.
+    pub fn to_apply(run: &Run) -> Result<Self, Refusal> {
+        let is_finished = matches!(run.status, Status::Planned | Status::NoChanges) || run.lacks_outputs();
+        let is_usable = match run.kind {
+            // A partial apply is the way out if the full plan fails.
+            Kind::PlanOnly => is_finished || run.options.is_partial(),
+            Kind::Applicable => run.is_from_forge() && (run.status.is_terminal() || run.cancel.is_some()),
+        };
+        if is_usable {
+            return Ok(Self::of(run));
+        }
+        let message = format!("`{}` is no finished plan-only run: it is `{}`", run.id, run.status);
+        Err(Refusal::new(Reason::InvalidRequest, message))
+    }
+}
+
 /// What an applicable run is made of.
 #[derive(Debug, Clone)]
-pub struct ApplyRequest<'a> {
-    /// The plan-only run whose bundle is applied.
-    pub plan: &'a Run,
+pub struct ApplyRequest {
+    /// What is planned and applied.
+    pub basis: Basis,
     /// The people behind the change, as far as they have principals.
     pub changed_by: Vec<Person>,
     /// Whether one of them has no principal.
@@ -65,7 +111,7 @@ pub struct ApplyRequest<'a> {
     pub after: Vec<RunId>,
 }
 
-/// Proposes an applicable run from the bundle of a plan-only run. The people behind the change count as proposers. If one of them has no
+/// Proposes an applicable run from a bundle of the pipeline. The people behind the change count as proposers. If one of them has no
 /// principal, two people must approve.
 ///
 /// # Errors
@@ -74,16 +120,9 @@ pub async fn apply(
     context: &StepContext<'_>,
     bucket: &str,
     caller: &Caller,
-    request: &ApplyRequest<'_>,
+    request: &ApplyRequest,
 ) -> Result<Run, Error> {
     context.format.require(Feature::PullRequestCommands)?;
-    let plan = request.plan;
-    let is_finished = matches!(plan.status, Status::Planned | Status::NoChanges) || plan.lacks_outputs();
-    // A partial apply is the way out if the full plan fails.
-    if plan.kind != Kind::PlanOnly || !(is_finished || plan.options.is_partial()) {
-        let message = format!("`{}` is no finished plan-only run: it is `{}`", plan.id, plan.status);
-        return Err(Refusal::new(Reason::InvalidRequest, message).into());
-    }
     let mut changed_by = request.changed_by.clone();
     changed_by.sort();
     changed_by.dedup();
@@ -92,7 +131,7 @@ pub async fn apply(
         context,
         bucket,
         caller,
-        plan,
+        &request.basis,
         (Kind::Applicable, &request.request, &request.after),
         proposer,
         request.provenance.clone(),
@@ -110,30 +149,30 @@ fn proposer(caller: &Caller) -> Proposer {
     }
 }
 
-/// Proposes a run with the bundle, the options and the purpose of `plan`.
+/// Proposes a run on this basis.
 async fn propose_bundle_of(
     context: &StepContext<'_>,
     bucket: &str,
     caller: &Caller,
-    plan: &Run,
+    basis: &Basis,
     (kind, request, after): (Kind, &RequestId, &[RunId]),
     proposer: Proposer,
     provenance: Provenance,
 ) -> Result<Run, Error> {
-    permit(caller, &plan.workspace, &plan.options)?;
+    permit(caller, &basis.workspace, &basis.options)?;
     if caller.is_bot() {
         let message = format!("`{}` is a bot, and only people propose runs in a pull request", caller.person());
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
-    let workspace = known_workspace(context.store, &plan.workspace).await?;
+    let workspace = known_workspace(context.store, &basis.workspace).await?;
     if workspace.pull_requests.is_none() {
         let message = format!("the workspace `{}` has no `pull_requests` in its document any more", workspace.name);
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
-    require_engine(&workspace, &plan.options)?;
+    require_engine(&workspace, &basis.options)?;
     let needs_second_person = workspace.distinct_approver && !workspace.approves_automatically();
     if kind == Kind::Applicable && (needs_second_person || provenance.urgent.is_some()) {
-        let people = Candidates::load(context.store, context.now).await?.of(context.store, &plan.workspace).await?;
+        let people = Candidates::load(context.store, context.now).await?.of(context.store, &basis.workspace).await?;
         if people.iter().all(|person| proposer.includes(person)) {
             let commands_only = people.contains(caller.person()) && !proposer.changed_by.contains(caller.person());
             let way_out = match commands_only {
@@ -146,14 +185,14 @@ async fn propose_bundle_of(
     }
     let proposal = ProposeRequest {
         request_id: request.clone(),
-        workspace: plan.workspace.clone(),
+        workspace: basis.workspace.clone(),
         kind,
-        bundle: plan.bundle.digest,
+        bundle: basis.bundle,
         origin: Origin::Ci,
-        derived_from: Some(plan.id.clone()),
+        derived_from: basis.derived_from.clone(),
         on_behalf_of: None,
-        options: plan.options.clone(),
-        purpose: plan.purpose.as_deref().cloned(),
+        options: basis.options.clone(),
+        purpose: basis.purpose.clone(),
         make_current: provenance.makes_current,
         rollback: false,
         undo_drift: false,

@@ -37,6 +37,9 @@ pub struct PullRequestRecord {
     /// The workspaces in which the merge has asked for an apply. Only record format 3 has the setting for that.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub proposed: BTreeSet<WorkspaceId>,
+    /// The workspaces in which it was decided whether the merge needs a plan-only run. This needs record format 4.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub decided_uploads: BTreeSet<WorkspaceId>,
     /// Whether it is merged. This needs record format 4.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub merged: bool,
@@ -100,6 +103,7 @@ impl StoredPullRequest {
             newest: None,
             runs: BTreeMap::new(),
             proposed: BTreeSet::new(),
+            decided_uploads: BTreeSet::new(),
             merged: false,
             unapplied: BTreeMap::new(),
             reverted: BTreeMap::new(),

@@ -45,6 +45,13 @@ pub async fn put_report(context: &StepContext<'_>, caller: &Caller, report: &Pul
     if report.workspaces.iter().any(|one| !one.after.is_empty()) {
         context.format.require(Feature::Layers)?;
     }
+    if report.workspaces.iter().any(|one| matches!(one.result, ReportedResult::Uploaded { .. })) {
+        context.format.require(Feature::Uploads)?;
+        // Without a run, nothing records who has made the bundle, so that person could approve it.
+        if report.push.is_none() || !caller.is_bot() {
+            return Err(invalid("only a bot reports a workspace as `uploaded`, and only for a push").into());
+        }
+    }
     if !context.format.allows(Feature::TeamRules) {
         report.unknown_folders.clear();
     }

@@ -25,7 +25,7 @@ use crate::memory::MemoryStore;
 use crate::memory::counted::{Counted, Meter};
 use crate::ports::store::Store;
 use crate::pull_requests::events::{Press, presses, put_press, wake};
-use crate::pull_requests::proposals::{ApplyRequest, apply, end_replaced, plan_again};
+use crate::pull_requests::proposals::{ApplyRequest, Basis, apply, end_replaced, plan_again};
 use crate::pull_requests::records::{due, keep, lease, release};
 use crate::pull_requests::reports::{find_report, put_report};
 use crate::steps::guard::Route;
@@ -83,7 +83,7 @@ async fn apply_plan(world: &World, plan: &Run, changed_by: &[&str], has_unknown_
     let ana = identify_forge(world, HOST, account("ana"), at(1)).await?;
     let changed_by: Vec<Person> = changed_by.iter().map(|person| person.parse().unwrap()).collect();
     let request = ApplyRequest {
-        plan,
+        basis: Basis::to_apply(plan)?,
         changed_by,
         has_unknown_person,
         request: request("apply"),
@@ -185,7 +185,7 @@ async fn a_command_has_the_same_limits_as_a_request_of_the_api() {
     assert_eq!(refusal(apply_plan(&world, &purged, &[], false).await).reason, Reason::BundleMissing);
 
     let early = ApplyRequest {
-        plan: &plan,
+        basis: Basis::to_apply(&plan).unwrap(),
         changed_by: Vec::new(),
         has_unknown_person: false,
         request: request("early"),
@@ -210,7 +210,7 @@ async fn the_first_event_names_the_plan_and_the_pull_request_from_format_3() {
         let plan = planned(&world, 1).await;
         let ana = identify_forge(&world, HOST, account("ana"), at(1)).await.unwrap();
         let request = ApplyRequest {
-            plan: &plan,
+            basis: Basis::to_apply(&plan).unwrap(),
             changed_by: Vec::new(),
             has_unknown_person: false,
             request: request("apply"),

@@ -72,6 +72,11 @@ pub enum Action {
         /// The run whose bundle is applied.
         bundle_of: RunId,
     },
+    /// Proposes an applicable run for a merge that has no plan-only run. This needs record format 4.
+    ApplyUpload {
+        /// The digest of the bundle that the pipeline has uploaded.
+        bundle: Digest,
+    },
     /// Renews an expired run. Renewals need record format 4.
     Renew {
         /// The run.
@@ -100,4 +105,12 @@ pub enum Action {
         /// Why.
         reason: String,
     },
+}
+
+impl Action {
+    /// Whether it proposes an applicable run that is no renewal.
+    #[must_use]
+    pub const fn is_apply(&self) -> bool {
+        matches!(self, Self::Apply { .. } | Self::ApplyUpload { .. })
+    }
 }

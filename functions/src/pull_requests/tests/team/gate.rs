@@ -50,6 +50,8 @@ pub(super) struct Team {
     pub(super) cannot_plan_staging: bool,
     /// Whether applies take their time.
     pub(super) holds_applies: bool,
+    /// Whether the job of a merge hands its bundles over, as jobs do since 0.4.
+    pub(super) plans_once: bool,
     /// Who proposes the plans of commits.
     pub(super) planner: &'static str,
     pub(super) versions: BTreeMap<Key, u64>,
@@ -86,6 +88,7 @@ impl Team {
             cannot_plan_staging: false,
             tried: Resources::new(),
             holds_applies: false,
+            plans_once: true,
             mishaps: BTreeMap::new(),
             blocks_readers: false,
             serials: BTreeMap::new(),

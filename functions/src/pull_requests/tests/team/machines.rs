@@ -8,6 +8,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::outputs::{Head, Outputs, Publication};
 use plangate_base::purpose::{CommitId, Purpose};
+use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
 use plangate_control::Error;
 use plangate_control::memory::MemoryTasks;
@@ -17,6 +18,7 @@ use plangate_control::ports::signer::Signer;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::pull_requests::reports::put_report;
+use plangate_control::pull_requests::uploads::uploads;
 use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval, review};
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::{Installation, NoRuleEngine};
@@ -91,7 +93,7 @@ impl Team {
             self.host.get().pulls.values().any(|pull| is_changed(pull) && !pull.own.is_subset(&only_in_production));
         let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
-        let mut workspaces: Vec<ReportedWorkspace> = Vec::new();
+        let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
         for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
             let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
             let is_staging = place == workspace(STAGING);
@@ -110,18 +112,48 @@ impl Team {
                 purpose: purpose.clone(),
                 ..world.proposal(request, place.clone(), bundle.as_bytes())
             };
-            let run = Box::pin(world.propose(self.planner, &request, &RunId::new(world.now(), [0; 10]), world.now()))
-                .await
-                .id;
-            let result = ReportedResult::Planned { run };
-            workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
+            requests.insert(place.clone(), (request, world.now()));
+            workspaces.push(ReportedWorkspace {
+                workspace: place,
+                folder: String::new(),
+                result: ReportedResult::Waiting {},
+                after,
+            });
         }
-        let world = &self.world;
         let pull_request = number.map(|number| PullRequestId { number, ..id() });
         let target = number.map(|number| self.host.get().pull(number).facts.target_branch.clone());
-        let report = PullRequestReport { pull_request, push, commit, target, workspaces, unknown_folders: Vec::new() };
-        put_report(&world.context(), &world.pipeline().await, &report).await.unwrap();
+        let mut report =
+            PullRequestReport { pull_request, push, commit, target, workspaces, unknown_folders: Vec::new() };
+        let pipeline = self.world.pipeline().await;
+        let mut undecided = Vec::new();
+        if self.plans_once {
+            undecided = uploads(&self.world.context(), &pipeline, &report).await.unwrap().undecided;
+        }
+        for one in &mut report.workspaces {
+            let Some((request, at)) = requests.get(&one.workspace) else { continue };
+            one.result = match undecided.contains(&one.workspace) {
+                true => ReportedResult::Uploaded { bundle: request.bundle, purpose: purpose.clone().map(Box::new) },
+                false => self.plans(request, *at).await,
+            };
+        }
+        put_report(&self.world.context(), &pipeline, &report).await.unwrap();
         self.settle().await;
+        let answer = uploads(&self.world.context(), &pipeline, &report).await.unwrap();
+        assert_eq!(answer.undecided, [], "the job would wait in vain");
+        undecided.retain(|workspace| !answer.proposed.contains_key(workspace));
+        if !undecided.is_empty() {
+            for one in report.workspaces.iter_mut().filter(|one| undecided.contains(&one.workspace)) {
+                let (request, at) = &requests[&one.workspace];
+                one.result = self.plans(request, *at).await;
+            }
+            put_report(&self.world.context(), &pipeline, &report).await.unwrap();
+            self.settle().await;
+        }
+    }
+
+    async fn plans(&self, request: &ProposeRequest, now: Timestamp) -> ReportedResult {
+        let run = Box::pin(self.world.propose(self.planner, request, &RunId::new(now, [0; 10]), now)).await;
+        ReportedResult::Planned { run: run.id }
     }
 
     pub(super) async fn deliver(&self, event: Value) {

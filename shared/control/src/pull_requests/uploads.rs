@@ -1,0 +1,75 @@
+//! Tells the pipeline of a merge where it need not plan, because the merge proposes the apply anyway.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::Feature;
+use plangate_wire::{PullRequestReport, ReportedResult};
+
+use crate::access::Caller;
+use crate::context::StepContext;
+use crate::documents::{of_workspaces, workspace_spec};
+use crate::error::Error;
+use crate::ports::store::Store;
+use crate::pull_requests::records::{PullRequestRecord, followed};
+
+/// What has become of the workspaces of a report that have no plan-only run.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Uploads {
+    /// Where the merge may still propose its apply from an uploaded bundle.
+    pub undecided: Vec<WorkspaceId>,
+    /// Where it has done so.
+    pub proposed: BTreeMap<WorkspaceId, RunId>,
+}
+
+/// Answers a report that was stored. Without a known merge there is nothing to wait for, so the job of a direct push plans at once.
+///
+/// # Errors
+/// The table does not answer, or an item is corrupt.
+pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRequestReport) -> Result<Uploads, Error> {
+    let mut uploads = Uploads::default();
+    if report.push.is_none() || !caller.is_bot() || !context.format.allows(Feature::Uploads) {
+        return Ok(uploads);
+    }
+    let candidates = proposed_on_merge(context.store, report).await?;
+    if candidates.is_empty() {
+        return Ok(uploads);
+    }
+    let Some(merge) = merge_of(context.store, report).await? else { return Ok(uploads) };
+    for one in report.workspaces.iter().filter(|one| candidates.contains(&one.workspace)) {
+        let is_uploaded = matches!(one.result, ReportedResult::Uploaded { .. });
+        let is_proposed = merge.proposed.contains(&one.workspace);
+        let is_decided = merge.decided_uploads.contains(&one.workspace);
+        // A job that is repeated after the proposal makes a plan of its own.
+        if !is_decided && (is_uploaded || !is_proposed) {
+            uploads.undecided.push(one.workspace.clone());
+        } else if let Some(run) = merge.runs.get(&one.workspace).filter(|_| is_uploaded && is_proposed) {
+            uploads.proposed.insert(one.workspace.clone(), run.clone());
+        }
+    }
+    Ok(uploads)
+}
+
+/// The affected workspaces without a run that have `propose_on_merge`.
+async fn proposed_on_merge(store: &dyn Store, report: &PullRequestReport) -> Result<BTreeSet<WorkspaceId>, Error> {
+    let has_no_run =
+        |result: &ReportedResult| matches!(result, ReportedResult::Waiting {} | ReportedResult::Uploaded { .. });
+    let without_run = report.workspaces.iter().filter(|one| has_no_run(&one.result));
+    let ids: Vec<WorkspaceId> = without_run.map(|one| one.workspace.clone()).collect();
+    let mut found = BTreeSet::new();
+    for document in of_workspaces(store, &ids).await? {
+        if workspace_spec(document.spec)?.pull_requests.is_some_and(|rules| rules.propose_on_merge) {
+            found.extend(document.id.as_str().parse::<WorkspaceId>());
+        }
+    }
+    Ok(found)
+}
+
+/// The record of the pull request that was merged as the commit of the report.
+async fn merge_of(store: &dyn Store, report: &PullRequestReport) -> Result<Option<PullRequestRecord>, Error> {
+    let is_it = |record: &PullRequestRecord| {
+        report.repository().is_some_and(|repository| record.id.repository.is_same(repository))
+            && record.newest.as_ref().is_some_and(|newest| newest.commit == report.commit)
+    };
+    Ok(followed(store).await?.into_iter().map(|(record, _)| record).find(is_it))
+}
