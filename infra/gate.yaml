@@ -47,7 +47,7 @@ Parameters:
     Type: String
     Default: "1"
     AllowedValues: ["1", "2", "3", "4"]
-    Description: Newest format of records that the functions write. Release 0.1 reads format 1, 0.2 also format 2, 0.3 also format 3, and 0.4 also format 4. Raising it closes the way back to a release that cannot read it. `plangate-install` sets this.
+    Description: Newest format of records that the functions write. Raising it closes the way back to a release that cannot read it (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.
   OldestClient:
     Type: String
     Default: "0.2"
@@ -237,7 +237,7 @@ Parameters:
     Type: String
     Default: ENABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Workspaces of release 0.1 have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new control plane.
+    Description: Whether runs can use workspace roles directly below /plangate/plan/ and /plangate/apply/, which every control plane of the account can use. Upgraded workspaces can have such roles (docs/operate/upgrade.md). `plangate-install` disables this for a new control plane.
   LongestPlanExpirySeconds:
     Type: Number
     Default: 604800

@@ -24,7 +24,7 @@ Parameters:
     AllowedPattern: "|[a-z][a-z0-9]{1,15}"
     Description: >-
       Parameter GateName of the control plane's stack. It is a part of the paths and names of the plan role and the apply role, so that no other
-      control plane of the account can use them. If empty, the roles have the shared paths of release 0.1. A change replaces both
+      control plane of the account can use them. If empty, the roles have the shared paths. A change replaces both
       roles: see docs/operate/upgrade.md.
   ExchangeBucket: {Type: String, Description: Output ExchangeBucket of the control plane's stack.}
   DocumentKeyArn: {Type: String, Description: Output DocumentKeyArn of the control plane's stack.}
@@ -506,7 +506,9 @@ Resources:
           - Sid: ReadState
             Effect: Allow
             Action: s3:GetObject
-            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/*
+            Resource:
+            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/state/*
+            - !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/schemas/*
           - Sid: KeepArtifact
             Effect: Allow
             Action: s3:PutObject
@@ -515,10 +517,6 @@ Resources:
             Effect: Allow
             Action: [s3:GetObject, s3:PutObject]
             Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/providers/*
-          - Sid: ReadSchemas
-            Effect: Allow
-            Action: s3:GetObject
-            Resource: !Sub arn:${AWS::Partition}:s3:::plangate-${WorkspaceId}-${AWS::AccountId}/schemas/*
           - Sid: UseSealedKey
             Effect: Allow
             Action: [kms:Decrypt, kms:GenerateDataKey]
