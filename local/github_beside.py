@@ -126,6 +126,11 @@ class Site:
     def _start_job(self, pull: PullRequest) -> None:
         self.newest_job[pull.number] = self.jobs.submit(self._job, pull)
 
+    def _await_webhook(self, pull: PullRequest, commit: str) -> None:
+        """Waits until plangate has heard of a merge. On GitHub, the start of a job takes longer than that."""
+        with self.github.server.lock:
+            self.github.server.lock.wait_for(lambda: any(commit[:7] in comment.body for comment in self.github.own_comments(pull)), timeout=10)
+
     def _job(self, pull: PullRequest) -> str:
         """Does what the workflow of docs/guides/ci.md does. Returns its log."""
         with tempfile.TemporaryDirectory(dir=self.github.folder) as folder:
@@ -133,13 +138,15 @@ class Site:
                 if not pull.merge_commit and not self.repository.git.find(f"refs/pull/{pull.number}/merge"):
                     return f"No job has run, because {MAIN} has changed the same file. Merge {MAIN} into the branch, and push again."
                 job = forge_jobs.on_github(pull, pathlib.Path(folder))
+            if pull.merge_commit:
+                self._await_webhook(pull, pull.merge_commit)
             environment = {
                 **{name: os.environ[name] for name in PASSED_ON if name in os.environ},
                 "HOME": folder, "PLANGATE_API": self._api(), "PLANGATE_ENGINE": deploy.installed_engines()[0],
                 **profiles.environment(self.stack, PIPELINE, deploy.make_person(self.stack, PIPELINE)), **job.variables}
-            self.process = subprocess.Popen([deploy.binary("plangate", "dev"), "repo", "plan"], cwd=job.checkout, env=environment,
+            self.process = subprocess.Popen([deploy.binary("plangate", "dev"), "repo", "plan", "--plan-once"], cwd=job.checkout, env=environment,
                                             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-            return f"$ plangate repo plan\n{self.process.communicate()[0]}"
+            return f"$ plangate repo plan --plan-once\n{self.process.communicate()[0]}"
 
     def _api(self) -> str:
         return str(self.stack.api_url(json.loads((self.stack.directory / "gate.json").read_text())["outputs"]["ApiId"]))

@@ -58,7 +58,7 @@ pub(crate) struct BundleFolder {
     /// Print the paths in the bundle
     #[arg(long)]
     pub(crate) list: bool,
-    /// The workspace's name for the top of the repository, if it differs from yours. Empty: the paths of 0.2
+    /// The workspace's name for the top of the repository, if it differs from yours. Empty: for an upgraded workspace without `top_folder`
     #[arg(long, value_name = "NAME")]
     pub(crate) top_folder: Option<String>,
 }

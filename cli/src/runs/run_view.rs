@@ -10,7 +10,7 @@ use plangate_records::run::approvers::{in_words, missing};
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{
-    Agreement, ApplyRecord, Choice, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Run,
+    Actor, Agreement, ApplyRecord, Choice, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Run,
 };
 use plangate_wire::{AnnotationView, QueueView, RunView};
 
@@ -53,7 +53,11 @@ pub(crate) fn summary(
     if let Some(decision) = &run.decision {
         let (choice, tone) = chosen(decision.choice);
         let reason = decision.reason.as_ref().map_or(String::new(), |reason| format!(": {}", inert(reason)));
-        let text = format!("{} by {}, {}{reason}", sheet.tone(tone, choice), decision.by.name(), moment(decision.at));
+        let by = match &decision.by {
+            Actor::Automatic => "automatically".to_owned(),
+            by => format!("by {}", by.name()),
+        };
+        let text = format!("{} {by}, {}{reason}", sheet.tone(tone, choice), moment(decision.at));
         sheet.row("decided", &text);
     }
     if let Some(cancel) = run.cancel.as_ref().or(run.interruption()).filter(|cancel| cancel.by.person().is_some()) {

@@ -33,12 +33,12 @@ pub struct PullRequestRules {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
     pub propose_on_merge: bool,
-    /// Whether other applies are refused between the apply of a pull request and its merge. Default: yes, unless release 0.1 or 0.2 has
-    /// applied in the workspace.
+    /// Whether other applies are refused between the apply of a pull request and its merge. Default: yes, except in some upgraded
+    /// workspaces (docs/operate/upgrade.md#teams-and-pull-requests).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<bool>,
-    /// Whether commits that do not affect the workspace get its status too, so that a branch protection can require it. Default: only
-    /// if release 0.1 or 0.2 has applied in the workspace.
+    /// Whether commits that do not affect the workspace get its status too, so that a branch protection can require it. Default: no,
+    /// except in some upgraded workspaces (docs/operate/upgrade.md#teams-and-pull-requests).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub always_status: Option<bool>,
 }

@@ -240,8 +240,8 @@ pub struct WorkspaceSpec {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern("^[A-Za-z0-9_-]{1,90}$"), extend("not" = { "const": "default" }))]
     pub engine_workspace: Option<String>,
-    /// The name of the repository's top in `path.cwd`. It also gives the paths of a checkout to a workspace that 0.1 or 0.2 has
-    /// applied. See docs/guides/repositories.md#paths.
+    /// The name of the repository's top in `path.cwd`. It also gives the paths of a checkout to an upgraded workspace that has
+    /// kept its former ones. See docs/guides/repositories.md#paths.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(pattern(r"^[ -.0-~]{1,255}$"), extend("not" = { "enum": [".", ".."] }))]
     pub top_folder: Option<String>,
