@@ -171,10 +171,17 @@ impl<'a> Value<'a> {
 
     /// The values at any depth that are no containers.
     pub fn leaves(&self) -> Vec<&Self> {
+        let mut leaves = Vec::new();
+        self.add_leaves(&mut leaves);
+        leaves
+    }
+
+    /// Appends them to `leaves`.
+    pub(crate) fn add_leaves<'v>(&'v self, leaves: &mut Vec<&'v Self>) {
         match self {
-            Self::Array(items) => items.iter().flat_map(Self::leaves).collect(),
-            Self::Object(fields) => fields.iter().flat_map(|(_, field)| field.leaves()).collect(),
-            _ => vec![self],
+            Self::Array(items) => items.iter().for_each(|item| item.add_leaves(leaves)),
+            Self::Object(fields) => fields.iter().for_each(|(_, field)| field.add_leaves(leaves)),
+            _ => leaves.push(self),
         }
     }
 

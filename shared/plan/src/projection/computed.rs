@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use crate::address::block_of_address;
 use crate::document::PlanDocument;
 use crate::json::Reader;
+use crate::projection::echo::clean::CleanTexts;
 use crate::projection::echo::v4::MaskedStrings;
 use crate::projection::echo::{Cause, Echoes, is_arn, layers};
 use crate::projection::objects::Object;
@@ -48,6 +49,7 @@ pub(super) fn add(
     let may_have_one = |source: &str| {
         source.contains(SHORT_CHECKSUM) || layers::has_encoding(source) || strings_of(source).any(has_scrambled_word)
     };
+    let readable = CleanTexts::default();
     for object in objects {
         let can_compute = can_compute_anything(&object.kind);
         if !can_compute && !object.sources.iter().any(|source| may_have_one(source)) {
@@ -78,10 +80,15 @@ pub(super) fn add(
         }
         if values.inputs.iter().chain(&values.perhaps_inputs).any(|value| echoes.in_value(value)) {
             masked.at(&object.address);
-            let mut hidden = &unreadable(&values.computed) - &unreadable(&values.inputs);
+            let mut hidden = unreadable(&values.computed, &readable);
+            if !hidden.is_empty() {
+                hidden = &hidden - &unreadable(&values.inputs, &readable);
+            }
             // A text with a copy of a secret is hidden in part, like any other copy.
-            hidden
-                .extend((&leaves(&opaque) - &leaves(&values.inputs)).into_iter().filter(|text| !echoes.in_text(text)));
+            if !opaque.is_empty() {
+                let results = &leaves(&opaque) - &leaves(&values.inputs);
+                hidden.extend(results.into_iter().filter(|text| !echoes.in_text(text)));
+            }
             hidden.retain(|text| !masked.is_marked(text));
             for text in hidden {
                 masked.add("", text, Cause::Computed);
@@ -143,14 +150,22 @@ impl<'v, 'd> Values<'v, 'd> {
     }
 }
 
-/// The encodings in these values that cannot be read, apart from those in ARNs and in the names of AWS's hosts.
-fn unreadable(values: &[&Value<'_>]) -> BTreeSet<String> {
+/// The encodings in these values that cannot be read, apart from those in ARNs and in the names of AWS's hosts. `readable` remembers texts
+/// without one.
+fn unreadable(values: &[&Value<'_>], readable: &CleanTexts) -> BTreeSet<String> {
     let is_of_aws = |word: &str| is_arn(word) || word.ends_with(".amazonaws.com");
+    let mut leaves = Vec::new();
+    values.iter().for_each(|value| value.add_leaves(&mut leaves));
     let mut found = BTreeSet::new();
-    for text in values.iter().flat_map(|value| value.texts()) {
-        let others: Vec<&str> = text.split(['"', '|', ',', ' ']).filter(|word| !is_of_aws(word)).collect();
-        found.extend(layers::unreadable(&others.join(" ")));
-        found.extend(scrambled_words(text));
+    for text in leaves.into_iter().filter_map(Value::text) {
+        readable.search(text, || {
+            let others: Vec<&str> = text.split(['"', '|', ',', ' ']).filter(|word| !is_of_aws(word)).collect();
+            let mut in_text = layers::unreadable(&others.join(" "));
+            in_text.extend(scrambled_words(text));
+            let has_one = !in_text.is_empty();
+            found.extend(in_text);
+            has_one
+        });
     }
     found
 }
@@ -173,6 +188,9 @@ fn has_scrambled_word(text: &str) -> bool {
 /// The scrambled words of a text, or of the strings in it if it is JSON. Of several lines, only those with one word count, as in a
 /// wrapped encoding. The others are prose or a script.
 fn scrambled_words(text: &str) -> Vec<String> {
+    if text.len() < MIN_SCRAMBLED {
+        return Vec::new();
+    }
     let is_json = text.starts_with(['{', '[']) && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
     let words: Vec<&str> = if is_json {
         strings_of(text).flat_map(|string| string.split("\\\"")).flat_map(str::split_whitespace).collect()
@@ -197,6 +215,9 @@ fn is_scrambled(word: &str) -> bool {
     if word.len() < MIN_SCRAMBLED || is_arn(word) {
         return false;
     }
+    if !word.bytes().all(is_usual) {
+        return true;
+    }
     let parts = || word.split(|character: char| !character.is_ascii_alphabetic()).filter(|part| !part.is_empty());
     let is_hump = |pair: &&[u8]| matches!(pair, [last, next] if last.is_ascii_lowercase() && next.is_ascii_uppercase());
     let humps: usize = parts().map(|part| part.as_bytes().windows(2).filter(is_hump).count()).sum();
@@ -204,9 +225,7 @@ fn is_scrambled(word: &str) -> bool {
     // Letters and digits of one case, as in base36. The generated parts of AWS's names are shorter, and `layers` reads hex.
     let is_one_long_part = word.len() > MAX_GENERATED && word.bytes().all(|byte| byte.is_ascii_alphanumeric());
     let is_mixed = letters < word.len() && !word.bytes().all(|byte| byte.is_ascii_hexdigit());
-    !word.bytes().all(is_usual)
-        || is_one_long_part && is_mixed && humps == 0
-        || humps > 0 && letters < (parts().count() + humps) * 3
+    is_one_long_part && is_mixed && humps == 0 || humps > 0 && letters < (parts().count() + humps) * 3
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use aho_corasick::AhoCorasick;
 
 use crate::path::{self, PathStep};
 use crate::projection::echo::Cause;
+use crate::projection::echo::clean::CleanTexts;
 use crate::projection::echo::layers::{self, Layer};
 use crate::value::Value;
 
@@ -48,6 +49,32 @@ pub(super) fn in_value(name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str
     visit(name, value, &mut String::new(), &mut |path, name, text| {
         in_text(name, text, &mut |credential, sign| found(path, credential, sign));
     });
+}
+
+/// Searches many values. A plan repeats its keys and most of its texts, so this remembers those that have nothing.
+#[derive(Default)]
+pub(super) struct Search(CleanTexts);
+
+impl Search {
+    /// As [`in_value`].
+    pub(super) fn in_value(&self, name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
+        visit(name, value, &mut String::new(), &mut |path, name, text| {
+            let mut search = || {
+                let mut has_one = false;
+                in_text(name, text, &mut |credential, sign| {
+                    has_one = true;
+                    found(path, credential, sign);
+                });
+                has_one
+            };
+            // Under all other names, a text has the same result.
+            if names::may_name_credential(name) || forms::says_hook(name) {
+                search();
+            } else {
+                self.0.search(text, search);
+            }
+        });
+    }
 }
 
 /// The credentials in a text of a log.

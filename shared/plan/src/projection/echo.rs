@@ -1,6 +1,6 @@
 //! Echoes: copies of masked values in places that the engine or a provider does not mask.
 
-mod clean;
+pub(super) mod clean;
 mod copies;
 mod encodings;
 mod exceptions;

@@ -1,5 +1,9 @@
 //! Tells why an attribute is hidden, by places and rules and never by values.
 
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::ops::Range;
+
 use crate::address::block_of_address;
 use crate::document::{PlanDocument, RowChange};
 use crate::mask::Mask;
@@ -31,6 +35,8 @@ pub struct Explainer<'e, 'd> {
     addresses: &'e DisplayedAddresses,
     origins: Vec<Origin>,
     echoes: Echoes,
+    /// The searches for ranges of the origins. Most values of a plan are hidden for the same few.
+    searches: RefCell<HashMap<Range<usize>, Echoes>>,
 }
 
 impl<'e, 'd> Explainer<'e, 'd> {
@@ -38,7 +44,8 @@ impl<'e, 'd> Explainer<'e, 'd> {
     #[must_use]
     pub fn of(document: &'e PlanDocument<'d>, redactions: &'e Redactions, addresses: &'e DisplayedAddresses) -> Self {
         let (masked, echoes) = newest(document, redactions, Extent::All, true);
-        Self { document, redactions, addresses, origins: masked.origins(&redactions.public), echoes }
+        let origins = masked.origins(&redactions.public);
+        Self { document, redactions, addresses, origins, echoes, searches: RefCell::default() }
     }
 
     /// Why the value at `path` of the resource with this displayed `address` is hidden. Its time grows with all secrets of the plan.
@@ -81,17 +88,21 @@ impl<'e, 'd> Explainer<'e, 'd> {
 
     /// The first origin with a copy in `values`. It halves the origins, because building a search takes as long as they are many.
     fn of_copy(&self, values: &[Option<&Value<'_>>]) -> Option<Explanation> {
-        let has_copy = |origins: &[Origin]| {
-            let texts: Vec<_> = origins.iter().flat_map(|origin| origin.texts.iter().cloned()).collect();
-            let echoes = Echoes::of(Secrets::of_texts(&texts));
+        let has_copy = |range: &Range<usize>| {
+            let mut searches = self.searches.borrow_mut();
+            let echoes = searches.entry(range.clone()).or_insert_with(|| {
+                let origins = self.origins.get(range.clone()).unwrap_or_default();
+                let texts: Vec<_> = origins.iter().flat_map(|origin| origin.texts.iter().cloned()).collect();
+                Echoes::of(Secrets::of_texts(&texts))
+            });
             values.iter().flatten().any(|value| echoes.in_value(value))
         };
-        let mut origins = self.origins.as_slice();
-        while origins.len() > 1 {
-            let (first, second) = origins.split_at(origins.len() / 2);
-            origins = if has_copy(first) { first } else { second };
+        let mut range = 0..self.origins.len();
+        while range.len() > 1 {
+            let middle = range.start + range.len() / 2;
+            range = if has_copy(&(range.start..middle)) { range.start..middle } else { middle..range.end };
         }
-        let origin = origins.first().filter(|_| has_copy(origins))?;
+        let origin = self.origins.get(range.start).filter(|_| has_copy(&range))?;
         Some(Explanation::Copy(origin.cause, self.shown(&origin.place)))
     }
 

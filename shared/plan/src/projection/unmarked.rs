@@ -66,9 +66,10 @@ impl<'d> Unmarked<'_, 'd> {
     }
 
     fn add_credentials(&self, masked: &mut MaskedStrings<'d>) {
+        let credentials = credentials::Search::default();
         let mut search = |address: &str, name: &str, value: &Value<'_>| {
             masked.at(address);
-            credentials::in_value(name, value, &mut |path, text, sign| {
+            credentials.in_value(name, value, &mut |path, text, sign| {
                 if self.extent == Extent::All || !sign.is_name() {
                     masked.add(path, text.to_owned(), sign.cause());
                 }

@@ -126,12 +126,15 @@ fn in_url(name: &str, address: &str, found: Found<'_>) {
     }
     let has_key = path.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| part.len() >= 12 && is_no_word(part));
     let is_for_hooks = authority.starts_with("hooks.") && path.matches('/').count() >= 3;
-    let says_hook = |text: &str| text.to_ascii_lowercase().contains("hook");
     if is_for_hooks || (has_key && (says_hook(address) || HOSTS_OF_HOOKS.contains(&authority))) {
         found(address, Sign::Form);
     } else if has_key && says_hook(name) {
         found(address, Sign::Name);
     }
+}
+
+pub(super) fn says_hook(text: &str) -> bool {
+    text.as_bytes().windows(4).any(|here| here.eq_ignore_ascii_case(b"hook"))
 }
 
 /// Whether something else than a port follows a colon.

@@ -1,5 +1,8 @@
 //! The names under which people put credentials, and the values under them that only say where a credential is.
 
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
 use crate::projection::credentials::Sign;
 use crate::projection::echo::is_exempt;
 use crate::projection::echo::layers::{has_encoding, has_random_part};
@@ -47,7 +50,7 @@ pub(super) fn sign_of(name: &str, value: &str) -> Option<Sign> {
     let (last, others) = words.split_last()?;
     let is_password = has(&["password", "passwd", "passphrase"]);
     let is_secret = has(&["secret"]);
-    if DESCRIPTIONS.split_whitespace().any(|word| word == last) {
+    if is_description(last) {
         // Vault calls the password of a role its secret id.
         let is_credential = has_encoding(value) || (last == "id" && has(&["vault", "approle"]));
         return ((is_password || is_secret) && is_credential).then_some(Sign::Name);
@@ -65,12 +68,27 @@ pub(super) fn sign_of(name: &str, value: &str) -> Option<Sign> {
     }
 }
 
+fn is_description(word: &str) -> bool {
+    static ALL: LazyLock<BTreeSet<&str>> = LazyLock::new(|| DESCRIPTIONS.split_whitespace().collect());
+    ALL.contains(word)
+}
+
 /// A quick test, which most names fail.
-fn may_name_credential(name: &str) -> bool {
-    let has = |word: &[u8]| name.as_bytes().windows(word.len()).any(|here| here.eq_ignore_ascii_case(word));
+pub(super) fn may_name_credential(name: &str) -> bool {
+    let has_word_at = |at: usize| {
+        let here = name.as_bytes().get(at..).unwrap_or_default();
+        let begins = |word: &[u8]| here.get(..word.len()).is_some_and(|start| start.eq_ignore_ascii_case(word));
+        match here.first().map(u8::to_ascii_lowercase) {
+            Some(b'p') => begins(b"pass") || begins(b"pwd"),
+            Some(b's') => begins(b"secret"),
+            Some(b't') => begins(b"token"),
+            Some(b'k') => begins(b"key"),
+            _ => false,
+        }
+    };
     name.len() <= MAX_NAME
-        && [&b"pass"[..], b"pwd", b"secret", b"token", b"key"].into_iter().any(has)
-        && !HARMLESS_NAMES.iter().any(|harmless| name.rsplit('.').next() == Some(harmless))
+        && (0..name.len()).any(has_word_at)
+        && !HARMLESS_NAMES.contains(&name.rsplit('.').next().unwrap_or(name))
 }
 
 /// The words of `dbPassword2` or `DB_PASSWORD_2`, in lower case and without numbers.
@@ -87,8 +105,9 @@ fn words(name: &str) -> Vec<String> {
 }
 
 fn is_harmless(value: &str) -> bool {
+    static SETTINGS: LazyLock<Vec<&str>> = LazyLock::new(|| HARMLESS_VALUES.split_whitespace().collect());
     let is_short_number = value.len() <= MAX_DIGITS && value.bytes().all(|byte| byte.is_ascii_digit());
-    let is_setting = HARMLESS_VALUES.split_whitespace().any(|word| word.eq_ignore_ascii_case(value));
+    let is_setting = SETTINGS.iter().any(|word| word.eq_ignore_ascii_case(value));
     is_short_number
         || is_setting
         || is_exempt(&value.to_ascii_lowercase())

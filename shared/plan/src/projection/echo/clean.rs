@@ -9,7 +9,7 @@ const PLACE_BITS: u32 = 10;
 const MAX_BYTES: usize = 2048;
 
 /// Some of the texts in which one search has found nothing.
-pub(super) struct CleanTexts(RefCell<Vec<Option<String>>>);
+pub(crate) struct CleanTexts(RefCell<Vec<Option<String>>>);
 
 impl Default for CleanTexts {
     fn default() -> Self {
@@ -19,7 +19,7 @@ impl Default for CleanTexts {
 
 impl CleanTexts {
     /// The result of `search`, which is not called if it has lately found nothing in the same `text`.
-    pub(super) fn search(&self, text: &str, search: impl FnOnce() -> bool) -> bool {
+    pub(crate) fn search(&self, text: &str, search: impl FnOnce() -> bool) -> bool {
         let Ok(mut texts) = self.0.try_borrow_mut() else { return search() };
         let Some(known) = texts.get_mut(place(text.as_bytes())).filter(|_| text.len() <= MAX_BYTES) else {
             return search();

@@ -51,12 +51,14 @@ fn unescaped_once(text: &str) -> Option<String> {
     let mut out = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     let mut changed = false;
-    while let Some((first, tail)) = rest.split_first() {
+    while let Some(at) = memchr::memchr3(b'\\', b'%', b'&', rest) {
+        let (plain, marked) = rest.split_at(at);
+        out.extend_from_slice(plain);
+        let (first, tail) = marked.split_first()?;
         let escape = match first {
             b'\\' => backslash(tail),
             b'%' => hex_digits(tail, 2).map(|code| (code, 2)),
-            b'&' => entity(tail),
-            _ => None,
+            _ => entity(tail),
         };
         match escape {
             Some((code, length)) => {
@@ -76,6 +78,7 @@ fn unescaped_once(text: &str) -> Option<String> {
             }
         }
     }
+    out.extend_from_slice(rest);
     changed
         .then(|| String::from_utf8(out).unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned()))
 }

@@ -103,14 +103,14 @@ fn is_resource_id(text: &str) -> bool {
 /// One ARN with nothing behind it.
 pub(crate) fn is_arn(text: &str) -> bool {
     let Some(rest) = text.strip_prefix("arn:") else { return false };
-    let parts: Vec<&str> = rest.splitn(5, ':').collect();
-    let ["aws" | "aws-cn" | "aws-us-gov", service, region, account, resource] = parts.as_slice() else { return false };
+    let mut parts = rest.splitn(5, ':');
+    let [partition, service, region, account, resource] = [(); 5].map(|()| parts.next().unwrap_or_default());
     let is_name = |name: &str, others: &[u8]| {
         !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || others.contains(&byte))
     };
-    is_name(service, b"-")
+    matches!(partition, "aws" | "aws-cn" | "aws-us-gov")
+        && is_name(service, b"-")
         && (region.is_empty() || is_region(region))
-        && (matches!(*account, "" | "aws")
-            || (account.len() == 12 && account.bytes().all(|byte| byte.is_ascii_digit())))
+        && (matches!(account, "" | "aws") || (account.len() == 12 && account.bytes().all(|byte| byte.is_ascii_digit())))
         && is_name(resource, b"-_./:*@+!$")
 }

@@ -41,6 +41,9 @@ pub(crate) enum Layer<'l> {
 
 /// Calls `visit` for everything that is encoded in `text`.
 pub(crate) fn read(text: &str, visit: &mut dyn FnMut(Layer<'_>)) -> Result<(), BeyondLimits> {
+    if text.len() < MIN_BASE64 {
+        return Ok(());
+    }
     LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH), visit }.text(text, 0)
 }
 
@@ -220,7 +223,11 @@ fn from_base64(run: &str) -> Vec<u8> {
 
 /// The text without the escapes and soft line breaks of MIME, if a header names them.
 fn from_quoted_printable(text: &str) -> Option<String> {
-    ["quoted-printable", "Quoted-Printable", "QUOTED-PRINTABLE"].iter().find(|name| text.contains(**name))?;
+    let has_name_at = |at: usize| {
+        let here = text.as_bytes().get(at..).unwrap_or_default();
+        [b"quoted-printable", b"Quoted-Printable", b"QUOTED-PRINTABLE"].iter().any(|name| here.starts_with(*name))
+    };
+    memchr::memchr2_iter(b'q', b'Q', text.as_bytes()).find(|at| has_name_at(*at))?;
     let joined = text.replace("=\r\n", "").replace("=\n", "");
     let (mut bytes, mut rest) = (Vec::with_capacity(joined.len()), joined.as_bytes());
     while let Some((first, tail)) = rest.split_first() {
