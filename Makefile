@@ -301,9 +301,10 @@ destroy: setup ## delete the stacks of SETTINGS; state, audit and keys stay
 
 .PHONY: bench-run
 bench-run: setup build provider real-tools ## measure the calls and cost of a run, and its time with the release programs and the real AWS provider
-	@programs=$$($(PYTHON) -m deploy.package --programs); failed=0; $(REAL) $(PYTHON) -m tests.bench --programs "$$programs" \
-		--mirror "$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(if $(RESOURCES),--resources $(RESOURCES)) || failed=$$?; \
-		$(BENCH_CORE) program "$$programs/plangate"; exit $$failed
+	@programs=$$($(PYTHON) -m deploy.package --programs); failed=0; \
+		cargo test --locked --quiet --workspace --bench core -- program "$$programs/plangate" | tee target/speeds.txt || failed=$$?; \
+		$(REAL) $(PYTHON) -m tests.bench --programs "$$programs" --speeds target/speeds.txt \
+		--mirror "$(or $(PLANGATE_PROVIDER_MIRROR),$(TOOLS)/mirror)" $(if $(RESOURCES),--resources $(RESOURCES)) || failed=$$?; exit $$failed
 
 .PHONY: bench-page
 bench-page: setup build ## measure the size of the page with 3 to 5,000 changes, and the time until it can be used, in Chromium

@@ -19,7 +19,7 @@ from local.stack import Stack  # noqa: E402
 from mischief import configure_provider, own_mirror  # noqa: E402
 from patience import wait_until  # noqa: E402
 
-from . import cost, history, month, real, times  # noqa: E402
+from . import cost, goals, history, merge, month, real, times  # noqa: E402
 from .calls import Calls, by_group, by_process  # noqa: E402
 from .clock import Clock  # noqa: E402
 from .starts import measure  # noqa: E402
@@ -27,8 +27,12 @@ from .starts import measure  # noqa: E402
 LAPS, TRANSITIONS, DOLLARS = 5, 14, 1.2
 # Of released programs: seconds that a run takes on AWS besides the engine, and the size of the image.
 OWN_SECONDS, IMAGE_MEGABYTES = 50, 60
-# With the real provider. Two bounds are above their goals: each phase has to unpack and hash a gigabyte, and to run `show`.
-RESOURCES, AGAINST_BASELINE, RUNNER_PERCENT, SECONDS_AHEAD = (1, 50, 500), 1.75, 35, 2
+# With the real provider.
+RESOURCES, SECONDS_AHEAD = (1, 50, 500), 2
+# Each with its goal and its bound. Without SHA instructions, hashing a gigabyte in each phase takes a larger share.
+PHASE_RATIO, RUN_RATIO = (1.15, 1.25), (1.3, 1.45)
+SPEED_GOALS = {"format 2": 10.0, "text": 6.0}
+RUNS = 3
 MIRROR = ROOT / "target/test-provider/mirror"
 # The most calls: by the gate's functions, from a proposal to its end; by the runner; and by what follows the streams, an object in the
 # archive for each event and what an announcement takes for each change.
@@ -134,7 +138,7 @@ def released(programs):
 
 
 def with_real_provider(programs, mirror, sizes):
-    """Measures runs with the AWS provider and prints them; gives what is held against the bounds."""
+    """Measures runs with the AWS provider and prints them; gives what is held against the bounds, and the ratios with goals."""
     with stage("bench-real") as (_, world, folder):
         bench = real.Bench(world, folder, mirror)
         with world.runner(engines=[bench.engine]):
@@ -144,15 +148,14 @@ def with_real_provider(programs, mirror, sizes):
             first, laps = bench.first_plan(), [bench.lap(sizes[0])]
             ahead = bench.ahead(sizes[0] + 1)
             laps += [bench.lap(size) for size in sizes[1:]]
+            (world.stack.directory / "task-delay").write_text("0")
+            changes = [bench.lap(sizes[-1], revision) for revision in range(1, RUNS + 1)]
     print(f"\nthe real AWS provider; tasks start after {delay:.1f} s, which is calculated\n{real.table(first, laps, ahead)}")
-    last = laps[-1]
-    whole = sum(phase.processor(real.TASK) for phase in (last.plan, last.apply))
-    print(f"both phases against one `init`, `plan` and `apply`: {whole / last.baseline.engine:.2f} times")
     print(f"from the approval until `apply` itself starts: {laps[0].apply.until('apply'):.1f} s, with a waiting task {ahead.until('apply'):.1f} s")
-    return [
-        (f"processor time of a phase against the baseline, {last.resources} resources (goal: 1.5)", last.ratio, AGAINST_BASELINE),
-        ("the runner's own share of it, in percent (goal: 8)", 100 * (last.plan.runner + last.apply.runner) / whole, RUNNER_PERCENT),
-        ("seconds from the approval until the engine starts, with a waiting task", ahead.until("version"), SECONDS_AHEAD)]
+    print(f"while they create {sizes[-1]} resources: a phase {laps[-1].ratio:.2f} times, a whole run {laps[-1].whole_ratio:.2f} times")
+    return [("seconds from the approval until the engine starts, with a waiting task", ahead.until("version"), SECONDS_AHEAD)], [
+        goals.Ratio(f"processor time of a phase against `init` and its command, {sizes[-1]} resources", [lap.ratio for lap in changes], *PHASE_RATIO),
+        goals.Ratio("a whole run against one `init`, `plan` and `apply`", [lap.whole_ratio for lap in changes], *RUN_RATIO)]
 
 
 def main():
@@ -162,6 +165,7 @@ def main():
     parser.add_argument("--programs", type=pathlib.Path, help="the released programs whose times are taken; without it none are")
     parser.add_argument("--mirror", type=pathlib.Path, help="with --programs: a mirror that has the real AWS provider")
     parser.add_argument("--resources", type=int, nargs="+", default=RESOURCES, help="the sizes of its configuration, rising")
+    parser.add_argument("--speeds", type=pathlib.Path, help="what the benchmark `core` has printed about the released command line")
     arguments = parser.parse_args()
     prices = {name: told["dollars"] for name, told in json.loads((pathlib.Path(__file__).parent / "prices.json").read_text())["prices"].items()}
     with stage("bench") as (faults, world, folder):
@@ -177,13 +181,20 @@ def main():
     held = [
         ("transitions", history.transitions(events), TRANSITIONS), ("dollars for a thousand runs", 1000 * sum(price.values()), DOLLARS),
         *((f"calls of AWS by {group}", groups[group], most) for group, most in CALLS.items())]
+    ratios = []
     if arguments.programs:
         os.environ["PLANGATE_PROGRAMS"] = str(programs := arguments.programs.resolve())
         held += released(programs)
         if arguments.mirror:
-            held += with_real_provider(programs, arguments.mirror.resolve(), arguments.resources)
+            further, ratios = with_real_provider(programs, arguments.mirror.resolve(), arguments.resources)
+            held += further
+    ratios.append(goals.Ratio("plans from the merge to the question", merge.plans(RUNS), 1, 1))
+    if arguments.speeds:
+        ratios += goals.speeds(arguments.speeds.read_text(), SPEED_GOALS)
     print("\n".join([f"\n{'':75}{'measured':>10}{'bound':>8}", *(f"{what:75}{figure:10.2f}{bound:8}" for what, figure, bound in held)]))
     broken = [f"{what} {figure}, more than {bound}" for what, figure, bound in held if figure > bound]
+    print(f"\n{goals.table(ratios)}")
+    broken += [f"{ratio.name} {ratio.median:.2f}, beyond {ratio.bound}" for ratio in ratios if not ratio.meets(ratio.bound)]
     for line in broken:
         print(f"out of bounds: {line}", file=sys.stderr)
     return 1 if broken else 0

@@ -28,6 +28,7 @@ terraform {{
 resource "aws_cloudwatch_log_group" "all" {{
   count = {count}
   name  = "/{owner}/${{count.index}}"
+  tags  = {{ revision = "{revision}" }}
 }}
 """
 # Wraps a program, and notes its name, its beginning, and the processor time of all that it has started. `times` starts no process.
@@ -93,6 +94,11 @@ class Lap:
         """The processor time of both phases, each against `init` and its command. One phase alone varies too much."""
         return (self.plan.processor(TASK) + self.apply.processor(TASK)) / (self.baseline.engine + self.baseline.processor("init"))
 
+    @property
+    def whole_ratio(self) -> float:
+        """The processor time of both phases against one `init`, `plan` and `apply`."""
+        return (self.plan.processor(TASK) + self.apply.processor(TASK)) / self.baseline.engine
+
 
 class Bench:
     """A workspace with the AWS provider, and a warm server's folder, on one stack."""
@@ -131,9 +137,9 @@ class Bench:
         runner.write_text(NOTED.format(prelude="", program=program, name=TASK, notes=self.notes))
         runner.chmod(0o755)
 
-    def _configure(self, count: int) -> None:
-        self.shop.configure(CONFIGURATION.format(count=count, owner="gate"))
-        (self.server / "main.tf").write_text(CONFIGURATION.format(count=count, owner="server"))
+    def _configure(self, count: int, revision: int = 0) -> None:
+        self.shop.configure(CONFIGURATION.format(count=count, owner="gate", revision=revision))
+        (self.server / "main.tf").write_text(CONFIGURATION.format(count=count, owner="server", revision=revision))
 
     def _serve(self, *arguments: str) -> None:
         environment = {"PATH": os.defpath, "HOME": str(self.server), "CHECKPOINT_DISABLE": "1", **self.world.stack.environment()}
@@ -165,9 +171,9 @@ class Bench:
         self.is_first.unlink()
         return phase
 
-    def lap(self, resources: int) -> Lap:
-        """Adds resources until there are so many."""
-        self._configure(resources)
+    def lap(self, resources: int, revision: int = 0) -> Lap:
+        """Adds resources until there are so many. Another `revision` changes a tag of each."""
+        self._configure(resources, revision)
         run, plan = self._planned()
         apply = self._applied(run)
         # A warm server has its provider in memory, which the runs before may have displaced.

@@ -13,7 +13,7 @@ use crate::{MOST_MEMORY, Outcome, plans};
 
 /// The size of the documents, in bytes.
 const SIZE: usize = 46_000_000;
-/// How often each command runs. They alternate, and the shortest time counts.
+/// How often each command runs. They alternate, and the median time counts.
 const ROUNDS: usize = 3;
 /// The memory that is allowed besides the share of the document, in bytes.
 const FIXED_MEMORY: f64 = 30e6;
@@ -87,6 +87,13 @@ fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
     Ok(Usage { seconds: seconds_of_children()? - before, bytes })
 }
 
+/// The median time, and the most memory.
+fn typical(mut usages: Vec<Usage>) -> Usage {
+    usages.sort_by(|one, other| one.seconds.total_cmp(&other.seconds));
+    let seconds = usages.get(usages.len() / 2).map_or(f64::NAN, |median| median.seconds);
+    Usage { seconds, bytes: usages.iter().map(|usage| usage.bytes).fold(0.0, f64::max) }
+}
+
 /// Measures `program` and prints a table. Returns the bounds that it breaks.
 pub(crate) fn compare(program: &str, folder: &Path) -> Outcome<Vec<String>> {
     let mut broken = Vec::new();
@@ -98,14 +105,14 @@ pub(crate) fn compare(program: &str, folder: &Path) -> Outcome<Vec<String>> {
         let file = folder.join(format!("{name}.json"));
         fs::write(&file, document())?;
         let size = fs::metadata(&file)?.len() as f64;
-        let (mut jq, mut usages) = (f64::INFINITY, [Usage { seconds: f64::INFINITY, bytes: 0.0 }; 3]);
+        let (mut of_jq, mut of_outputs) = (Vec::new(), [const { Vec::new() }; 3]);
         for _ in 0..ROUNDS {
-            jq = jq.min(run("jq", &[".resource_changes | length"], &file)?.seconds);
-            for (usage, (_, arguments)) in usages.iter_mut().zip(OUTPUTS) {
-                let Usage { seconds, bytes } = run(program, arguments, &file)?;
-                *usage = Usage { seconds: usage.seconds.min(seconds), bytes: usage.bytes.max(bytes) };
+            of_jq.push(run("jq", &[".resource_changes | length"], &file)?);
+            for (usages, (_, arguments)) in of_outputs.iter_mut().zip(OUTPUTS) {
+                usages.push(run(program, arguments, &file)?);
             }
         }
+        let (jq, usages) = (typical(of_jq).seconds, of_outputs.map(typical));
         fs::remove_file(&file)?;
         for ((usage, (output, _)), (least, share)) in usages.into_iter().zip(OUTPUTS).zip(bounds) {
             let (speed, memory, most) = (jq / usage.seconds, usage.bytes / 1e6, (size * share + FIXED_MEMORY) / 1e6);
