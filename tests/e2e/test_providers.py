@@ -77,6 +77,6 @@ def test_a_packaged_function_a_password_a_key_and_a_rotation_are_applied_as_plan
         assert run.record["plan"]["lock_file"] != "none"
         again = shop.propose()
         again.ended_well("no_changes")
-    assert world.person("alice").cli("log", run.id, "--phase", "apply").out.count("its schema is recorded for later runs") == len(PROVIDERS)
+    assert world.person("alice").cli("log", run.id, "apply").out.count("its schema is recorded for later runs") == len(PROVIDERS)
     log = world.person("alice").cli("log", again.id).out
     assert "show with recorded schemas ended with exit code 0" in log and "plangate: show ended" not in log
