@@ -82,7 +82,7 @@ def test_broken_assumptions_are_not_held_and_the_trial_is_removed(stack, tmp_pat
             command.main()
 
     monkeypatch.setattr(installer, "install", broken)
-    with pytest.raises(SystemExit, match="not held: schedules, firewall, denied-data, denied-keys, index-keys$"):
+    with pytest.raises(SystemExit, match="not held: schedules, firewall, denied-data, denied-keys, index-keys\nto read the page, open .*/aws-account.md$"):
         prove("--yes", "--release", str(release.folder), "--only", *SAMPLE)
     (trial,), screen = trials, capsys.readouterr().out
     text = (trial.folder / "report.json").read_text()
