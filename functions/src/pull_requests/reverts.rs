@@ -4,7 +4,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::Feature;
 use plangate_control::pull_requests::proposals::note_partial_revert;
-use plangate_control::pull_requests::records::{PullRequestRecord, followed};
+use plangate_control::pull_requests::records::{PullRequestRecord, with_commit};
 use plangate_control::pull_requests::reports::find_push_report;
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::apply_history::ApplyHistory;
@@ -86,9 +86,6 @@ async fn compare(
 
 /// The pull request that was merged as `commit`, or else the commit.
 async fn name_of(context: &StepContext<'_>, own: &PullRequestId, commit: &CommitId) -> Result<String, Error> {
-    let is_its = |record: &PullRequestRecord| {
-        record.id.repository.is_same(&own.repository) && record.newest.as_ref().is_some_and(|one| one.commit == *commit)
-    };
-    let found = followed(context.store).await?.into_iter().map(|(record, _)| record).find(is_its);
+    let found = with_commit(context.store, &own.repository, commit).await?;
     Ok(found.map_or_else(|| format!("commit {}", commit.short()), |record| format!("#{}", record.id.number)))
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_records::pull_request::accepted::AcceptedCommand;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId, SeenCommit, Unapplied};
@@ -244,4 +245,20 @@ pub async fn followed(store: &dyn Store) -> Result<Vec<(PullRequestRecord, bool)
     let items = store.list(DUE_PULL_REQUESTS, None, false, usize::MAX).await?;
     let stored = items.iter().filter_map(|item| rows::read::<StoredPullRequest>(item).ok());
     Ok(stored.map(|stored| (stored.record, stored.lease.is_some())).collect())
+}
+
+/// The record of the pull request whose newest commit is `commit`. After a merge, that is the merged one.
+///
+/// # Errors
+/// The table does not answer.
+pub async fn with_commit(
+    store: &dyn Store,
+    repository: &RepositoryName,
+    commit: &CommitId,
+) -> Result<Option<PullRequestRecord>, Error> {
+    let has_it = |record: &PullRequestRecord| {
+        record.id.repository.is_same(repository)
+            && record.newest.as_ref().is_some_and(|newest| newest.commit == *commit)
+    };
+    Ok(followed(store).await?.into_iter().map(|(record, _)| record).find(has_it))
 }

@@ -11,7 +11,7 @@ use crate::context::StepContext;
 use crate::documents::{of_workspaces, workspace_spec};
 use crate::error::Error;
 use crate::ports::store::Store;
-use crate::pull_requests::records::{PullRequestRecord, followed};
+use crate::pull_requests::records::with_commit;
 
 /// What has become of the workspaces of a report that have no plan-only run.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -35,7 +35,8 @@ pub async fn uploads(context: &StepContext<'_>, caller: &Caller, report: &PullRe
     if candidates.is_empty() {
         return Ok(uploads);
     }
-    let Some(merge) = merge_of(context.store, report).await? else { return Ok(uploads) };
+    let Some(repository) = report.repository() else { return Ok(uploads) };
+    let Some(merge) = with_commit(context.store, repository, &report.commit).await? else { return Ok(uploads) };
     for one in report.workspaces.iter().filter(|one| candidates.contains(&one.workspace)) {
         let is_uploaded = matches!(one.result, ReportedResult::Uploaded { .. });
         let is_proposed = merge.proposed.contains(&one.workspace);
@@ -63,13 +64,4 @@ async fn proposed_on_merge(store: &dyn Store, report: &PullRequestReport) -> Res
         }
     }
     Ok(found)
-}
-
-/// The record of the pull request that was merged as the commit of the report.
-async fn merge_of(store: &dyn Store, report: &PullRequestReport) -> Result<Option<PullRequestRecord>, Error> {
-    let is_it = |record: &PullRequestRecord| {
-        report.repository().is_some_and(|repository| record.id.repository.is_same(repository))
-            && record.newest.as_ref().is_some_and(|newest| newest.commit == report.commit)
-    };
-    Ok(followed(store).await?.into_iter().map(|(record, _)| record).find(is_it))
 }
