@@ -260,7 +260,7 @@ impl Judge<'_> {
         }
         if open_apply.is_some() {
             return Err(
-                "An apply is in progress. `/plangate cancel` cancels it, as long as nothing has changed.".into()
+                "Its apply is proposed already. `/plangate cancel` cancels it, as long as nothing has changed.".into(),
             );
         }
         let planned = self.planned(workspace)?;

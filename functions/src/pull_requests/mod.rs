@@ -23,6 +23,7 @@ mod commands;
 mod display;
 mod executor;
 mod forges;
+mod inbox;
 mod next_steps;
 mod obstacles;
 mod order;

@@ -12,7 +12,6 @@ use plangate_control::access::{Caller, identify_forge};
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{MOST_KEYS, Store};
 use plangate_control::ports::workflow::Workflow;
-use plangate_control::pull_requests::events::presses;
 use plangate_control::pull_requests::proposals::{end_replaced, end_reservation, verify};
 use plangate_control::pull_requests::records::{LeasedPullRequest, PullRequestRecord, keep, lease, release};
 use plangate_control::pull_requests::reports::{find_push_report, find_report};
@@ -27,7 +26,7 @@ use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::config::grant::Action as Permission;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
-use plangate_records::pull_request::command::{command_line, listed};
+use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
@@ -37,6 +36,7 @@ use crate::pull_requests::commands::{Judge, Message, Response};
 use crate::pull_requests::display::{Allowed, Display};
 use crate::pull_requests::executor::CommandExecutor;
 use crate::pull_requests::forges::Forges;
+use crate::pull_requests::inbox::{self, Inbox};
 use crate::pull_requests::next_steps::follow_renewals;
 use crate::pull_requests::publish::{Publisher, renew};
 use crate::pull_requests::repository_workspaces::RepositoryWorkspaces;
@@ -50,9 +50,6 @@ use crate::pull_requests::uploads;
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
-
-/// How far back comments are read, in seconds. Their authors get an answer even if nobody has looked for hours.
-const COMMENTS_SECONDS: u32 = 24 * 3600;
 
 /// How long a merge can propose its apply, in seconds. A new setting must not apply old pull requests.
 const PROPOSES_SECONDS: u32 = 7 * 24 * 3600;
@@ -179,10 +176,13 @@ impl Worker<'_> {
         let id = leased.record.id.clone();
         let forge = if workspaces.is_empty() { None } else { self.forges.of(&id.repository).await? };
         let found = match &forge {
-            Some(forge) => forge.pull_request(id.number).await?,
+            Some(forge) => {
+                let inbox = Inbox::read(self.store, forge.as_ref(), &id, now).await?;
+                forge.pull_request(id.number).await?.map(|facts| (inbox, facts))
+            }
             None => None,
         };
-        let (Some(forge), Some(facts)) = (forge, found) else {
+        let (Some(forge), Some((inbox, facts))) = (forge, found) else {
             (leased.record.next, leased.record.ended) = (None, true);
             return Ok(());
         };
@@ -209,7 +209,7 @@ impl Worker<'_> {
         Box::pin(notice_reverts(context, forge.as_ref(), &mut leased.record, situation)).await?;
         Box::pin(reconciler.follow_up()).await?;
         Box::pin(reconciler.update_stops()).await?;
-        Box::pin(reconciler.answer_commands()).await?;
+        Box::pin(reconciler.answer_commands(inbox)).await?;
         Box::pin(reconciler.propose_uploaded()).await?;
         Box::pin(reconciler.propose_merged()).await?;
         Box::pin(reconciler.publish()).await?;
@@ -418,8 +418,8 @@ impl Reconciler<'_> {
     }
 
     /// Carries out the commands in new comments and of pressed buttons, one after another.
-    async fn answer_commands(&mut self) -> Result<(), Interruption> {
-        for message in self.messages().await? {
+    async fn answer_commands(&mut self, inbox: Inbox) -> Result<(), Interruption> {
+        for message in self.messages(inbox).await? {
             let caller = self.identify(&message.author).await?;
             if caller.is_some() && message.is_apply() {
                 self.surveyor.requirements(&mut self.situation).await?;
@@ -455,36 +455,20 @@ impl Reconciler<'_> {
     }
 
     /// The commands that nobody has answered yet.
-    async fn messages(&mut self) -> Result<Vec<Message>, Interruption> {
-        let since = self.situation.now.minus_seconds(COMMENTS_SECONDS);
-        let seen = self.leased.record.seen_comment;
-        let comments = self.forge.comments(self.id.number, since).await?;
-        let mut messages: Vec<Message> = comments
-            .into_iter()
-            .filter(|comment| comment.id > seen)
-            .filter_map(|comment| {
-                let source = Source::Comment { id: comment.id };
-                let line = command_line(&comment.text)?;
-                let (author, at, is_edited) = (comment.author, comment.at, comment.is_edited);
-                Some(Message { source, author, line, at, is_edited, commit: None })
-            })
-            .collect();
-        let presses = presses(self.context.store, self.id).await?;
-        for press in presses.iter().filter(|press| !self.leased.record.seen_presses.contains(&press.delivery)) {
-            self.leased.record.shown = None;
+    async fn messages(&mut self, inbox: Inbox) -> Result<Vec<Message>, Interruption> {
+        let Inbox { comments, mut presses } = inbox;
+        let mut comments = comments?;
+        let record = &mut self.leased.record;
+        comments.retain(|comment| comment.id > record.seen_comment);
+        record.seen_presses.retain(|seen| presses.iter().any(|press| press.delivery == *seen));
+        presses.retain(|press| !record.seen_presses.contains(&press.delivery));
+        for press in &presses {
+            record.shown = None;
             renew(self.forge, &self.situation.facts, &press.status).await?;
         }
-        let seen = &mut self.leased.record.seen_presses;
-        seen.retain(|seen| presses.iter().any(|press| press.delivery == *seen));
-        messages.extend(presses.into_iter().filter(|press| !seen.contains(&press.delivery)).filter_map(|press| {
-            // The status for all workspaces has only the name of plangate.
-            let workspace = press.status.split_once('/').map_or("", |(_, workspace)| workspace);
-            let line = command_line(&format!("/plangate {} {workspace}", press.command))?;
-            let (source, author) =
-                (Source::Button { delivery: press.delivery }, Account { id: press.user, login: press.login });
-            Some(Message { source, author, line, at: press.at, is_edited: false, commit: Some(press.commit) })
-        }));
-        Ok(messages)
+        let written = comments.into_iter().filter_map(inbox::of_comment);
+        let pressed = presses.into_iter().filter_map(inbox::of_press);
+        Ok(written.chain(pressed).collect())
     }
 
     /// The author of a command, if their account has a principal.

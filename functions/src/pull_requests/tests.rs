@@ -180,7 +180,7 @@ async fn a_button_is_pressed_once_however_often_its_message_arrives() {
     put_press(&world.store, &id(), &press("two", 'a')).await.unwrap();
     world.reconcile().await.unwrap();
     let (done, text) = world.answer().await;
-    assert!(!done && text.contains("An apply is in progress"), "{text}");
+    assert!(!done && text.contains("Its apply is proposed already"), "{text}");
     put_press(&world.store, &id(), &press("three", 'b')).await.unwrap();
     world.reconcile().await.unwrap();
     assert!(world.answer().await.1.contains("older commit"));
@@ -196,10 +196,10 @@ async fn a_look_without_news_costs_two_calls_of_the_forge() {
     assert_eq!(calls.iter().filter(|call| **call == "set status").count(), 6);
     assert_eq!(calls.len(), 6 + 3);
     world.reconcile().await.unwrap();
-    assert_eq!(world.forge.calls(), ["pull request", "comments"]);
+    assert_eq!(world.forge.calls(), ["comments", "pull request"]);
     world.all_become(Kind::PlanOnly, Status::Evaluating).await;
     world.reconcile().await.unwrap();
-    assert_eq!(world.forge.calls(), ["pull request", "comments"], "nobody waits for the steps of a plan");
+    assert_eq!(world.forge.calls(), ["comments", "pull request"], "nobody waits for the steps of a plan");
     world.all_become(Kind::PlanOnly, Status::Planned).await;
     world.reconcile().await.unwrap();
     let calls = world.forge.calls();

@@ -2,7 +2,7 @@
 
 use plangate_base::record_format::RecordFormat;
 use plangate_base::types::Kind;
-use plangate_forge::{Account, Checks};
+use plangate_forge::{Account, Checks, Comment};
 use plangate_records::run::lifecycle::Status;
 use serde_json::json;
 
@@ -72,6 +72,23 @@ async fn all_missing_requirements_are_in_one_answer() {
 }
 
 #[tokio::test]
+async fn a_command_during_a_reconciliation_finds_the_review_before_it() {
+    let world = planned(json!({ "apply": "before-merge" })).await;
+    world.forge.says(ANA, "/plangate apply", world.now());
+    world.forge.page().readiness.approved_by.clear();
+    world.forge.page().meanwhile = Some(("readiness", |page| {
+        page.readiness.approved_by = vec![Account { id: BOB, login: "bob".to_owned() }];
+        let first = page.comments[0].clone();
+        page.comments.push(Comment { id: first.id + 1, ..first });
+    }));
+    world.reconcile().await.unwrap();
+    // The second command has its own event.
+    world.reconcile().await.unwrap();
+    let done: Vec<bool> = world.record().await.answers.iter().map(|answer| answer.done).collect();
+    assert_eq!((done, world.applies().len()), (vec![false, true], 2));
+}
+
+#[tokio::test]
 async fn commands_follow_each_other() {
     let world = planned(json!({ "apply": "before-merge", "require": [] })).await;
     for text in ["/plangate apply", "/plangate apply", "/plangate cancel test", "/plangate apply"] {
@@ -84,7 +101,7 @@ async fn commands_follow_each_other() {
     let statuses: Vec<Status> = world.applies().iter().map(|run| run.status).collect();
     assert_eq!(statuses.iter().filter(|status| **status == Status::Canceled).count(), 1);
     assert_eq!(statuses.len(), 3, "the canceled one was proposed again");
-    assert!(answers[3].text.contains("`production`: An apply is in progress"), "{}", answers[3].text);
+    assert!(answers[3].text.contains("`production`: Its apply is proposed already"), "{}", answers[3].text);
 }
 
 #[tokio::test]

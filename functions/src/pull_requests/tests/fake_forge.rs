@@ -32,8 +32,12 @@ pub(super) struct Page {
     pub(super) errors: Vec<CallError>,
     /// After so many statuses, the forge wants to be left alone.
     pub(super) room: usize,
+    /// What people do right after the next call of this name.
+    pub(super) meanwhile: Option<(&'static str, Activity)>,
     ids: u64,
 }
+
+type Activity = fn(&mut Page);
 
 /// The forge, shared with the clients that are made of it.
 #[derive(Debug, Clone)]
@@ -85,6 +89,7 @@ impl FakeForge {
             calls: Vec::new(),
             errors: Vec::new(),
             room: usize::MAX,
+            meanwhile: None,
             ids: 100,
         };
         Self { page: Arc::new(Mutex::new(page)), pause: Arc::default(), fuse }
@@ -136,6 +141,9 @@ impl FakeForge {
             return Err(error);
         }
         let answer = call(&mut page);
+        if let Some((_, activity)) = page.meanwhile.take_if(|(after, _)| *after == name) {
+            activity(&mut page);
+        }
         if fate == Fate::Unanswered { Err(lost()) } else { Ok(answer) }
     }
 }

@@ -76,5 +76,5 @@ async fn nobody_hears_of_an_old_pull_request() {
         (page.facts.is_open, page.facts.merged_as) = (false, Some(commit('f')));
     }
     world.reconcile().await.unwrap();
-    assert_eq!(world.forge.calls(), ["pull request", "comments"]);
+    assert_eq!(world.forge.calls(), ["comments", "pull request"]);
 }
