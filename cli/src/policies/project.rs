@@ -37,7 +37,8 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         console.out_exact(Projection::by(Rules::NEWEST, args.format, &document, &redactions).bytes())?;
         return Ok(Exit::Success);
     }
-    let projected = Projection::of(&document, &redactions);
+    let explainer = Explainer::of(&document, &redactions);
+    let projected = explainer.projection();
     let mut overview = Overview::of(&projection::view(projected.bytes())?);
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
     overview.notes.extend(overview.instance_refresh().map(|note| format!("{note}.")));
@@ -51,7 +52,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         return Ok(Exit::Success);
     }
     change::print(console, &overview, &args.change, "")?;
-    console.out(&why_hidden::text(&overview, || Explainer::of(&document, &redactions, projected.addresses())))?;
+    console.out(&why_hidden::text(&overview, &explainer))?;
     console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projected.digest())));
     Ok(Exit::Success)
 }

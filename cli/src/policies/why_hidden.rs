@@ -8,9 +8,8 @@ use plangate_plan::projection::{Cause, Explainer, Explanation};
 const EXPLAINED: usize = 50;
 
 /// One paragraph for each change that cannot be read. Empty if there is none.
-pub(super) fn text<'e, 'd: 'e>(overview: &Overview, explainer: impl FnOnce() -> Explainer<'e, 'd>) -> String {
+pub(super) fn text(overview: &Overview, explainer: &Explainer<'_, '_>) -> String {
     let Some(changes) = overview.unreadable_changes() else { return String::new() };
-    let explainer = explainer();
     let heading = changes.split_once(':').map_or(changes.as_str(), |(heading, _)| heading);
     let mut text = format!("\n{heading}:\n");
     for unreadable @ Unreadable { address, path, .. } in overview.unreadable.iter().take(EXPLAINED) {

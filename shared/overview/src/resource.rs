@@ -153,7 +153,9 @@ fn by_element(attributes: &[Attribute<Value<'_>>], lines: &mut Vec<Line>) -> usi
         // An outline belongs to its path, and a joined value would lose what can be read of it.
         let has_text =
             parts.iter().filter_map(|part| part.outline.as_ref()).any(|outline| outline.is_partly_readable());
-        let whole = if parts.len() > 1 && !has_text { compare::joined(parts) } else { None };
+        let has_both_sides =
+            parts.iter().any(|one| one.before.is_some()) && parts.iter().any(|one| one.after.is_some());
+        let whole = if parts.len() > 1 && has_both_sides && !has_text { compare::joined(parts) } else { None };
         match whole.filter(|(before, after)| !compare::keeps_positions(before, after)) {
             Some((before, after)) => compare::change("", &before, &after, lines),
             None => unchanged += by_path(parts, lines),

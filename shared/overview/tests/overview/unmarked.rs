@@ -367,8 +367,9 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     assert_eq!(overview.shown("below"), format!("below, but 2 changes cannot be read: {role}, {task}"));
     assert_eq!(overview.unreadable_access().unwrap(), format!("a change of access cannot be read: {role}"));
     parsed(&plan, |document| {
-        let (redactions, projection) = (Redactions::nothing(), Projection::of(document, &Redactions::nothing()));
-        let explainer = Explainer::of(document, &redactions, projection.addresses());
+        let redactions = Redactions::nothing();
+        let explainer = Explainer::of(document, &redactions);
+        assert_eq!(*explainer.projection(), Projection::of(document, &redactions));
         let copy = Explanation::Copy(Cause::Marked, "db.a.password".to_owned());
         assert_eq!(explainer.of_attribute("aws_iam_role.a", "assume_role_policy"), Some(copy));
         assert_eq!(explainer.of_attribute("aws_ecs_task_definition.a", "containers"), Some(Explanation::Marked));

@@ -44,19 +44,12 @@ impl Sign {
 /// Gets each credential of a text.
 type Found<'f> = &'f mut dyn FnMut(&str, Sign);
 
-/// Calls `found` with the path, the text and the sign of each credential in `value`, which stands under `name`.
-pub(super) fn in_value(name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
-    visit(name, value, &mut String::new(), &mut |path, name, text| {
-        in_text(name, text, &mut |credential, sign| found(path, credential, sign));
-    });
-}
-
 /// Searches many values. A plan repeats its keys and most of its texts, so this remembers those that have nothing.
 #[derive(Default)]
 pub(super) struct Search(CleanTexts);
 
 impl Search {
-    /// As [`in_value`].
+    /// Calls `found` with the path, the text and the sign of each credential in `value`, which stands under `name`.
     pub(super) fn in_value(&self, name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
         visit(name, value, &mut String::new(), &mut |path, name, text| {
             let mut search = || {

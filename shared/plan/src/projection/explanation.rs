@@ -1,6 +1,6 @@
 //! Tells why an attribute is hidden, by places and rules and never by values.
 
-use std::cell::RefCell;
+use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
 use std::ops::Range;
 
@@ -8,13 +8,13 @@ use crate::address::block_of_address;
 use crate::document::{PlanDocument, RowChange};
 use crate::mask::Mask;
 use crate::path::{self, OwnedPathStep};
-use crate::projection::addresses::DisplayedAddresses;
 use crate::projection::collect::newest;
-use crate::projection::echo::v4::Origin;
+use crate::projection::echo::v4::{MaskedStrings, Origin};
 use crate::projection::echo::{Cause, Echoes, Secrets};
 use crate::projection::masking::is_redacted;
 use crate::projection::redactions::Redactions;
 use crate::projection::unmarked::Extent;
+use crate::projection::{FORMAT, Projection};
 use crate::value::Value;
 
 /// Why a value is hidden.
@@ -28,24 +28,33 @@ pub enum Explanation {
     Copy(Cause, String),
 }
 
-/// Explains the hidden values of one plan.
+/// Projects one plan, and explains its hidden values. One search for its secrets serves both.
 pub struct Explainer<'e, 'd> {
     document: &'e PlanDocument<'d>,
     redactions: &'e Redactions,
-    addresses: &'e DisplayedAddresses,
-    origins: Vec<Origin>,
+    projection: Projection,
+    masked: MaskedStrings<'d>,
+    /// Only a copy needs them.
+    origins: OnceCell<Vec<Origin>>,
     echoes: Echoes,
     /// The searches for ranges of the origins. Most values of a plan are hidden for the same few.
     searches: RefCell<HashMap<Range<usize>, Echoes>>,
 }
 
 impl<'e, 'd> Explainer<'e, 'd> {
-    /// `addresses` are those of the document's projection.
+    /// Projects `document` by the newest rules.
     #[must_use]
-    pub fn of(document: &'e PlanDocument<'d>, redactions: &'e Redactions, addresses: &'e DisplayedAddresses) -> Self {
+    pub fn of(document: &'e PlanDocument<'d>, redactions: &'e Redactions) -> Self {
         let (masked, echoes) = newest(document, redactions, Extent::All, true);
-        let origins = masked.origins(&redactions.public);
-        Self { document, redactions, addresses, origins, echoes, searches: RefCell::default() }
+        let projection = Projection::assemble(&echoes, FORMAT, document, redactions);
+        let (origins, searches) = Default::default();
+        Self { document, redactions, projection, masked, origins, echoes, searches }
+    }
+
+    /// The same as [`Projection::of`].
+    #[must_use]
+    pub const fn projection(&self) -> &Projection {
+        &self.projection
     }
 
     /// Why the value at `path` of the resource with this displayed `address` is hidden. Its time grows with all secrets of the plan.
@@ -54,7 +63,7 @@ impl<'e, 'd> Explainer<'e, 'd> {
         let rows = self.document.planned().rows.iter().filter(|row| !row.is_unchanged());
         let mut rows = rows
             .chain(&self.document.additions().drift)
-            .filter(|row| self.addresses.displayed(&row.address) == address);
+            .filter(|row| self.projection.addresses().displayed(&row.address) == address);
         rows.find_map(|row| match is_redacted(&self.redactions.paths_for(&row.kind), path) {
             true => Some(Explanation::Withheld),
             false => self.of_change(&row.change(), path),
@@ -88,21 +97,22 @@ impl<'e, 'd> Explainer<'e, 'd> {
 
     /// The first origin with a copy in `values`. It halves the origins, because building a search takes as long as they are many.
     fn of_copy(&self, values: &[Option<&Value<'_>>]) -> Option<Explanation> {
+        let origins = self.origins.get_or_init(|| self.masked.origins(&self.redactions.public));
         let has_copy = |range: &Range<usize>| {
             let mut searches = self.searches.borrow_mut();
             let echoes = searches.entry(range.clone()).or_insert_with(|| {
-                let origins = self.origins.get(range.clone()).unwrap_or_default();
+                let origins = origins.get(range.clone()).unwrap_or_default();
                 let texts: Vec<_> = origins.iter().flat_map(|origin| origin.texts.iter().cloned()).collect();
                 Echoes::of(Secrets::of_texts(&texts))
             });
             values.iter().flatten().any(|value| echoes.in_value(value))
         };
-        let mut range = 0..self.origins.len();
+        let mut range = 0..origins.len();
         while range.len() > 1 {
             let middle = range.start + range.len() / 2;
             range = if has_copy(&(range.start..middle)) { range.start..middle } else { middle..range.end };
         }
-        let origin = self.origins.get(range.start).filter(|_| has_copy(&range))?;
+        let origin = origins.get(range.start).filter(|_| has_copy(&range))?;
         Some(Explanation::Copy(origin.cause, self.shown(&origin.place)))
     }
 

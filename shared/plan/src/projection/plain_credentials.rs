@@ -7,7 +7,7 @@ use crate::document::PlanDocument;
 use crate::mask::Mask;
 use crate::path::{self, OwnedPathStep};
 use crate::projection::collect::{marked_strings, newest};
-use crate::projection::credentials::{self, Sign};
+use crate::projection::credentials::{Search, Sign};
 use crate::projection::echo::MaskedStrings;
 use crate::projection::redactions::Redactions;
 use crate::projection::rules::Rules;
@@ -33,13 +33,14 @@ pub fn plain_credentials(document: &PlanDocument<'_>, redactions: &Redactions) -
         masked.into_echoes(&redactions.public)
     });
     let all = LazyCell::new(|| newest(document, redactions, Extent::All, false));
+    let search = Search::default();
     let mut found = Vec::new();
     let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {
         let mut known = BTreeSet::new();
         if let Some(before) = before {
-            credentials::in_value(name, before, &mut |_, text, _| known.extend([text.to_owned()]));
+            search.in_value(name, before, &mut |_, text, _| known.extend([text.to_owned()]));
         }
-        credentials::in_value(name, after.unwrap_or(&Value::Null), &mut |path, text, sign| {
+        search.in_value(name, after.unwrap_or(&Value::Null), &mut |path, text, sign| {
             let is_new = sign != Sign::Undecodable && !is_marked(mask, path) && known.insert(text.to_owned());
             if is_new && !marked.in_text(text) && all.0.is_secret(text, sign.cause(), &redactions.public) {
                 let path = Some(path.to_owned()).filter(|path| name.is_empty() && !all.1.in_text(path));

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 
 use crate::document::PlanDocument;
 use crate::projection::echo::v4::MaskedStrings;
-use crate::projection::echo::{Cause, Echoes};
+use crate::projection::echo::{Cause, Echoes, Secrets};
 use crate::projection::objects::{self, Object};
 use crate::projection::{computed, credentials, former, random, user_data};
 use crate::value::Value;
@@ -41,6 +41,8 @@ impl<'d> Unmarked<'_, 'd> {
             let count = masked.len();
             add(&echoes, masked);
             if masked.len() > count {
+                // A search for many secrets is large, so the old one goes first.
+                echoes = Echoes::of(Secrets::default());
                 echoes = Echoes::of(masked.secrets(self.public));
             }
         };
