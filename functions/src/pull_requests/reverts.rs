@@ -1,10 +1,13 @@
 //! Notices that the target branch has taken a merge back before it was applied.
 
-use plangate_base::ids::WorkspaceId;
+use std::collections::BTreeMap;
+
+use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
 use plangate_base::record_format::Feature;
+use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::proposals::note_partial_revert;
-use plangate_control::pull_requests::records::{PullRequestRecord, with_commit};
+use plangate_control::pull_requests::records::{PullRequestRecord, followed, with_commit};
 use plangate_control::pull_requests::reports::find_push_report;
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::apply_history::ApplyHistory;
@@ -20,7 +23,7 @@ use crate::pull_requests::situation::{Situation, reported_runs};
 use crate::pull_requests::survey::Interruption;
 use crate::pull_requests::uploads::reviewed_plan;
 
-/// Compares what a merge has left to do with the pipeline's plans of the newest commit of the branch. The record keeps a revert,
+/// Compares what a merge has left to do with the pipeline's newest plans of the branch. The record keeps a revert,
 /// because the next commit need not plan the workspace.
 pub(crate) async fn notice_reverts(
     context: &StepContext<'_>,
@@ -40,10 +43,13 @@ pub(crate) async fn notice_reverts(
         head => head?,
     };
     let Some(head) = head.filter(|head| head != situation.commit()) else { return Ok(()) };
-    let report = find_push_report(context.store, &record.id.repository, branch, &head).await?;
-    for (workspace, later) in reported_runs(report.as_ref()).filter(|(workspace, _)| left.contains(workspace)) {
+    let plans = newest_plans(context.store, &record.id, branch, &head, &left).await?;
+    for (workspace, (later, commit)) in &plans {
         let later = RunRow::load(context.store, later).await?.run;
         let Some(found) = compare(context, situation, workspace, &later).await? else { continue };
+        if *commit != head && (commit == situation.commit() || !forge.contains(commit, situation.commit()).await?) {
+            continue;
+        }
         // Otherwise the merge is only older than an apply, and its plan would undo that.
         let latest = situation.survey.histories.get(workspace).and_then(ApplyHistory::latest);
         if let Some(latest) = latest
@@ -53,7 +59,7 @@ pub(crate) async fn notice_reverts(
         {
             continue;
         }
-        let name = name_of(context, &record.id, &head).await?;
+        let name = name_of(context, &record.id, commit).await?;
         if found == Revert::Whole {
             record.reverted.insert(workspace.clone(), name);
         } else if let Some(run) = situation.pending_apply(workspace) {
@@ -62,6 +68,43 @@ pub(crate) async fn notice_reverts(
     }
     situation.survey.reverted.clone_from(&record.reverted);
     Ok(())
+}
+
+/// The newest plan of each of these `workspaces` on a branch, with its commit. That is the plan of the `head`, or else that of another
+/// merge: the merge after a revert may concern other workspaces.
+async fn newest_plans(
+    store: &dyn Store,
+    own: &PullRequestId,
+    branch: &str,
+    head: &CommitId,
+    workspaces: &[WorkspaceId],
+) -> Result<BTreeMap<WorkspaceId, (RunId, CommitId)>, Error> {
+    let plans_of = async |commit: &CommitId| {
+        let report = find_push_report(store, &own.repository, branch, commit).await?;
+        let planned = report.as_ref().map_or(commit, |report| &report.commit);
+        let runs = reported_runs(report.as_ref()).filter(|(workspace, _)| workspaces.contains(workspace));
+        let plans = runs.map(|(workspace, run)| (workspace.clone(), (run.clone(), planned.clone())));
+        Ok::<BTreeMap<_, _>, Error>(plans.collect())
+    };
+    let of_head = plans_of(head).await?;
+    let missing: Vec<&WorkspaceId> = workspaces.iter().filter(|one| !of_head.contains_key(one)).collect();
+    if missing.is_empty() {
+        return Ok(of_head);
+    }
+    let mut of_merges = Vec::new();
+    for (other, _) in followed(store).await? {
+        if other.merged
+            && other.id.repository.is_same(&own.repository)
+            && other.id.number != own.number
+            && missing.iter().any(|workspace| other.runs.contains_key(workspace))
+            && let Some(newest) = &other.newest
+        {
+            of_merges.extend(plans_of(&newest.commit).await?);
+        }
+    }
+    // Ids of runs begin with their time, and of several plans the map keeps the last.
+    of_merges.sort();
+    Ok(of_merges.into_iter().chain(of_head).collect())
 }
 
 /// A run in the queue has no plan yet, so the pipeline's last plan counts, too: that of the merge, or else the reviewed one.

@@ -179,6 +179,23 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
 }
 
 #[tokio::test]
+async fn a_revert_is_noticed_although_another_commit_follows_before_it_is_planned() {
+    let mut team = Team::new(on_merge()).await;
+    team.lands(ANA, DAN).await;
+    let run = team.waiting().await.unwrap();
+    team.host.get().reverts = true;
+    let (revert, next) = (team.opens(BOB).await, team.opens(CLEO).await);
+    team.reviews(revert, DAN).await;
+    team.host.get().merge(revert, BOB, Method::Squash);
+    team.webhook(revert).await;
+    let reverting = team.host.get().tip();
+    // Nothing plans this one, as if it concerned other workspaces.
+    team.host.get().merge(next, CLEO, Method::Squash);
+    team.repeats_job_of_merge(reverting).await;
+    has(&told(&team.run(&run.id).await), "canceled: by plangate: It was reverted by #2.");
+}
+
+#[tokio::test]
 async fn a_waiting_run_says_that_a_part_of_it_is_reverted() {
     let mut team = Team::new(on_merge()).await;
     let first = team.opens(ANA).await;
