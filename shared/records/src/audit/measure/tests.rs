@@ -49,6 +49,7 @@ fn a_review_without_a_verdict_is_not_counted_as_escalated() {
     assert_eq!(of(Cause::AlwaysEscalate), Outcome::Escalated);
     assert_eq!(of(Cause::Escalated), Outcome::Escalated);
     assert_eq!(of(Cause::Frozen), Outcome::Withheld);
+    assert_eq!(of(Cause::BudgetUsed), Outcome::Withheld);
     assert_eq!(of(Cause::TimedOut), Outcome::NoVerdict);
     assert_eq!(of(Cause::VerdictMalformed), Outcome::NoVerdict);
 }

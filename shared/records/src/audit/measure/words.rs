@@ -122,9 +122,13 @@ impl Outcome {
         match review.cause {
             None => Self::Approved,
             Some(Cause::AlwaysEscalate | Cause::Escalated) => Self::Escalated,
-            Some(Cause::Frozen | Cause::ConfigurationChanged | Cause::AutomaticApprovalOff | Cause::PlanExpired) => {
-                Self::Withheld
-            }
+            Some(
+                Cause::Frozen
+                | Cause::BudgetUsed
+                | Cause::ConfigurationChanged
+                | Cause::AutomaticApprovalOff
+                | Cause::PlanExpired,
+            ) => Self::Withheld,
             Some(_) => Self::NoVerdict,
         }
     }
