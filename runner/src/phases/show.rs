@@ -38,13 +38,17 @@ pub(super) fn document(
     plan: &GivenPlan<'_>,
     recordings: &Recordings,
 ) -> Result<Vec<u8>> {
+    let mut ended = None;
     if !recordings.is_empty() {
-        if let Some(document) = replayed(context, prepared, plan, recordings) {
-            return Ok(document);
+        ended = replayed(context, prepared, plan, recordings);
+        if ended.is_none() {
+            context.log.text("plangate: the recorded schemas do not suffice, so `show` starts the providers");
         }
-        context.log.text("plangate: the recorded schemas do not suffice, so `show` starts the providers");
     }
-    let ended = run(context, prepared, "show", plan)?;
+    let ended = match ended {
+        Some(ended) => ended,
+        None => run(context, prepared, "show", plan)?,
+    };
     let failed = |detail: String| Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     if ended.stopped == Some(Stopped::Output) {
         return failed(format!("the plan document exceeds {} bytes", context.config.limits.document_bytes));
@@ -66,20 +70,20 @@ pub(super) fn store_schemas(
         return;
     }
     let all = schemas.stored.clone().into_iter().chain(schemas.fresh.clone()).collect();
-    if replayed(context, prepared, plan, &all).is_some_and(|replayed| replayed == document) {
+    if replayed(context, prepared, plan, &all).is_some_and(|ended| ended.stopped.is_none() && ended.kept == document) {
         schemas.store_fresh(context, &prepared.folder);
     } else {
         context.log.text("plangate: the recorded schemas give another document than the providers, and are not kept");
     }
 }
 
-/// The document, if the engine has made it without an error, and has asked for nothing but what was recorded.
+/// The end of `show`, if it has asked for nothing but what was recorded, and has made the document or found it too large.
 fn replayed(
     context: &mut PhaseContext<'_>,
     prepared: &mut Prepared,
     plan: &GivenPlan<'_>,
     recordings: &Recordings,
-) -> Option<Vec<u8>> {
+) -> Option<Ended> {
     let members = plan_file::of_engine(&plan.bytes, context.config.limits.document_bytes).ok()?;
     let excerpt = Excerpt::of(recordings, members)?;
     let ended = replay::during(&excerpt.recordings, |variable| {
@@ -88,10 +92,9 @@ fn replayed(
         prepared.engine.environment.pop();
         ended
     });
-    match ended {
-        Ok(Some(Ok(Ended { code: 0, stopped: None, kept, .. }))) if excerpt.suffices_for(&kept) => Some(kept),
-        _ => None,
-    }
+    let Ok(Some(Ok(ended))) = ended else { return None };
+    let is_complete = ended.code == 0 && ended.stopped.is_none() && excerpt.suffices_for(&ended.kept);
+    (is_complete || ended.stopped == Some(Stopped::Output)).then_some(ended)
 }
 
 fn run(context: &mut PhaseContext<'_>, prepared: &Prepared, name: &str, plan: &GivenPlan<'_>) -> Result<Ended> {
