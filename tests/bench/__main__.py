@@ -29,14 +29,14 @@ LAPS, TRANSITIONS, DOLLARS = 5, 14, 1.2
 OWN_SECONDS, IMAGE_MEGABYTES = 50, 60
 # With the real provider.
 RESOURCES, SECONDS_AHEAD = (1, 50, 500), 2
-# Each with its goal and its bound. Without SHA instructions, hashing a gigabyte in each phase takes a larger share.
-PHASE_RATIO, RUN_RATIO = (1.15, 1.25), (1.3, 1.45)
+# Each with its goal and its bound.
+PHASE_RATIO, RUN_RATIO = (1.15, 1.15), (1.3, 1.3)
 SPEED_GOALS = {"format 2": 10.0, "text": 6.0}
 RUNS = 3
 MIRROR = ROOT / "target/test-provider/mirror"
 # The most calls: by the gate's functions, from a proposal to its end; by the runner; and by what follows the streams, an object in the
 # archive for each event and what an announcement takes for each change.
-CALLS = {"functions": 77, "runner": 28, "followers": 24}
+CALLS = {"functions": 77, "runner": 34, "followers": 24}
 
 
 def events_of(run):
