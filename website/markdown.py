@@ -33,3 +33,8 @@ def title(page: str, text: str) -> str:
     """The first heading, or else the path."""
     found = re.search(r"^# (.+)", text, re.M)
     return found[1] if found else page
+
+
+def without_quoted_headings(text: str) -> str:
+    """The text with bold lines for the headings of quoted comments, which mdBook would list as sections of the page."""
+    return re.sub(r"^> #+ (.+)$", r"> **\1**", text, flags=re.M)

@@ -43,7 +43,8 @@ def gather(root: pathlib.Path, folder: pathlib.Path) -> list[str]:
         if name.startswith("docs/") and name.endswith(".json"):
             add(name)
     for page in pages:
-        _place(folder, page).write_text(markdown.with_targets(page, (root / page).read_text(), add))
+        text = markdown.without_quoted_headings((root / page).read_text())
+        _place(folder, page).write_text(markdown.with_targets(page, text, add))
     return pages
 
 

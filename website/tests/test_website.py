@@ -7,7 +7,7 @@ import time
 import pytest
 
 from tests.page import chromium
-from website import contents
+from website import contents, markdown
 from website.__main__ import OUT, build
 
 INDEX = "# All\n\n## Start\n\n[a](guides/A.md)\n\n## Guides\n\n- **Daily:** [again](guides/A.md),\n  [records](records/README.md)\n"
@@ -31,6 +31,11 @@ def test_the_contents_follow_the_index(tmp_path):
     assert [line for line in contents.summary(tmp_path / "repository", pages).splitlines() if line] == [
         "[Home](README.md)", "[All](docs/README.md)", "# Start", "- [Page A](docs/guides/A.md)",
         "# Guides: Daily", "- [Records](docs/records/README.md)", "  - [One](docs/records/ONE.md)"]
+
+
+def test_the_heading_of_a_quoted_comment_is_no_section():
+    quote = "> ### plangate\n>         # known after apply\n"
+    assert markdown.without_quoted_headings(f"## Apply\n{quote}") == "## Apply\n> **plangate**\n>         # known after apply\n"
 
 
 def test_a_linked_folder_is_shown_without_what_git_ignores_and_code_stays_as_it_is(tmp_path):

@@ -18,9 +18,10 @@ pub(crate) struct Page {
     pub(crate) text: String,
 }
 
-/// The page with this path, or with a short name like `slack` or `operate/install`.
+/// The page with this path, or with a short name like `slack` or `operate/install`. The path on the site counts, too.
 pub(crate) fn named(name: &str) -> Option<Page> {
-    let file = format!("{}.md", name.strip_suffix(".md").unwrap_or(name));
+    let stem = name.strip_suffix(".md").or(name.strip_suffix(".html")).unwrap_or(name);
+    let file = format!("{stem}.md");
     let in_folders = FOLDERS.iter().map(|folder| format!("docs/{folder}/{file}"));
     let mut paths = std::iter::once(file.clone()).chain(in_folders).chain([format!("docs/{file}")]);
     paths.find_map(|path| {

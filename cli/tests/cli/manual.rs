@@ -9,7 +9,7 @@ use crate::runs::{answer, projection, run_id};
 fn a_page_is_found_by_its_path_or_its_name_and_the_index_by_none() {
     let page = run(None, &["docs", "docs/guides/slack.md"], &[]);
     assert_eq!((page.code, page.out.starts_with("# Slack"), page.err.as_str()), (0, true, ""), "{page:?}");
-    for name in ["slack", "guides/slack.md", "(docs/guides/slack.md)."] {
+    for name in ["slack", "guides/slack.md", "docs/guides/slack.html", "(docs/guides/slack.md)."] {
         assert_eq!(run(None, &["docs", name], &[]).out, page.out, "{name}");
     }
     assert!(run(None, &["docs"], &[]).out.contains("](docs/guides/slack.md)"));
