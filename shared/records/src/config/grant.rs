@@ -165,7 +165,7 @@ pub struct ConfigureLimits {
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[schemars(length(max = MOST_PROFILES))]
     pub profiles: Vec<DocumentId>,
-    /// The maximum number of workspaces in the namespaces of the grant. Other documents wait for a person.
+    /// The maximum number of workspaces in the namespaces of the grant; 0 if it is left out. Other documents wait for a person.
     #[serde(default)]
     #[schemars(range(max = 10_000), transform = schema::without("default"))]
     pub workspaces: u32,
