@@ -11,6 +11,7 @@ use plangate_wire::{ProposeRequest, ReportedResult, RunView};
 
 use super::change::Changeset;
 use super::order::Order;
+use super::public_env;
 use super::report;
 use super::results::{self, PlannedWorkspace, Results};
 use super::uploads::{self, Progress};
@@ -44,13 +45,16 @@ impl Checkout {
     fn read(api: &Api<'_>, console: &Console, args: &RepoPlan) -> Result<Self, CliError> {
         let top = top()?;
         let change = Changeset::find(&top, args)?;
-        let settings = SettingsFile::read(&top)?;
+        let mut settings = SettingsFile::read(&top)?;
         if change.settings.is_none() && settings.is_none() {
             let [name, _] = SETTINGS_FILE_NAMES;
             let next = "it assigns folders to workspaces; see docs/guides/repositories.md";
             return Err(CliError::Usage(format!("the repository has no `{name}`: {next}")));
         }
         let assigning = change.settings.as_ref().map(|file| file.settings.clone()).unwrap_or_default();
+        if let Some(own) = settings.as_mut().filter(|_| !change.is_merged) {
+            public_env::restrict(console, &mut own.settings, &assigning, |name| std::env::var_os(name).is_some());
+        }
         generate_stacks(&stack_units(&top, &assigning)?, console)?;
         let workspaces = workspaces::find(api, &top, &assigning, &change)?;
         Ok(Self { top, change, settings, assigning, workspaces })

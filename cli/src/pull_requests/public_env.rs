@@ -1,8 +1,9 @@
-//! `plangate repo env`
+//! `plangate repo env`, and the environment variables that a change may read.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use plangate_records::config::repository::RepositorySettings;
 use serde::Serialize;
 
 use super::change;
@@ -28,25 +29,16 @@ pub(crate) fn list(console: &Console, args: &RepoEnv) -> Result<Exit, CliError> 
     // The unit of a stack may not be generated yet.
     let folder = args.folder.ancestors().find(|folder| folder.is_dir()).unwrap_or(Path::new("."));
     let top = top_of(folder)?;
-    let mut names = public_env(SettingsFile::read(&top)?);
-    // Otherwise a pull request could list any secret of the job, and print it in its plan.
+    let mut settings = settings_in(SettingsFile::read(&top)?);
     match change::target_settings(&top) {
-        Some(Ok(target)) => {
-            let merged = public_env(target);
-            for name in names.difference(&merged) {
-                let name = inert(name);
-                console.note(&format!(
-                    "note: `{name}` of `public_env` is passed on as soon as the target branch lists it"
-                ));
-            }
-            names.retain(|name| merged.contains(name));
-        }
-        Some(Err(error)) if !names.is_empty() => {
+        Some(Ok(target)) => restrict(console, &mut settings, &settings_in(target), |_| true),
+        Some(Err(error)) if settings.public_env().next().is_some() => {
             console.note(&format!("note: nothing of `public_env` is passed on, because {error}"));
-            names.clear();
+            settings = RepositorySettings::default();
         }
         Some(Err(_)) | None => {}
     }
+    let names: BTreeSet<String> = settings.public_env().map(str::to_owned).collect();
     if console.json {
         console.out_json(&PublicEnv { public_env: names })?;
     } else {
@@ -55,6 +47,24 @@ pub(crate) fn list(console: &Console, args: &RepoEnv) -> Result<Exit, CliError> 
     Ok(Exit::Success)
 }
 
-fn public_env(file: Option<SettingsFile>) -> BTreeSet<String> {
-    file.map(|file| file.settings).unwrap_or_default().public_env().map(str::to_owned).collect()
+fn settings_in(file: Option<SettingsFile>) -> RepositorySettings {
+    file.map(|file| file.settings).unwrap_or_default()
+}
+
+/// Takes the names out of `public_env` that the `target` branch does not list, as far as `is_set` holds for them. Otherwise a pull
+/// request could list any secret of the job, and print it in its plan.
+pub(super) fn restrict(
+    console: &Console,
+    settings: &mut RepositorySettings,
+    target: &RepositorySettings,
+    is_set: impl Fn(&str) -> bool,
+) {
+    let is_new = |name: &&str| target.public_env().all(|merged| merged != *name) && is_set(name);
+    let new: BTreeSet<String> = settings.public_env().filter(is_new).map(str::to_owned).collect();
+    for name in &new {
+        let name = inert(name);
+        console.note(&format!("note: `{name}` of `public_env` is passed on as soon as the target branch lists it"));
+    }
+    settings.public_env.retain(|name| !new.contains(name));
+    settings.terragrunt.public_env.retain(|name| !new.contains(name));
 }

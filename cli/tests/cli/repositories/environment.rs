@@ -1,5 +1,7 @@
 //! What a job for a pull request may pass on, and configurations that git does not have.
 
+use std::path::Path;
+
 use serde_json::json;
 
 use super::{SETTINGS, plan, planning, proposed, pull_request, repo, shop};
@@ -32,6 +34,27 @@ fn a_pull_request_cannot_make_a_variable_of_the_job_public() {
     let shallow = places.path().join("shallow");
     let said = list(&shallow, &variables);
     assert!(said.json() == json!({"public_env": []}) && said.err.contains("set `fetch-depth: 2`"), "{said:?}");
+}
+
+#[test]
+fn a_job_without_the_script_keeps_its_variables_from_a_pull_request_too() {
+    for is_merged_first in [false, true] {
+        let repository = shop();
+        let list = |top: &Path| write(top, "plangate.yaml", &format!("{SETTINGS}public_env: [TF_VAR_key]\n"));
+        if is_merged_first {
+            list(repository.folder.path());
+            repository.commit("Declare the key");
+        }
+        let job = pull_request(&repository, |top| {
+            list(top);
+            write(top, "environments/test/key.tf", "variable \"key\" {}\n");
+        });
+        let gate = planning(Some(true));
+        let variables = [&job.variables()[..], &[("TF_VAR_key", "of the job")]].concat();
+        let said = plan(&gate, &repository, &["--no-wait"], &variables);
+        assert_eq!(proposed(&gate).iter().any(|name| name == "shop-test"), is_merged_first, "{said:?}");
+        assert_eq!(said.err.contains("as soon as the target branch lists it"), !is_merged_first, "{said:?}");
+    }
 }
 
 #[test]
