@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::schema;
 use plangate_base::types::Phase;
+use plangate_plan::projection::credentials_in;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -172,6 +173,7 @@ fn looks_secret(name: &str, value: &str) -> bool {
     let has_password = authority.and_then(|text| text.split_once('@')).is_some_and(|(user, _)| user.contains(':'));
     has_password
         || value.contains("PRIVATE KEY")
+        || !credentials_in(value).is_empty()
         || (!is_switch && SECRET_ENDINGS.iter().any(|end| name.ends_with(end)))
 }
 
@@ -264,6 +266,8 @@ mod tests {
             ("DD_API_KEY", "abc", true),
             ("DATABASE_URL", "postgres://shop:sesame@db/shop", true),
             ("GOOGLE_CREDENTIALS", r#"{"private_key": "-----BEGIN PRIVATE KEY-----"}"#, true),
+            ("FORGE_LOGIN", &format!("ghp_{}", "a1B2c3".repeat(6)), true),
+            ("FORGE_LOGIN", r#"{"client_secret": "green-door-42"}"#, true),
             ("VAULT_SKIP_CHILD_TOKEN", "true", false),
             ("VAULT_ADDR", "https://vault.example.com:8200", false),
             ("GOOGLE_CREDENTIALS", r#"{"url": "https://a.example/v1/b@c.example:token"}"#, false),
