@@ -14,6 +14,9 @@ pub(crate) struct Project {
     /// A policy; its `withhold` attributes are hidden too
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: Option<PathBuf>,
+    /// An apply order, as the break-glass script has one; what its policy withholds and the workspace's secrets are hidden too
+    #[arg(long, value_name = "FILE", conflicts_with = "policy")]
+    pub(crate) order: Option<PathBuf>,
     /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
     #[arg(long, value_name = "FOLDER")]
     pub(crate) configuration: Option<PathBuf>,

@@ -1,16 +1,19 @@
 //! `plangate project`
 
+use std::path::Path;
+
 use plangate_guardrails::providers;
 use plangate_overview::Overview;
 use plangate_page::Page;
 use plangate_plan::projection::{Explainer, Projection, Redactions, Rules};
+use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
 
 use crate::args::offline::Project;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::files::plan_file::PlanFile;
 use crate::files::policy_file::read_policy;
-use crate::files::text_file::invalid;
+use crate::files::text_file::{invalid, read_file};
 use crate::format;
 use crate::output::console::Console;
 use crate::output::style::Tone;
@@ -24,9 +27,10 @@ use crate::runs::{change, projection};
 pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliError> {
     let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
     let document = file.document().map_err(|error| file.explain(&error))?;
-    let redactions = match &args.policy {
-        Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
-        None => Redactions::nothing(),
+    let redactions = match (&args.policy, &args.order) {
+        (Some(path), _) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
+        (None, Some(path)) => redactions_of_order(path)?,
+        (None, None) => Redactions::nothing(),
     };
     if args.plan_json {
         let projected = Projection::of(&document, &redactions);
@@ -55,4 +59,14 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     console.out(&why_hidden::text(&overview, &explainer))?;
     console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projected.digest())));
     Ok(Exit::Success)
+}
+
+/// What the run of an apply order has hidden, apart from the marks of the plan.
+fn redactions_of_order(path: &Path) -> Result<Redactions, CliError> {
+    let bytes = read_file(path, ORDER_LIMIT as u64)?;
+    let order = WorkOrder::parse_untrusted(&bytes).map_err(|error| invalid(path, error))?;
+    let approved = order.approved.ok_or_else(|| invalid(path, "this is not an apply order"))?;
+    let withheld = Redactions::of(&approved.withhold).map_err(|error| invalid(path, error))?;
+    let secret_variables = order.secrets.into_iter().map(|secret| secret.variable).collect();
+    Ok(withheld.with_public(&approved.public_values).with_secret_variables(secret_variables))
 }

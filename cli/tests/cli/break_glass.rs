@@ -328,3 +328,30 @@ fn only_what_a_plan_does_not_carry_is_given_to_its_apply_again() {
     let said = again(&format!("{{\"password\": {SECRET}"));
     assert!(said.code == 1 && said.out.is_empty() && !said.err.contains(SECRET), "{said:?}");
 }
+
+#[test]
+fn the_change_is_shown_without_what_the_run_of_the_order_has_hidden() {
+    let place = tempfile::tempdir().unwrap();
+    let withhold = serde_json::json!([{"types": ["terraform_data"], "paths": ["licence"]}]);
+    write(
+        place.path(),
+        "order.json",
+        &order(Digest::of(b""), |order| {
+            order["approved"]["withhold"] = withhold;
+            order["secrets"][0]["variable"] = "motto".into();
+        }),
+    );
+    let after = serde_json::json!({"input": SECRET, "licence": "blue-lantern", "size": "large"});
+    let plan = serde_json::json!({"format_version": "1.2", "variables": {"motto": {"value": SECRET}}, "resource_changes": [
+        {"address": "terraform_data.a", "mode": "managed", "type": "terraform_data", "change": {"actions": ["create"], "after": after}}
+    ]});
+    write(place.path(), "plan.json", &plan.to_string());
+    let [order, plan] = ["order.json", "plan.json"].map(|name| place.path().join(name).display().to_string());
+    let shown = |arguments: &[&str]| {
+        let said = run(None, &[&["project", &plan], arguments].concat(), &[]);
+        ["large", SECRET, "blue-lantern"].map(|value| said.out.contains(value))
+    };
+    assert_eq!((shown(&[]), shown(&["--order", &order])), ([true; 3], [true, false, false]));
+    let script = printed(&[WORKSPACE, "--account", "111122223333", "--region", "eu-central-1"]);
+    assert!(script.contains(r#"plangate project --order "$work/order.json""#));
+}
