@@ -5,7 +5,7 @@ use std::path::Path;
 use plangate_guardrails::providers;
 use plangate_overview::Overview;
 use plangate_page::Page;
-use plangate_plan::projection::{Explainer, Projection, Redactions, Rules};
+use plangate_plan::projection::{Projection, Redactions, Rules};
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
 
 use crate::args::offline::Project;
@@ -41,8 +41,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         console.out_exact(Projection::by(Rules::NEWEST, args.format, &document, &redactions).bytes())?;
         return Ok(Exit::Success);
     }
-    let explainer = Explainer::of(&document, &redactions);
-    let projected = explainer.projection();
+    let (projected, explainer) = Projection::explained(&document, &redactions);
     let mut overview = Overview::of(&projection::view(projected.bytes())?);
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
     overview.notes.extend(overview.instance_refresh().map(|note| format!("{note}.")));

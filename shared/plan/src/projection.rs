@@ -46,6 +46,7 @@ use crate::projection::assemble::{Assembler, ParsedAdditions};
 use crate::projection::echo::Echoes;
 use crate::projection::masking::project_output;
 use crate::projection::origins::Origins;
+use crate::projection::unmarked::Extent;
 
 pub use crate::address::{block_of_address, type_of_address};
 pub(crate) use addresses::DisplayedAddresses;
@@ -100,6 +101,15 @@ impl Projection {
     #[must_use]
     pub fn of(document: &PlanDocument<'_>, redactions: &Redactions) -> Self {
         Self::by(Rules::NEWEST, FORMAT, document, redactions)
+    }
+
+    /// The same, with the explanations of its hidden values. One search for the secrets serves both.
+    #[must_use]
+    pub fn explained<'e, 'd>(document: &'e PlanDocument<'d>, redactions: &'e Redactions) -> (Self, Explainer<'e, 'd>) {
+        let (masked, echoes) = collect::newest(document, redactions, Extent::All, true);
+        let projection = Self::assemble(&echoes, FORMAT, document, redactions);
+        let explainer = Explainer::new(document, redactions, projection.addresses.clone(), masked, echoes);
+        (projection, explainer)
     }
 
     /// Projects a plan document by `rules`, in `format`. Rules 1 have only format 1.

@@ -13,8 +13,8 @@ use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{
-    AfterApply, Cause, Explainer, Explanation, HiddenPlaces, Projection, ProjectionView, Redactions, Rules, Secrets,
-    published, sensitive_texts_of_state,
+    AfterApply, Cause, Explanation, HiddenPlaces, Projection, ProjectionView, Redactions, Rules, Secrets, published,
+    sensitive_texts_of_state,
 };
 use serde_json::{Value, json};
 
@@ -368,8 +368,8 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     assert_eq!(overview.unreadable_access().unwrap(), format!("a change of access cannot be read: {role}"));
     parsed(&plan, |document| {
         let redactions = Redactions::nothing();
-        let explainer = Explainer::of(document, &redactions);
-        assert_eq!(*explainer.projection(), Projection::of(document, &redactions));
+        let (projection, explainer) = Projection::explained(document, &redactions);
+        assert_eq!(projection, Projection::of(document, &redactions));
         let copy = Explanation::Copy(Cause::Marked, "db.a.password".to_owned());
         assert_eq!(explainer.of_attribute("aws_iam_role.a", "assume_role_policy"), Some(copy));
         assert_eq!(explainer.of_attribute("aws_ecs_task_definition.a", "containers"), Some(Explanation::Marked));

@@ -8,13 +8,11 @@ use crate::address::block_of_address;
 use crate::document::{PlanDocument, RowChange};
 use crate::mask::Mask;
 use crate::path::{self, OwnedPathStep};
-use crate::projection::collect::newest;
+use crate::projection::addresses::DisplayedAddresses;
 use crate::projection::echo::v4::{MaskedStrings, Origin};
 use crate::projection::echo::{Cause, Echoes, Secrets};
 use crate::projection::masking::is_redacted;
 use crate::projection::redactions::Redactions;
-use crate::projection::unmarked::Extent;
-use crate::projection::{FORMAT, Projection};
 use crate::value::Value;
 
 /// Why a value is hidden.
@@ -28,11 +26,11 @@ pub enum Explanation {
     Copy(Cause, String),
 }
 
-/// Projects one plan, and explains its hidden values. One search for its secrets serves both.
+/// Explains the hidden values of one plan.
 pub struct Explainer<'e, 'd> {
     document: &'e PlanDocument<'d>,
     redactions: &'e Redactions,
-    projection: Projection,
+    addresses: DisplayedAddresses,
     masked: MaskedStrings<'d>,
     /// Only a copy needs them.
     origins: OnceCell<Vec<Origin>>,
@@ -42,19 +40,15 @@ pub struct Explainer<'e, 'd> {
 }
 
 impl<'e, 'd> Explainer<'e, 'd> {
-    /// Projects `document` by the newest rules.
-    #[must_use]
-    pub fn of(document: &'e PlanDocument<'d>, redactions: &'e Redactions) -> Self {
-        let (masked, echoes) = newest(document, redactions, Extent::All, true);
-        let projection = Projection::assemble(&echoes, FORMAT, document, redactions);
-        let (origins, searches) = Default::default();
-        Self { document, redactions, projection, masked, origins, echoes, searches }
-    }
-
-    /// The same as [`Projection::of`].
-    #[must_use]
-    pub const fn projection(&self) -> &Projection {
-        &self.projection
+    /// `masked` has kept its places. `echoes` and `addresses` are those of the document's projection.
+    pub(super) fn new(
+        document: &'e PlanDocument<'d>,
+        redactions: &'e Redactions,
+        addresses: DisplayedAddresses,
+        masked: MaskedStrings<'d>,
+        echoes: Echoes,
+    ) -> Self {
+        Self { document, redactions, addresses, masked, origins: OnceCell::new(), echoes, searches: RefCell::default() }
     }
 
     /// Why the value at `path` of the resource with this displayed `address` is hidden. Its time grows with all secrets of the plan.
@@ -63,7 +57,7 @@ impl<'e, 'd> Explainer<'e, 'd> {
         let rows = self.document.planned().rows.iter().filter(|row| !row.is_unchanged());
         let mut rows = rows
             .chain(&self.document.additions().drift)
-            .filter(|row| self.projection.addresses().displayed(&row.address) == address);
+            .filter(|row| self.addresses.displayed(&row.address) == address);
         rows.find_map(|row| match is_redacted(&self.redactions.paths_for(&row.kind), path) {
             true => Some(Explanation::Withheld),
             false => self.of_change(&row.change(), path),
