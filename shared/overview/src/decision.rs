@@ -189,9 +189,12 @@ fn provenance(run: &Run) -> Vec<Fact> {
     if let Some(source) = run.pull_request().filter(|_| run.projection.is_some()) {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {
-            None => (format!("{place} has no plan to compare this one with"), Weight::Notice),
+            None => (format!("{place} has no plan of its pipeline to compare this one with"), Weight::Notice),
             Some(difference) if difference.total == 0 => (format!("the same plan as in {place}"), Weight::Plain),
-            Some(difference) => (format!("another plan than in {place}: it {}", named(difference)), Weight::Danger),
+            Some(difference) => {
+                let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
+                (format!("another plan than in {place}: it {}{reviewed}", named(difference)), Weight::Danger)
+            }
         };
         facts.push(Fact::new("reviewed", text, weight));
     } else if has_pull_requests && run.kind == Kind::Applicable && !run.is_from_forge() {

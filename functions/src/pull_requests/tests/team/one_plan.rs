@@ -39,7 +39,9 @@ async fn the_approver_gets_the_only_plan_of_a_merge_and_its_difference_from_the_
         team.estate.extend(has_drift.then_some((BOB, 1_000)));
         team.merges(&[1], ANA, Method::Squash).await;
         assert_eq!(runs_of_tip(&team), (0, 1));
-        has(&told(&team.waiting().await.unwrap()).to_lowercase(), told_of);
+        let text = told(&team.waiting().await.unwrap()).to_lowercase();
+        has(&text, told_of);
+        assert_eq!(text.contains("; compare run-"), has_drift, "{text}");
         assert!(!team.approves(ANA).await && team.approves(BOB).await && team.estate.len() == 1);
         has(&team.host.get().status(1), "Applied");
     }
