@@ -321,7 +321,7 @@ impl Reconciler<'_> {
                     by: "plangate".to_owned(),
                     command: "/plangate cancel".to_owned(),
                     at: now,
-                    done: false,
+                    done: true,
                     text,
                 });
             }

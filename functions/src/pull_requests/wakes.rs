@@ -1,6 +1,6 @@
 //! Which pull requests a batch of the table's stream concerns.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
@@ -35,8 +35,7 @@ pub(crate) async fn concerned<'a>(
         }
     }
     let runs: Vec<(RunId, usize)> = runs.into_iter().collect();
-    // A later commit of the branch can take a merge back that is not applied.
-    let mut has_branch_plan = !commits.is_empty();
+    let mut planned_workspaces = BTreeSet::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
         for ((run, position), item) in runs.iter().zip(store.get_all(&keys).await?) {
@@ -47,7 +46,7 @@ pub(crate) async fn concerned<'a>(
                         applied.entry(run.workspace.clone()).or_insert(*position);
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
                         planned.insert(run.id.clone(), *position);
-                        has_branch_plan |= run.pull_request_id().is_none();
+                        planned_workspaces.insert(run.workspace.clone());
                     }
                     if let Some(id) = run.pull_request_id().map(in_small_letters) {
                         let first = found.entry(id).or_insert(*position);
@@ -60,9 +59,12 @@ pub(crate) async fn concerned<'a>(
     }
     if let Some(earliest) = commits.values().chain(applied.values()).chain(planned.values()).min() {
         for (record, is_leased) in followed(store).await? {
+            // A later commit of the branch can take a merge back that is not applied. Its plan may name another pull request.
+            let may_be_reverted = record.merged
+                && record.unapplied.keys().any(|one| !commits.is_empty() || planned_workspaces.contains(one));
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
-                || has_branch_plan && record.merged && !record.unapplied.is_empty()
+                || may_be_reverted
                 || record.newest.is_some_and(|newest| commits.contains_key(&newest.commit))
                 || record
                     .runs

@@ -3,6 +3,7 @@
 use plangate_base::record_format::RecordFormat;
 use plangate_control::documents::known_workspace;
 use plangate_control::renewals::renew;
+use plangate_control::table::keys::run_key;
 use plangate_records::advice::{Adviser, NextStep, StepKind, either};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Choice, Run};
@@ -13,6 +14,7 @@ use super::cases::{has, shows};
 use super::gate::{Mishap, STAGING, Team, told};
 use super::repository::Method;
 use crate::pull_requests::tests::world::{ANA, BOB, CLEO, DAN, EVE, workspace};
+use crate::pull_requests::wakes::concerned;
 
 /// Only `ana` and `bob` may propose and approve.
 async fn team_of_two(rules: Value) -> Team {
@@ -193,6 +195,17 @@ async fn a_revert_is_noticed_although_another_commit_follows_before_it_is_planne
     team.host.get().merge(next, CLEO, Method::Squash);
     team.repeats_job_of_merge(reverting).await;
     has(&told(&team.run(&run.id).await), "canceled: by plangate: It was reverted by #2.");
+}
+
+#[tokio::test]
+async fn a_merge_that_waits_hears_of_a_plan_that_names_another_pull_request() {
+    let mut team = Team::new(on_merge()).await;
+    team.lands(ANA, DAN).await;
+    team.opens(BOB).await;
+    let is_of_second = |run: &Run| run.pull_request_id().is_some_and(|id| id.number == 2);
+    let key = run_key(&team.world.runs().into_iter().find(is_of_second).unwrap().id);
+    let woken = concerned(&team.world.store, [(0, key.pk.as_str())].into_iter()).await.unwrap();
+    assert_eq!(Vec::from_iter(woken.iter().map(|(_, id)| id.number)), [1, 2]);
 }
 
 #[tokio::test]
