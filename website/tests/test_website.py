@@ -79,7 +79,8 @@ def found(browser, question):
 
 @pytest.mark.parametrize(("question", "page"), [
     ("how do I set up Slack?", "docs/guides/slack.html"), ("how much does it cost", "docs/operate/costs.html"),
-    ("roll back", "docs/guides/drift.html"), ("distinct-approver-required", "docs/reference/reasons.html"),
+    ("s3 backend", "docs/guides/workspaces.html#your-backend"), ("roll back", "docs/guides/drift.html"),
+    ("distinct-approver-required", "docs/reference/reasons.html"),
     ("docs/operate/deploy.md#settings", "docs/operate/deploy.html#settings")])
 def test_the_search_has_the_answer_among_its_first_results(browser, question, page):
     best = found(browser, question)[:3]
