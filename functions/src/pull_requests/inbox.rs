@@ -14,7 +14,7 @@ use plangate_records::pull_request::command::command_line;
 use crate::pull_requests::commands::Message;
 use crate::pull_requests::survey::Interruption;
 
-/// How far back comments are read, in seconds. Their authors get an answer even if nobody has looked for hours.
+/// How far back comments are read, in seconds. Their authors get an answer even after hours without a reconciliation.
 const COMMENTS_SECONDS: u32 = 24 * 3600;
 
 /// What people have written and pressed.

@@ -49,7 +49,7 @@ type Found<'f> = &'f mut dyn FnMut(&str, Sign);
 pub(super) struct Search(CleanTexts);
 
 impl Search {
-    /// Calls `found` with the path, the text and the sign of each credential in `value`, which stands under `name`.
+    /// Calls `found` with the path, the text and the sign of each credential in `value`. `name` is its attribute or variable.
     pub(super) fn in_value(&self, name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
         visit(name, value, &mut String::new(), &mut |path, name, text| {
             let mut search = || {
