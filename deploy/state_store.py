@@ -1,5 +1,6 @@
 """A small S3 on this machine, for the state of an engine that is checked (engine_check.py)."""
 
+import contextlib
 import http.server
 import pathlib
 import threading
@@ -37,6 +38,11 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     store: StateStore
 
+    def handle(self) -> None:
+        """Serves one connection. An engine that ends can drop it at any moment, which is no error of the installation."""
+        with contextlib.suppress(ConnectionError):
+            super().handle()
+
     def log_message(self, format: str, *args: Any) -> None:
         """Prints nothing."""
 
@@ -54,7 +60,10 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def body(self) -> bytes:
         """The content of the request, without the signatures of chunks."""
-        content = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        announced = int(self.headers.get("Content-Length", 0))
+        content = self.rfile.read(announced)
+        if len(content) < announced:
+            raise ConnectionAbortedError
         if "aws-chunked" not in self.headers.get("Content-Encoding", ""):
             return content
         whole = b""

@@ -1,0 +1,32 @@
+"""The state store for the check of an engine, when the engine ends in the middle of a connection."""
+
+import socket
+import struct
+import threading
+import urllib.parse
+
+import pytest
+
+from deploy.state_store import StateStore
+
+ASKS = b"HEAD /state/key HTTP/1.1\r\n\r\n"
+HALF_WRITES = {
+    "idle": b"",
+    "plain": b"PUT /state/key HTTP/1.1\r\nContent-Length: 100\r\n\r\nhalf",
+    "chunked": b"PUT /state/key HTTP/1.1\r\nContent-Length: 100\r\nContent-Encoding: aws-chunked\r\n\r\n40;chunk-sig",
+}
+
+
+@pytest.mark.parametrize("reset", [True, False], ids=["reset", "closed"])
+@pytest.mark.parametrize("last", HALF_WRITES.values(), ids=HALF_WRITES)
+def test_a_dropped_connection_prints_nothing_and_stores_nothing(capfd, last, reset):
+    with StateStore() as store:
+        others = set(threading.enumerate())
+        with socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(store.endpoint).port)) as engine:
+            engine.sendall(ASKS)
+            assert engine.recv(4096).startswith(b"HTTP/1.1 404")
+            serving, = set(threading.enumerate()) - others
+            engine.sendall(last)
+            engine.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", reset, 0))
+        serving.join()
+    assert (capfd.readouterr().err, store.objects) == ("", {})
