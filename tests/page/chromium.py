@@ -5,6 +5,7 @@ import fcntl
 import json
 import os
 import pathlib
+import select
 import shutil
 import subprocess
 import tempfile
@@ -18,6 +19,9 @@ OPTIONS = [
     "--headless=new", "--remote-debugging-pipe", "--no-first-run", "--disable-gpu", "--disable-dev-shm-usage", "--disable-background-networking",
     "--disable-component-update", "--disable-extensions", "--disable-sync", "--hide-scrollbars",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE *.localhost, EXCLUDE localhost"]
+# What a call gets if its page is replaced before the answer.
+NAVIGATED = "Inspected target navigated or closed"
+SILENT_SECONDS = 120
 
 
 class Chromium:
@@ -60,6 +64,8 @@ class Chromium:
 
     def _message(self) -> dict[str, Any]:
         while b"\0" not in self._buffer:
+            if not select.select([self._read], [], [], SILENT_SECONDS)[0]:
+                raise RuntimeError(f"Chromium has been silent for {SILENT_SECONDS} seconds")
             part = os.read(self._read, 1 << 20)
             if not part:
                 raise RuntimeError(f"Chromium has ended with {self._process.wait(30)}")
@@ -97,14 +103,31 @@ class Chromium:
         while not any(one.get("method") == "Page.lifecycleEvent" and loaded.items() <= one["params"].items() for one in self.events):
             self.events.append(self._message())
 
+    def open_forwarding(self, address: str) -> None:
+        """Opens a page that leads to another by itself, and waits until that is loaded."""
+        before = self._loader()
+        self.events.clear()
+        self._wait_for_a_page_other_than(before, self.call("Page.navigate", url=address)["loaderId"])
+
     def click(self, selector: str) -> None:
         """Clicks an element that leads to another page, and waits until that is loaded."""
-        before = self.call("Page.getFrameTree")["frameTree"]["frame"]["loaderId"]
+        before = self._loader()
         self.events.clear()
-        self.evaluate(f"document.querySelector({json.dumps(selector)}).click()")
+        try:
+            self.evaluate(f"document.querySelector({json.dumps(selector)}).click()")
+        except RuntimeError as error:
+            if NAVIGATED not in str(error):
+                raise
+        self._wait_for_a_page_other_than(before)
 
+    def _loader(self) -> str:
+        """The id of the page that is open."""
+        return self.call("Page.getFrameTree")["frameTree"]["frame"]["loaderId"]
+
+    def _wait_for_a_page_other_than(self, *loaders: str) -> None:
+        """Only listens, because a page that is being replaced cannot be asked."""
         def is_loaded(event: dict[str, Any]) -> bool:
-            return event.get("method") == "Page.lifecycleEvent" and event["params"]["name"] == "load" and event["params"]["loaderId"] != before
+            return event.get("method") == "Page.lifecycleEvent" and event["params"]["name"] == "load" and event["params"]["loaderId"] not in loaders
         while not any(map(is_loaded, self.events)):
             self.events.append(self._message())
 

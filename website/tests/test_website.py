@@ -97,5 +97,5 @@ def test_each_diagram_is_drawn(browser):
 
 @pytest.mark.parametrize(("old", "new"), [("slack.html", "guides/slack.html"), ("deploy.html#make-destroy", "operate/deploy.html#remove-a-control-plane")])
 def test_a_path_of_an_earlier_release_is_forwarded(browser, old, new):
-    browser.call("Page.navigate", url=f"{OUT.as_uri()}/docs/{old}")
-    awaited(browser, f"location.href === '{OUT.as_uri()}/docs/{new}'")
+    browser.open_forwarding(f"{OUT.as_uri()}/docs/{old}")
+    assert browser.evaluate("location.href") == f"{OUT.as_uri()}/docs/{new}"
