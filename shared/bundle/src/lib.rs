@@ -13,6 +13,7 @@ mod error;
 mod evaluator;
 mod hcl;
 mod limits;
+mod secret_flow;
 mod verifying;
 
 pub use analysis::states::RemoteStateBlock;
@@ -46,6 +47,7 @@ pub use content::archive::inspect;
 pub use content::names::{STACK_FILE, STACK_FOLDER};
 pub use error::BundleError;
 pub use limits::Limits;
+pub use secret_flow::ComputedValues;
 pub use verifying::inputs::Inputs;
 pub use verifying::planned::{PlanFileError, ReadyBundle};
 pub use verifying::remote_states::{LOCATIONS_FILE, output_file_name, output_files};

@@ -48,7 +48,7 @@ use crate::projection::masking::project_output;
 use crate::projection::origins::Origins;
 use crate::projection::unmarked::Extent;
 
-pub use crate::address::{block_of_address, type_of_address};
+pub use crate::address::{block_of_address, steps_of_address, type_of_address};
 pub(crate) use addresses::DisplayedAddresses;
 pub use changes::count;
 pub use changes::{

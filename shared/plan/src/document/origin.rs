@@ -22,7 +22,7 @@ pub struct PlanOrigin {
     /// The variables with a value, sorted by name.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub variables: Vec<PlanVariable>,
-    /// The secrets of the providers' environment of which the document has a copy.
+    /// The secrets in the document that can have no mark: copies from the providers' environment, and computed instance keys.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub copies: Vec<String>,
 }

@@ -1,0 +1,190 @@
+use serde_json::json;
+
+use super::*;
+use crate::Limits;
+use crate::configuration::config::read_facts;
+use crate::hcl::parser::parse_template;
+
+/// Follows `var.secret`. Each module is its prefix and one file.
+fn computed(modules: &[(&str, &str)]) -> ComputedValues {
+    let module = |(prefix, text): &(&str, &str)| {
+        let name = if text.starts_with('{') { "main.tf.json" } else { "main.tf" };
+        let files = vec![read_facts(name, text.as_bytes(), &Limits::default()).unwrap().body];
+        ModuleFiles { prefix: (*prefix).to_owned(), dir: ".".to_owned(), files }
+    };
+    let templates = |path: &str| {
+        let text = match path {
+            "./copies" => "%{ for one in all }export ${one.name}=${one.value}\n%{ endfor }${upper(stage)}",
+            "./computes" => "${token} ${md5(token)}",
+            _ => return None,
+        };
+        parse_template(text.as_bytes(), 1).ok()
+    };
+    ComputedValues::of(&Vec::from_iter(modules.iter().map(module)), &["secret"], &templates)
+}
+
+const AROUND: &str = r#"
+locals {
+  users = { ana = { name = "ana", hash = sha256(var.secret), password = var.secret } }
+}
+resource "db" "one" {
+  password = var.secret
+  name     = "shop"
+  login { hash = md5(var.secret) }
+}
+resource "db" "counted" {
+  count    = 2
+  password = var.secret
+}
+resource "db" "keyed" {
+  for_each = local.users
+  password = each.value.password
+}
+resource "terraform_data" "kept" { input = var.secret }
+"#;
+
+fn is_computed(expression: &str) -> bool {
+    let text = format!("{AROUND}\nresource \"a\" \"b\" {{\n value = {expression}\n}}\n");
+    computed(&[("", &text)]).reach("a.b")
+}
+
+#[test]
+fn a_copy_and_a_value_beside_a_secret_are_not_computed() {
+    for expression in [
+        "var.secret",
+        r#""Bearer ${var.secret}""#,
+        r#"base64encode(jsonencode(merge({ a = var.secret }, { b = upper("x") })))"#,
+        r#"format("%s:%d%%", var.secret, 5)"#,
+        r#"var.secret == "" ? upper("a") : "b""#,
+        "nonsensitive(sha256(var.secret))",
+        "upper(local.users.ana.name)",
+        "[for key, user in local.users : upper(\"${key}${user.name}\")]",
+        r#"upper(lookup(local.users["ana"], "name", ""))"#,
+        "length(local.users) + length(db.counted)",
+        "sha256(db.one.name)",
+        "upper(db.counted[count.index].arn)",
+        "replace(join(\",\", db.counted[*].arn), \"a\", \"b\")",
+        "upper(values(db.keyed)[0].arn)",
+        "upper(db.keyed[var.secret].arn)",
+        "upper(keys(db.keyed)[0])",
+        r#"templatefile("${path.module}/copies", { stage = "a", all = [{ name = "A", value = var.secret }] })"#,
+    ] {
+        assert!(!is_computed(expression), "{expression}");
+    }
+}
+
+#[test]
+fn any_other_function_of_a_secret_is_computed() {
+    for expression in [
+        "upper(var.secret)",
+        r#"provider::new::function(var["secret"])"#,
+        r#"format("%.4s", var.secret)"#,
+        r#"format(var.format, var.secret)"#,
+        "var.secret + 1",
+        "length(var.secret)",
+        "jsondecode(var.secret).pin",
+        "local.users.ana.hash",
+        "[for user in local.users : strrev(user.password)]",
+        "merge([local.users]...).ana.hash",
+        "flatten([[local.users.ana]])[0].hash",
+        "{ (md5(var.secret)) = 1 }",
+        "keys(zipmap([md5(var.secret)], [1]))",
+        "upper(resource.db.one.password)",
+        "db.one.login[0].hash",
+        "db.one.login.hash",
+        "sha1(jsonencode(db.one))",
+        "upper(db.counted.0.password)",
+        "upper(one(db.counted[*].password))",
+        "upper(db.counted.*.password[0])",
+        "upper(db.keyed.ana.password)",
+        "upper(terraform_data.kept.output)",
+        r#"templatefile("./computes", { token = var.secret })"#,
+        r#"templatefile("./missing", { token = var.secret })"#,
+        r#"templatefile(var.path, { token = var.secret })"#,
+    ] {
+        assert!(is_computed(expression), "{expression}");
+    }
+}
+
+#[test]
+fn only_the_computed_parts_of_an_object_are_marked() {
+    let native = r#"
+        resource "a" "b" {
+          name = var.secret
+          environment { variables = merge({ STAGE = "test" }, { HASH = md5(var.secret) }) }
+          dynamic "user" {
+            for_each = [{ name = "ana", password = var.secret }]
+            iterator = one
+            content {
+              name = upper(one.value.name)
+              hash = md5(one.value.password)
+            }
+          }
+        }"#;
+    let in_json = r#"{"resource": {"a": {"b": {"name": "${var.secret}",
+        "environment": {"variables": {"STAGE": "test", "HASH": "${md5(var.secret)}"}},
+        "dynamic": {"user": {"for_each": ["${var.secret}"], "content": {"hash": "${md5(user.value)}"}}}}}}}"#;
+    let value = json!({"name": "n", "environment": [{"variables": {"STAGE": "s", "HASH": "h"}}], "user": [{"name": "n", "hash": "h"}]});
+    for (text, user) in [(native, json!([{"hash": true}])), (in_json, json!(true))] {
+        let expected = json!({"environment": [{"variables": {"HASH": true}}], "user": user});
+        assert_eq!(computed(&[("", text)]).mask("a.b[0]", &value), Some(expected));
+    }
+}
+
+#[test]
+fn a_secret_is_followed_into_modules_and_out_of_them() {
+    let top = r#"
+        module "inner" {
+          for_each = toset(["a"])
+          login    = { name = each.key, password = var.secret }
+          users    = jsondecode(var.secret)
+        }
+        output "hash" { value = module.inner["a"].hash }
+        output "name" { value = upper(module.inner["a"].name) }"#;
+    let inner = r#"
+        variable "users" { type = set(string) }
+        resource "a" "user" { for_each = var.users }
+        resource "a" "b" { hash = md5(var.login.password) }
+        output "hash" { value = a.b.hash }
+        output "name" { value = var.login.name }"#;
+    let found = computed(&[("", top), ("module.inner.", inner)]);
+    assert!(found.reach("output.hash") && found.reach(r#"module.inner["a"].a.b"#) && !found.reach("output.name"));
+    assert_eq!(Vec::from_iter(&found.keyed), ["module.inner.a.user"]);
+}
+
+#[test]
+fn instance_keys_are_computed_unless_they_are_names() {
+    for (collection, is_keyed) in [
+        (r#"toset(split(",", var.secret))"#, true),
+        ("toset([upper(var.secret)])", true),
+        ("toset(jsondecode(var.secret))", true),
+        ("{ for one in [var.secret] : md5(one) => 1 }", true),
+        ("{ a = md5(var.secret) }", false),
+        ("jsondecode(var.secret)", false),
+    ] {
+        let text =
+            format!("resource \"a\" \"b\" {{\n for_each = {collection}\n}}\nmodule \"m\" {{\n for_each = a.b\n}}\n");
+        let found = computed(&[("", &text)]);
+        let seen = [found.has_computed_keys("a.b"), found.reach(r#"module.m["k"].c.d"#)];
+        assert_eq!(seen, [is_keyed; 2], "{collection}");
+    }
+}
+
+#[test]
+fn the_settings_of_a_provider_count_although_no_object_has_them() {
+    assert!(computed(&[("", "provider \"a\" { token = var.secret }")]).is_empty());
+    let found = computed(&[("", "provider \"a\" { port = tonumber(upper(var.secret)) }")]);
+    assert!(!found.is_empty() && !found.reach("a.b"));
+}
+
+#[test]
+fn long_chains_wide_trees_and_circles_end_and_lose_nothing() {
+    let chain = (0..5000).map(|number| format!("chain{number} = local.chain{}\n", number + 1));
+    let tree = (0..40).map(|number| format!("tree{number} = {{ a = local.tree{0}, b = local.tree{0} }}\n", number + 1));
+    let locals: String = chain.chain(tree).collect();
+    let text = format!(
+        "locals {{\n{locals}chain5000 = local.circle\ncircle = [local.circle, local.tree0]\ntree40 = var.secret\n}}\n\
+         output \"a\" {{ value = md5(jsonencode(local.chain0)) }}\n"
+    );
+    assert!(computed(&[("", &text)]).reach("output.a"));
+}
