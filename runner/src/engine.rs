@@ -8,6 +8,7 @@ mod missing;
 mod new_ids;
 pub(crate) mod output;
 pub(crate) mod script_output;
+mod withheld_texts;
 
 use std::ffi::{OsStr, OsString};
 use std::io::Read;

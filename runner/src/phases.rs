@@ -4,6 +4,7 @@ pub(crate) mod apply;
 pub(crate) mod approvers;
 pub(crate) mod backend;
 pub(crate) mod cli_config;
+mod computed;
 mod copies;
 mod ephemeral;
 mod hidden_places;

@@ -6,8 +6,8 @@ use serde_json::Value;
 
 use crate::engine::lines::Piece;
 use crate::engine::missing::Missing;
-use crate::engine::new_ids;
 use crate::engine::script_output::ScriptOutput;
+use crate::engine::{new_ids, withheld_texts};
 use crate::log::Log;
 use crate::log::mask::{Masker, StreamMasker};
 
@@ -25,6 +25,33 @@ const STATE_DUMP: &str = "Emergency state dump";
 
 /// The field of each line about the work on one resource.
 const HOOK: &str = r#""hook":{"#;
+
+/// The headlines of errors that are fixed texts of the engines. Others can have values.
+const FIXED_HEADLINES: &[&str] = &[
+    "Call to unknown function",
+    "Error in function call",
+    "Incorrect attribute value type",
+    "Invalid count argument",
+    "Invalid data source",
+    "Invalid for_each argument",
+    "Invalid function argument",
+    "Invalid index",
+    "Invalid reference",
+    "Invalid resource type",
+    "Invalid value for input variable",
+    "Invalid value for variable",
+    "Missing required argument",
+    "No value for required variable",
+    "Reference to undeclared input variable",
+    "Reference to undeclared local value",
+    "Reference to undeclared module",
+    "Reference to undeclared resource",
+    "Resource postcondition failed",
+    "Resource precondition failed",
+    "Unsupported argument",
+    "Unsupported attribute",
+    "Unsupported block type",
+];
 
 /// Which of the engine's streams.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -116,13 +143,15 @@ impl Renderer {
                     self.provider_denied = true;
                     self.denied_action = denied_action(&render(&text, log.masker()));
                 }
-                if self.first_error.is_none() && is_error(&text) {
-                    self.first_error = place_of_error(&text, log.masker()).map(|place| place + &cause_of_error(&text));
-                }
                 if text.contains("\"diagnostic\"") && is_error(&text) {
                     self.missing.learn(&text);
                 }
                 count_warning(&text, log.masker(), &mut self.warnings);
+                let is_first_error = self.first_error.is_none() && is_error(&text);
+                let Some(text) = withheld_texts::shown(&text, log.computed(), FIXED_HEADLINES) else { return };
+                if is_first_error {
+                    self.first_error = place_of_error(&text, log.masker()).map(|place| place + &cause_of_error(&text));
+                }
                 if log.holds_diagnostics() && is_diagnostic(&text) {
                     log.hold(text.into_owned());
                 } else {
@@ -257,36 +286,13 @@ fn count_warning(line: &str, masker: &Masker, warnings: &mut EngineWarnings) {
     }
 }
 
-/// The headline of an error in brackets, if it is a fixed text of the engines. Other headlines can have values.
+/// The headline of an error in brackets, if it is a fixed text of the engines.
 fn cause_of_error(line: &str) -> String {
-    const FIXED: &[&str] = &[
-        "Call to unknown function",
-        "Error in function call",
-        "Incorrect attribute value type",
-        "Invalid count argument",
-        "Invalid data source",
-        "Invalid for_each argument",
-        "Invalid function argument",
-        "Invalid index",
-        "Invalid reference",
-        "Invalid resource type",
-        "Invalid value for input variable",
-        "Invalid value for variable",
-        "Missing required argument",
-        "No value for required variable",
-        "Reference to undeclared input variable",
-        "Reference to undeclared local value",
-        "Reference to undeclared module",
-        "Reference to undeclared resource",
-        "Resource postcondition failed",
-        "Resource precondition failed",
-        "Unsupported argument",
-        "Unsupported attribute",
-        "Unsupported block type",
-    ];
     let message: Value = serde_json::from_str(line).unwrap_or_default();
     let summary = message.pointer("/diagnostic/summary").and_then(Value::as_str);
-    summary.filter(|summary| FIXED.contains(summary)).map_or_else(String::new, |summary| format!(" ({summary})"))
+    summary
+        .filter(|summary| FIXED_HEADLINES.contains(summary))
+        .map_or_else(String::new, |summary| format!(" ({summary})"))
 }
 
 /// Where an error is, without its text, which can have values.

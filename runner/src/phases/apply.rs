@@ -28,7 +28,7 @@ use crate::phases::sensitive_state;
 use crate::phases::show::GivenPlan;
 use crate::phases::signed_variables::GivenValues;
 use crate::phases::{
-    approvers, hidden_places, new_attributes, partial, secrets, sections, sensitive, show, written_files,
+    approvers, computed, hidden_places, new_attributes, partial, secrets, sections, sensitive, show, written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -93,6 +93,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let plan = GivenPlan::new(&prepared, compared.as_ref().unwrap_or(&artifact))?;
     let document = show::document(context, &mut prepared, &plan, &schemas.stored)?;
     show::store_schemas(context, &mut prepared, &plan, &schemas, &document);
+    let document = computed::document::marked(document, &prepared.computed)?;
     prepared.reads.learn(context.order, &document)?;
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
@@ -339,7 +340,8 @@ fn keep_errored_state(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Un
         Ok(Some(bytes)) => bytes,
         Err(error) => return UnsavedState::Lost(error),
     };
-    let is_readable = !sensitive_state::is_encrypted(&bytes) && sensitive_state::learn(context.log, &bytes).is_ok();
+    let is_readable = !sensitive_state::is_encrypted(&bytes)
+        && sensitive_state::learn_state(context, prepared, bytes.clone()).is_ok();
     let key = errored_state_key(&context.order.run);
     let kept = retry(context, "cannot store the state that the engine could not save", |context| {
         let sealed = &context.order.sealed;

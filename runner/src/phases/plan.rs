@@ -27,7 +27,7 @@ use crate::phases::sensitive_state;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, hidden_places, local_exec, new_attributes, partial, secrets, sections, sensitive, show, tokens,
+    approvers, computed, hidden_places, local_exec, new_attributes, partial, secrets, sections, sensitive, show, tokens,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
@@ -86,6 +86,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let copy = GivenPlan::new(prepared, &artifact)?;
     let schemas = Schemas::fetch(context, packages, &prepared.platform);
     let document = show::document(context, prepared, &copy, &schemas.stored)?;
+    let document = computed::document::marked(document, &prepared.computed)?;
     sensitive::learn_plan(&document, &Redactions::nothing(), &prepared.configuration, context.log)?;
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options)?;

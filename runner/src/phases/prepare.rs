@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use plangate_base::types::LockFile;
-use plangate_bundle::{Dialect, Limits, unpack_verified};
+use plangate_bundle::{ComputedValues, Dialect, Limits, unpack_verified};
 use plangate_plan::setup::EngineWarnings;
 use plangate_records::failure::FailureReason;
 use serde::Deserialize;
@@ -54,6 +54,8 @@ pub(crate) struct Prepared {
     /// The providers that the engine may use.
     pub(crate) pinned: PinnedProviders,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
+    /// What it computes from the secrets of the workspace that it does not declare as sensitive.
+    pub(crate) computed: ComputedValues,
     /// The providers that the workspace's bucket had.
     pub(crate) kept: KeptPackages,
     /// The platform of the engine, such as `linux_arm64`.
@@ -86,11 +88,14 @@ impl Prepared {
         let bounds = bundle_limits(limits);
         let source = unpack_verified(archive.bytes.as_slice(), &bundle.digest, &folder.source(), &bounds)?;
         drop(archive);
+        let secret_names = Vec::from_iter(order.secrets.iter().map(|secret| secret.variable.as_str()));
         if order.approved.is_none() {
-            let secret_names = Vec::from_iter(order.secrets.iter().map(|secret| secret.variable.as_str()));
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
+        let is_unmarked = |name: &&str| configuration.declares(name) && !configuration.is_secret(name);
+        let unmarked = Vec::from_iter(secret_names.into_iter().filter(is_unmarked));
+        let computed = source.computed_from(&unmarked, &configuration, dialect)?;
         source.map_assumed_roles(&configuration, order)?;
         let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
         let inputs = inputs::bind(context, &source, &configuration, &mut reads)?;
@@ -135,6 +140,7 @@ impl Prepared {
             lock_file,
             pinned,
             configuration,
+            computed,
             kept,
             platform,
             warnings: EngineWarnings::default(),
@@ -221,6 +227,7 @@ impl Prepared {
         let record = read_plain(&self.folder.data().join("terraform.tfstate"), 1024 * 1024)
             .map_err(|error| error.because(FailureReason::BackendMismatch))?;
         backend::check(record.as_deref(), context.order)?;
+        context.log.withhold_texts_about(self.computed.clone());
         Ok(installed)
     }
 

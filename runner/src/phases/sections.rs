@@ -13,8 +13,8 @@ use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
 use crate::phases::copies::Copies;
-use crate::phases::ephemeral;
 use crate::phases::prepare::Prepared;
+use crate::phases::{computed, ephemeral};
 
 /// Adds the sections to `document`. The apply adds them again, because a projection is also made of them.
 ///
@@ -34,11 +34,13 @@ pub(crate) fn add(
     // They can lead a provider elsewhere, so approvers see and sign them.
     variables.extend(order.provider_settings());
     variables.sort_by(|one, other| one.name.cmp(&other.name));
+    let mut hidden = computed::document::texts(&document, &prepared.computed)?;
+    hidden.extend(copies.texts());
     let origin = PlanOrigin {
         projection: Rules::NEWEST as u32,
         options: order.options.clone(),
         variables,
-        copies: copies.texts(),
+        copies: hidden.into_iter().collect(),
     };
     let mut sections = section(ORIGIN_SECTION, &origin)?;
     sections.extend(section(FORMER_SECTION, former)?);

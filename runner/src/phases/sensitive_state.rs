@@ -10,6 +10,7 @@ use crate::engine::Output;
 use crate::error::{Result, RunnerError};
 use crate::log::Log;
 use crate::phase_context::PhaseContext;
+use crate::phases::computed;
 use crate::phases::prepare::Prepared;
 
 /// Whether OpenTofu has encrypted a state.
@@ -38,11 +39,13 @@ pub(crate) fn learn(log: &mut Log, state: &[u8]) -> Result<()> {
     log.learn_sensitive(texts)
 }
 
-/// The state itself, or what the engine reads if it is encrypted.
+/// The state itself, or what the engine reads if it is encrypted. Values that are computed from unmarked secrets have marks in it.
 pub(crate) fn in_plain_text(context: &mut PhaseContext<'_>, prepared: &Prepared, state: Vec<u8>) -> Result<Vec<u8>> {
-    if !is_encrypted(&state) {
-        return Ok(state);
-    }
+    let state = if is_encrypted(&state) { decrypted(context, prepared)? } else { state };
+    computed::state::marked(state, &prepared.computed)
+}
+
+fn decrypted(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Result<Vec<u8>> {
     let arguments: Vec<OsString> =
         ["state", "pull"].map(OsString::from).into_iter().chain(prepared.variable_arguments()).collect();
     let output = Output::Keep(context.config.limits.document_bytes);

@@ -1,0 +1,165 @@
+//! A secret of the workspace whose variable is not `sensitive`. The real engine computes values from it, and nothing shows one.
+
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Projection, Redactions};
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::receipt::Planned;
+use serde_json::Value;
+
+use crate::program::Program;
+use crate::stage::{EXCHANGE, SEALED, STATE_KEY, WS};
+
+/// With spaces at which YAML breaks its lines, and with the line end of a file.
+const SECRETS: [&str; 2] = [
+    "walnut7 kettle & \"marsh\" ozone: violin3 anchor quartz pebble lantern fjord timber cactus9 meadow\n",
+    "saddle4 mitten & \"gorge\" nectar: tundra8 bishop velvet copper harpoon glyph falcon oyster2 prairie\n",
+];
+
+const EXPRESSIONS: [&str; 22] = [
+    // These copy.
+    "var.password",
+    "trimspace(var.password)",
+    "chomp(var.password)",
+    "urlencode(var.password)",
+    "base64gzip(var.password)",
+    "base64encode(jsonencode({ a = var.password }))",
+    "yamlencode({ a = trimspace(var.password) })",
+    r#"format("%v and %s", [var.password], var.password)"#,
+    r#"templatefile("${path.module}/copies.tftpl", { text = var.password })"#,
+    // These compute.
+    "upper(var.password)",
+    "strrev(var.password)",
+    "sha256(var.password)",
+    r#"replace(var.password, "/[aeiou]/", "*")"#,
+    r#"split(" ", var.password)[1]"#,
+    r#"format("%.6s", var.password)"#,
+    r#"textencodebase64(var.password, "UTF-16LE")"#,
+    "parseint(substr(md5(var.password), 0, 8), 16)",
+    r#""${var.password} ${sha1(var.password)}""#,
+    r#"templatefile("${path.module}/computes.tftpl", { text = var.password })"#,
+    "module.inner.title",
+    // Only the apply knows these.
+    r#"sha512("${var.password}${terraform_data.readable.id}")"#,
+    "base64sha256(terraform_data.copy.output)",
+];
+
+const OTHERS: &str = r#"
+resource "terraform_data" "readable" { input = upper("readable-name") }
+resource "terraform_data" "copy" { input = var.password }
+resource "terraform_data" "letters" { input = split("", var.password) }
+resource "terraform_data" "keyed" {
+  for_each = toset([uuidv5("dns", var.password)])
+  provisioner "local-exec" { command = "echo ${each.key}" }
+}
+module "inner" {
+  source = "./inner"
+  text   = var.password
+}
+output "readable" { value = terraform_data.readable.output }
+"#;
+
+const VARIABLE: &str = "variable \"password\" { type = string }\n";
+
+fn program() -> Program {
+    let mut program = Program::without_state();
+    program.record_format = Some("4");
+    set_secret(&program, SECRETS[0]);
+    program
+}
+
+fn set_secret(program: &Program, secret: &str) {
+    program.memory().parameters.lock().unwrap().insert(format!("/plangate/{WS}/password"), secret.to_owned());
+}
+
+fn projection(program: &Program, planned: &Planned) -> String {
+    let document = program.memory().get(EXCHANGE, &planned.document.key).unwrap().bytes;
+    let document = PlanDocument::parse_untrusted(&document).unwrap();
+    String::from_utf8(Projection::of(&document, &Redactions::nothing()).into_bytes()).unwrap()
+}
+
+/// Logs, receipts and published outputs.
+fn stored_for_readers(program: &Program) -> String {
+    let all = program.memory().everything().into_iter();
+    let readable = all.filter(|((bucket, key), _)| bucket != SEALED && !key.starts_with("documents/"));
+    readable
+        .map(|(_, bytes)| String::from_utf8_lossy(&bytes).into_owned())
+        .chain([program.printed().to_owned()])
+        .collect()
+}
+
+/// The words of the values that the engine has made, each with its origin.
+fn secret_words(program: &Program) -> Vec<(String, String)> {
+    let state: Value = serde_json::from_slice(&program.memory().get(SEALED, STATE_KEY).unwrap().bytes).unwrap();
+    let keyed = state["resources"].as_array().unwrap().iter().find(|resource| resource["name"] == "keyed").unwrap();
+    let values =
+        (0..).zip(EXPRESSIONS).map(|(at, expression)| (expression, &state["outputs"][format!("e{at}")]["value"]));
+    let mut words = Vec::new();
+    for (origin, value) in values.chain([("the key", &keyed["instances"][0]["index_key"])]) {
+        let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+        let long =
+            Vec::from_iter(text.split(|c: char| !c.is_alphanumeric() && c != '*').filter(|word| word.len() >= 6));
+        assert!(!long.is_empty(), "{origin}");
+        words.extend(long.into_iter().map(|word| (origin.to_owned(), word.to_owned())));
+    }
+    words
+}
+
+#[test]
+fn no_function_of_an_unmarked_secret_is_shown_when_it_comes_changes_or_goes() {
+    let blocks = (0..).zip(EXPRESSIONS).map(|(at, expression)| {
+        format!(
+            "resource \"terraform_data\" \"e{at}\" {{\n  input = {{ made = {expression}, note = \"beside-{at}\" }}\n}}\n\
+             output \"e{at}\" {{\n  value = terraform_data.e{at}.input.made\n}}\n"
+        )
+    });
+    let main: String = blocks.chain([VARIABLE, OTHERS].map(str::to_owned)).collect();
+    let mut program = program();
+    program.stage.bundle(&[
+        ("main.tf", &main),
+        ("copies.tftpl", "A=${text}"),
+        ("computes.tftpl", "A=${text}B=${md5(text)}"),
+        ("inner/main.tf", "variable \"text\" {}\noutput \"title\" { value = title(var.text) }\n"),
+    ]);
+    let (mut shown, mut words) = (Vec::new(), Vec::new());
+    for (number, secret) in (1..).zip(SECRETS) {
+        set_secret(&program, secret);
+        let planned = program.plan_run(number);
+        shown.push(projection(&program, &planned));
+        program.apply_well(&planned);
+        words.extend(secret_words(&program));
+    }
+    program.stage.bundle(&[("main.tf", VARIABLE)]);
+    let planned = program.plan_run(3);
+    shown.extend([projection(&program, &planned), stored_for_readers(&program)]);
+
+    for (number, text) in shown.iter().enumerate() {
+        let leaks = Vec::from_iter(words.iter().filter(|(_, word)| text.contains(word)));
+        assert!(leaks.is_empty(), "text {number} has {leaks:?}");
+    }
+    assert!(!shown[0].contains(r#""w","a","l""#) && !shown[1].contains(r#""s","a","d""#));
+    assert!((0..EXPRESSIONS.len()).all(|at| shown[0].contains(&format!("\"beside-{at}\""))), "{}", shown[0]);
+    assert!(
+        shown[0].contains("READABLE-NAME") && shown[3].contains(r#""readable":{"value":"READABLE-NAME""#),
+        "{}",
+        shown[3]
+    );
+    let state = program.memory().get(SEALED, STATE_KEY).unwrap().bytes;
+    assert!(!String::from_utf8(state).unwrap().contains("get_attr"), "the stored state is that of the engine");
+}
+
+#[test]
+fn an_error_about_a_computed_value_has_only_its_place() {
+    let mut program = program();
+    let main = format!(
+        "{VARIABLE}locals {{\n  port = tonumber(upper(var.password))\n}}\noutput \"port\" {{ value = local.port }}\n"
+    );
+    program.stage.bundle(&[("main.tf", &main)]);
+    let failure = program.plan().failure.unwrap();
+    assert_eq!(failure.reason, FailureReason::PlanErrored);
+    let log = program.log("plan");
+    assert!(
+        log.contains("Error: Invalid function argument\n  in main.tf line 3\n") && log.contains("`sensitive`"),
+        "{log}"
+    );
+    assert!(!stored_for_readers(&program).contains("WALNUT"));
+}
