@@ -91,6 +91,10 @@ class _Handler(http.server.BaseHTTPRequestHandler):
 
     def do_PUT(self) -> None:
         """Writes an object; with `If-None-Match: *` only a new one, which is how engines lock a state."""
+        if "Content-Length" not in self.headers:
+            self.close_connection = True
+            self.answer(411, code="MissingContentLength")
+            return
         path, content = self.path.partition("?")[0], self.body()
         with self.store.lock:
             taken = self.headers.get("If-None-Match") == "*" and path in self.store.objects

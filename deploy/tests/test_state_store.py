@@ -12,6 +12,7 @@ from deploy.state_store import StateStore
 ASKS = b"HEAD /state/key HTTP/1.1\r\n\r\n"
 HALF_WRITES = {
     "idle": b"",
+    "headers": b"PUT /state/key HTTP/1.1\r\nHost: st",
     "plain": b"PUT /state/key HTTP/1.1\r\nContent-Length: 100\r\n\r\nhalf",
     "chunked": b"PUT /state/key HTTP/1.1\r\nContent-Length: 100\r\nContent-Encoding: aws-chunked\r\n\r\n40;chunk-sig",
 }
@@ -30,3 +31,9 @@ def test_a_dropped_connection_prints_nothing_and_stores_nothing(capfd, last, res
             engine.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", reset, 0))
         serving.join()
     assert (capfd.readouterr().err, store.objects) == ("", {})
+
+
+def test_a_write_without_a_length_is_refused():
+    with StateStore() as store, socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(store.endpoint).port)) as engine:
+        engine.sendall(b"PUT /state/key HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nstate\r\n0\r\n\r\n")
+        assert engine.recv(4096).startswith(b"HTTP/1.1 411") and store.objects == {}
