@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
+use plangate_bundle::ComputedValues;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{HiddenPlaces, Projection, Redactions};
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
@@ -23,7 +24,7 @@ use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
-use crate::phases::publish::Publisher;
+use crate::phases::publish::{Publisher, SearchedState};
 use crate::phases::sensitive_state;
 use crate::phases::show::GivenPlan;
 use crate::phases::signed_variables::GivenValues;
@@ -214,17 +215,18 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
             // An error can repeat a value that this apply has made.
             let is_readable = matches!(unsaved, UnsavedState::Nothing | UnsavedState::Kept { is_readable: true, .. })
                 && !ended.as_ref().is_ok_and(|ended| ended.state_dumped);
-            let state = sensitive_state::learn_state(context, prepared, state);
-            print_held(context.log, is_readable && state.is_ok());
+            let searched = publisher.search(context, prepared, state);
+            print_held(context.log, is_readable && searched.is_ok());
             // Before the result, because later runs begin as soon as that is known.
-            if let Ok(state) = &state {
-                remember_copies(context, prepared, &copies, state);
+            if let Ok(searched) = &searched {
+                remember_copies(context, prepared, &copies, &searched.state);
             }
             let is_whole = !failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
-            if let Some(state) = state.ok().filter(|state| !state.is_empty()) {
-                let after = publisher.secrets_of(context, &state);
+            if let Ok(SearchedState { state, after, beyond_search }) = searched
+                && !state.is_empty()
+            {
                 if let Some(after) = &after {
-                    remember_places(context, prepared, &after.places);
+                    remember_places(context, prepared, &after.places, &beyond_search);
                 }
                 if is_whole {
                     publisher.publish(context, &prepared.folder, &state, after.as_ref().map(|after| &after.secrets));
@@ -285,9 +287,14 @@ fn remember_copies(context: &mut PhaseContext<'_>, prepared: &Prepared, former: 
 }
 
 /// Leaves later plans the places of the state that are hidden now.
-fn remember_places(context: &mut PhaseContext<'_>, prepared: &Prepared, places: &HiddenPlaces) {
+fn remember_places(
+    context: &mut PhaseContext<'_>,
+    prepared: &Prepared,
+    places: &HiddenPlaces,
+    computed: &ComputedValues,
+) {
     let kept = retry(context, "cannot store the hidden places", |context| {
-        hidden_places::keep(places, context, &prepared.folder)
+        hidden_places::keep(places, computed, context, &prepared.folder)
     });
     if let Err(error) = kept {
         context.log.text(&format!(

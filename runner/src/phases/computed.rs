@@ -1,4 +1,5 @@
-//! Marks what a configuration computes from a secret of the workspace whose variable is not `sensitive`, such as `upper(var.token)`.
+//! Marks what a configuration computes from a secret that the engine does not mark: `upper(var.token)` of a workspace secret whose
+//! variable is not `sensitive`, or `sha1(data.cloudinit_config.web.rendered)` of a provider's copy.
 //!
 //! The marks are those that the engine would have set, so they are hidden like any other. Only the runner's copies of the plan document
 //! and the state get them. Declaring the variable for the engine would change the plan, and fail one with an output or `for_each` of it.
@@ -6,6 +7,10 @@
 pub(super) mod document;
 pub(super) mod state;
 
+use std::cell::RefCell;
+use std::collections::HashMap;
+
+use plangate_plan::projection::Secrets;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
@@ -21,4 +26,13 @@ fn replaced(json: &[u8], mut parts: Vec<(&RawValue, Value)>) -> Vec<u8> {
     }
     result.extend(json.get(copied..).unwrap_or_default());
     result
+}
+
+/// Tells whether a text has one of the `secrets`. Objects repeat most of their texts, so each is searched once.
+fn search(secrets: &Secrets) -> impl Fn(&str) -> bool {
+    let known = RefCell::new(HashMap::<String, bool>::new());
+    move |text| {
+        let earlier = known.borrow().get(text).copied();
+        earlier.unwrap_or_else(|| *known.borrow_mut().entry(text.to_owned()).or_insert(secrets.is_in(text)))
+    }
 }

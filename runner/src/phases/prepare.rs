@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use plangate_base::types::LockFile;
-use plangate_bundle::{ComputedValues, Dialect, Limits, unpack_verified};
+use plangate_bundle::{ComputedValues, Dialect, Limits, SecretFlow, UnmarkedCopies, unpack_verified};
 use plangate_plan::setup::EngineWarnings;
 use plangate_records::failure::FailureReason;
 use serde::Deserialize;
@@ -54,6 +54,7 @@ pub(crate) struct Prepared {
     /// The providers that the engine may use.
     pub(crate) pinned: PinnedProviders,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
+    pub(crate) flow: SecretFlow,
     /// What it computes from the secrets of the workspace that it does not declare as sensitive.
     pub(crate) computed: ComputedValues,
     /// The providers that the workspace's bucket had.
@@ -93,9 +94,8 @@ impl Prepared {
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
-        let is_unmarked = |name: &&str| configuration.declares(name) && !configuration.is_secret(name);
-        let unmarked = Vec::from_iter(secret_names.into_iter().filter(is_unmarked));
-        let computed = source.computed_from(&unmarked, &configuration, dialect)?;
+        let flow = source.secret_flow(&secret_names, &configuration, dialect)?;
+        let computed = flow.computed(&UnmarkedCopies::default());
         source.map_assumed_roles(&configuration, order)?;
         let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
         let inputs = inputs::bind(context, &source, &configuration, &mut reads)?;
@@ -140,6 +140,7 @@ impl Prepared {
             lock_file,
             pinned,
             configuration,
+            flow,
             computed,
             kept,
             platform,

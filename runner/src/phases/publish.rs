@@ -3,6 +3,7 @@
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
+use plangate_bundle::{ComputedValues, UnmarkedCopies};
 use plangate_guardrails::objects;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::projection::{AfterApply, Redactions, Secrets, SensitiveText, published};
@@ -14,6 +15,8 @@ use crate::cloud::{Place, overwrite};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
+use crate::phases::prepare::Prepared;
+use crate::phases::{computed, sensitive_state};
 
 /// The plan that is applied, which knows secrets that its state does not mark.
 pub(super) struct Publisher {
@@ -21,6 +24,15 @@ pub(super) struct Publisher {
     pub(super) redactions: Redactions,
     /// What the bundle gives to sensitive variables.
     pub(super) of_configuration: Vec<SensitiveText>,
+}
+
+/// The state after an apply, in plain text and with marks on its computed values.
+pub(super) struct SearchedState {
+    pub(super) state: Vec<u8>,
+    /// `None` if the state cannot be read.
+    pub(super) after: Option<AfterApply>,
+    /// The computed values that only their marks hide.
+    pub(super) beyond_search: ComputedValues,
 }
 
 impl Publisher {
@@ -36,8 +48,31 @@ impl Publisher {
         }
     }
 
-    /// The secrets of the `state` after the apply. `None` if it cannot be read.
-    pub(super) fn secrets_of(&self, context: &PhaseContext<'_>, state: &[u8]) -> Option<AfterApply> {
+    /// Finds the secrets of the `state` after the apply. From here on the log hides them.
+    pub(super) fn search(
+        &self,
+        context: &mut PhaseContext<'_>,
+        prepared: &Prepared,
+        state: Vec<u8>,
+    ) -> Result<SearchedState> {
+        let mut state = sensitive_state::learn_state(context, prepared, state)?;
+        let (mut copies, mut marked) = (UnmarkedCopies::default(), prepared.computed.clone());
+        // A provider can copy a value that was just marked, so this goes on until nothing is new.
+        while let Some(after) = self.secrets_of(context, &state) {
+            computed::state::add_copies(&state, &after.secrets, &mut copies)?;
+            let more = prepared.flow.computed(&copies);
+            if more == marked {
+                let beyond_search = computed::state::beyond_search(&state, &marked, &after.secrets)?;
+                return Ok(SearchedState { state, after: Some(after), beyond_search });
+            }
+            marked = more;
+            state = computed::state::marked(state, &marked)?;
+            sensitive_state::learn(context.log, &state)?;
+        }
+        Ok(SearchedState { state, after: None, beyond_search: ComputedValues::default() })
+    }
+
+    fn secrets_of(&self, context: &PhaseContext<'_>, state: &[u8]) -> Option<AfterApply> {
         let known = [context.log.masker().given(), &self.of_configuration].concat();
         AfterApply::of(&PlanDocument::parse_untrusted(&self.document).ok()?, state, &self.redactions, &known)
     }

@@ -2,8 +2,8 @@
 
 use plangate_bundle::Dialect;
 use plangate_plan::document::{
-    FORMER_SECTION, FormerSecrets, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PROGRAMS_SECTION,
-    PROVIDERS_SECTION, PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
+    FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION,
+    PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
 };
 use plangate_plan::projection::Rules;
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
@@ -13,10 +13,11 @@ use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
 use crate::phases::copies::Copies;
+use crate::phases::hidden_places::Former;
 use crate::phases::prepare::Prepared;
 use crate::phases::{computed, ephemeral};
 
-/// Adds the sections to `document`. The apply adds them again, because a projection is also made of them.
+/// Adds the sections and the marks of computed values to `document`. The apply adds them again, because a projection is also made of them.
 ///
 /// # Errors
 /// The document is not a JSON object.
@@ -25,7 +26,7 @@ pub(crate) fn add(
     order: &WorkOrder,
     prepared: &Prepared,
     copies: &Copies,
-    former: &FormerSecrets,
+    former: &Former,
     new_attributes: &NewAttributes,
     region: &str,
 ) -> Result<Vec<u8>> {
@@ -34,16 +35,7 @@ pub(crate) fn add(
     // They can lead a provider elsewhere, so approvers see and sign them.
     variables.extend(order.provider_settings());
     variables.sort_by(|one, other| one.name.cmp(&other.name));
-    let mut hidden = computed::document::texts(&document, &prepared.computed)?;
-    hidden.extend(copies.texts());
-    let origin = PlanOrigin {
-        projection: Rules::NEWEST as u32,
-        options: order.options.clone(),
-        variables,
-        copies: hidden.into_iter().collect(),
-    };
-    let mut sections = section(ORIGIN_SECTION, &origin)?;
-    sections.extend(section(FORMER_SECTION, former)?);
+    let mut sections = section(FORMER_SECTION, &former.secrets)?;
     sections.extend(section(NEW_ATTRIBUTES_SECTION, new_attributes)?);
     // The control plane reports a document that cannot be read.
     let references = PlanDocument::parse_untrusted(&document).map(|read| configuration.sole_references(&read));
@@ -68,11 +60,21 @@ pub(crate) fn add(
         Dialect::Terraform => ephemeral::added_to(document, configuration.ephemeral_blocks())?,
         Dialect::OpenTofu => document,
     };
-    let rest = document.trim_ascii_start().strip_prefix(b"{");
-    let rest = rest
-        .ok_or_else(|| RunnerError::failed(FailureReason::PlanUnparseable, "the plan document is not a JSON object"))?;
-    // A plan document has other fields, so a comma may follow each section.
-    Ok([b"{", sections.as_slice(), rest].concat())
+    computed::document::completed(document, &prepared.flow, &former.computed, |document, mut hidden| {
+        hidden.extend(copies.texts());
+        let origin = PlanOrigin {
+            projection: Rules::NEWEST as u32,
+            options: order.options.clone(),
+            variables: variables.clone(),
+            copies: hidden.into_iter().collect(),
+        };
+        let rest = document.trim_ascii_start().strip_prefix(b"{");
+        let rest = rest.ok_or_else(|| {
+            RunnerError::failed(FailureReason::PlanUnparseable, "the plan document is not a JSON object")
+        })?;
+        // A plan document has other fields, so a comma may follow each section.
+        Ok([b"{", section(ORIGIN_SECTION, &origin)?.as_slice(), sections.as_slice(), rest].concat())
+    })
 }
 
 fn section<T: Serialize + ?Sized>(name: &str, content: &T) -> Result<Vec<u8>> {

@@ -1,9 +1,10 @@
 //! A secret of the workspace whose variable is not `sensitive`. The real engine computes values from it, and nothing shows one.
 
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_plan::projection::{Projection, ProjectionView, Redactions};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
+use plangate_records::run::engine_log::ApplyProgress;
 use serde_json::Value;
 
 use crate::program::Program;
@@ -47,6 +48,7 @@ const OTHERS: &str = r#"
 resource "terraform_data" "readable" { input = upper("readable-name") }
 resource "terraform_data" "copy" { input = var.password }
 resource "terraform_data" "letters" { input = split("", var.password) }
+output "letters" { value = split("", var.password) }
 resource "terraform_data" "keyed" {
   for_each = toset([uuidv5("dns", var.password)])
   provisioner "local-exec" { command = "echo ${each.key}" }
@@ -136,7 +138,9 @@ fn no_function_of_an_unmarked_secret_is_shown_when_it_comes_changes_or_goes() {
         let leaks = Vec::from_iter(words.iter().filter(|(_, word)| text.contains(word)));
         assert!(leaks.is_empty(), "text {number} has {leaks:?}");
     }
-    assert!(!shown[0].contains(r#""w","a","l""#) && !shown[1].contains(r#""s","a","d""#));
+    for letter in [r#""w""#, r#""4""#] {
+        assert!(shown[..3].iter().all(|text| !text.contains(letter)), "{letter}");
+    }
     assert!((0..EXPRESSIONS.len()).all(|at| shown[0].contains(&format!("\"beside-{at}\""))), "{}", shown[0]);
     assert!(
         shown[0].contains("READABLE-NAME") && shown[3].contains(r#""readable":{"value":"READABLE-NAME""#),
@@ -162,4 +166,71 @@ fn an_error_about_a_computed_value_has_only_its_place() {
         "{log}"
     );
     assert!(!stored_for_readers(&program).contains("WALNUT"));
+}
+
+#[test]
+fn a_misspelt_name_is_explained() {
+    let mut program = program();
+    let main =
+        format!("{VARIABLE}output \"a\" {{ value = upper(var.password) }}\noutput \"b\" {{ value = lenght([]) }}\n");
+    program.stage.bundle(&[("main.tf", &main)]);
+    assert!(program.plan().failure.is_some());
+    assert!(program.log("plan").contains(r#"Did you mean "length"?"#), "{}", program.log("plan"));
+}
+
+#[test]
+fn the_log_of_a_failed_apply_still_tells_what_is_done() {
+    let blocks = r#"
+        resource "terraform_data" "first" {
+          count = 2
+          input = upper(var.password)
+        }
+        resource "terraform_data" "keyed" { for_each = toset([md5(var.password)]) }
+        resource "terraform_data" "fails" {
+          input      = terraform_data.first[0].output
+          depends_on = [terraform_data.first, terraform_data.keyed]
+          provisioner "local-exec" { command = "exit 3" }
+        }
+        resource "terraform_data" "last" { input = terraform_data.fails.output }
+    "#;
+    let mut program = program();
+    program.stage.bundle(&[("main.tf", &format!("{VARIABLE}{blocks}"))]);
+    let planned = program.plan_run(1);
+    assert!(program.apply(&planned).failure.is_some());
+    let mut progress = ApplyProgress::default();
+    progress.read(&[program.log("apply")]);
+    assert_eq!(
+        progress.text(&ProjectionView::parse(projection(&program, &planned).as_bytes()).unwrap()),
+        "done       terraform_data.first[0], terraform_data.first[1], terraform_data.keyed[\"(sensitive 1)\"]\n\
+         failed     terraform_data.fails\nnot begun  terraform_data.last\n"
+    );
+}
+
+/// The engine's mark does not reach `output`, as with most results of providers.
+#[test]
+fn no_function_of_an_unmarked_copy_of_a_sensitive_value_is_shown() {
+    const SENSITIVE: &str = "variable \"password\" { sensitive = true }\n";
+    const SOURCE: &str = r#"resource "terraform_data" "source" { input = { text = var.password, name = "beside" } }"#;
+    let functions = |name: &str, function: &str| {
+        format!(
+            "resource \"terraform_data\" \"{name}\" {{ input = strrev({function}(terraform_data.source.output.text)) }}\n\
+             output \"{name}\" {{ value = upper(terraform_data.{name}.output) }}\n\
+             output \"{name}_name\" {{ value = upper(terraform_data.source.output.name) }}\n"
+        )
+    };
+    let mut program = program();
+    let mut shown = Vec::new();
+    // Only the apply knows the first values. The plan knows the second ones. Then all are removed.
+    let (first, second) = (functions("first", "lower"), functions("second", "title"));
+    for (number, blocks) in (1..).zip([&[SOURCE, &first][..], &[SOURCE, &first, &second], &[]]) {
+        program.stage.bundle(&[("main.tf", &format!("{SENSITIVE}{}\n", blocks.join("\n")))]);
+        let planned = program.plan_run(number);
+        shown.push(projection(&program, &planned));
+        program.apply_well(&planned);
+    }
+    shown.push(stored_for_readers(&program));
+    for (number, text) in shown.iter().enumerate() {
+        assert!(!text.to_lowercase().contains("7tunlaw"), "text {number}: {text}");
+    }
+    assert!(shown[3].contains(r#""second_name":{"value":"BESIDE""#), "{}", shown[3]);
 }

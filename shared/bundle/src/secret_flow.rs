@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use plangate_plan::projection::block_of_address;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::hcl::syntax::{Block, Body, Expression};
@@ -32,8 +33,29 @@ pub(crate) struct ModuleFiles {
 /// Reads a template by its path from the planned folder.
 pub(crate) type Templates<'a> = dyn Fn(&str) -> Option<Expression> + 'a;
 
-/// Where a configuration has values that it computes from unmarked secrets. It contains no value.
+/// The places in which providers return a secret without a mark, such as `rendered` of a template.
 #[derive(Debug, Clone, Default)]
+pub struct UnmarkedCopies(BTreeMap<String, Flow>);
+
+impl UnmarkedCopies {
+    /// Adds those of the object at `address`. Its `mask` has the form of the engines' `after_sensitive`.
+    pub fn add(&mut self, address: &str, attributes: &Value, mask: &Value, is_secret: &dyn Fn(&str) -> bool) {
+        let found = Flow::of_copies(attributes, mask, is_secret);
+        if !found.is_empty() {
+            let known = self.0.entry(block_of_address(address)).or_default();
+            *known = known.clone().or(found);
+        }
+    }
+
+    /// Whether there is none.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+/// Where a configuration has values that it computes from unmarked secrets. It contains no value.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ComputedValues {
     /// By the address of a block, without instance keys.
     blocks: BTreeMap<String, Flow>,
@@ -42,8 +64,13 @@ pub struct ComputedValues {
 }
 
 impl ComputedValues {
-    /// Follows the root variables `secrets`.
-    pub(crate) fn of(modules: &[ModuleFiles], secrets: &[&str], templates: &Templates<'_>) -> Self {
+    /// Follows the root variables `secrets`, and the `copies`.
+    pub(crate) fn of(
+        modules: &[ModuleFiles],
+        secrets: &[String],
+        copies: &UnmarkedCopies,
+        templates: &Templates<'_>,
+    ) -> Self {
         let definitions: Vec<Definition<'_>> = modules.iter().flat_map(Definition::all).collect();
         let mut flows: BTreeMap<String, Flow> =
             secrets.iter().map(|name| (format!("var.{name}"), Flow::whole(Kind::Copy))).collect();
@@ -56,7 +83,7 @@ impl ComputedValues {
         while let Some((_, number)) = open.pop_first() {
             let Some(definition) = definitions.get(number) else { break };
             let names = Names { module: definition.module, flows: &flows, templates, read: RefCell::default() };
-            let results = definition.results(&names, &mut found);
+            let results = definition.results(&names, copies, &mut found);
             for name in names.read.take() {
                 readers.entry(name).or_default().insert(number);
             }
@@ -85,10 +112,23 @@ impl ComputedValues {
     #[must_use]
     pub fn reach(&self, address: &str) -> bool {
         let block = block_of_address(address);
-        let mut callers = block.match_indices('.').filter_map(|(end, _)| block.get(..end));
         // An `import` block has no name, so it can be about any object.
-        let has_value = self.blocks.contains_key(&block) || self.blocks.contains_key("import");
-        has_value || self.keyed.contains(&block) || callers.any(|call| self.keyed.contains(call))
+        self.blocks.contains_key(&block) || self.blocks.contains_key("import") || self.are_in_address(address)
+    }
+
+    /// Whether an instance key in `address` is computed.
+    #[must_use]
+    pub fn are_in_address(&self, address: &str) -> bool {
+        let block = block_of_address(address);
+        let mut callers = block.match_indices('.').filter_map(|(end, _)| block.get(..end));
+        self.keyed.contains(&block) || callers.any(|call| self.keyed.contains(call))
+    }
+
+    /// The values in the blocks of the objects at `addresses`.
+    #[must_use]
+    pub fn at(&self, addresses: &[String]) -> Self {
+        let blocks = addresses.iter().filter_map(|address| self.blocks.get_key_value(&block_of_address(address)));
+        Self { blocks: blocks.map(|(block, flow)| (block.clone(), flow.clone())).collect(), keyed: BTreeSet::new() }
     }
 
     /// Whether the instance keys of a block or a module call are computed.
@@ -141,7 +181,7 @@ impl<'a> Definition<'a> {
     }
 
     /// What it gives to the names that others read. Its own computed values go into `found`.
-    fn results(&self, names: &Names<'_>, found: &mut ComputedValues) -> Vec<(String, Flow)> {
+    fn results(&self, names: &Names<'_>, copies: &UnmarkedCopies, found: &mut ComputedValues) -> Vec<(String, Flow)> {
         let prefix = &self.module.prefix;
         let address = format!("{prefix}{}", self.name);
         let (own, results) = match &self.content {
@@ -149,7 +189,7 @@ impl<'a> Definition<'a> {
                 let flow = Scope::of(names).flow(value);
                 (flow.clone(), vec![(address.clone(), flow)])
             }
-            Content::Blocks(blocks) => self.results_of_blocks(blocks, names, found),
+            Content::Blocks(blocks) => self.results_of_blocks(blocks, names, copies, found),
         };
         if own.kind() == Some(Kind::Computed) {
             let known = found.blocks.remove(&address).unwrap_or_default();
@@ -163,6 +203,7 @@ impl<'a> Definition<'a> {
         &self,
         blocks: &[&Block],
         names: &Names<'_>,
+        copies: &UnmarkedCopies,
         found: &mut ComputedValues,
     ) -> (Flow, Vec<(String, Flow)>) {
         let prefix = &self.module.prefix;
@@ -182,6 +223,7 @@ impl<'a> Definition<'a> {
         let instance = format!("{} instance", self.name);
         let scope = Scope::of(names).with("each", each).with("self", names.flow(&instance));
         let mut own: Flow = blocks.iter().map(|block| scope.body(&block.body)).collect();
+        own = own.or(copies.0.get(&address).cloned().unwrap_or_default());
         if self.name.starts_with("terraform_data.") {
             own = own.field("input").below(Step::Key("output".to_owned())).or(own);
         }

@@ -1,7 +1,7 @@
 //! The runner's side: a bundle becomes a folder that an engine may see.
 
 mod assumed_roles;
-mod computed;
+pub(crate) mod computed;
 pub(crate) mod inputs;
 mod overrides;
 pub(crate) mod planned;

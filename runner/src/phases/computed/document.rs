@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use plangate_bundle::ComputedValues;
-use plangate_plan::projection::steps_of_address;
+use plangate_bundle::{ComputedValues, SecretFlow, UnmarkedCopies};
+use plangate_plan::document::PlanDocument;
+use plangate_plan::projection::{Redactions, Secrets, steps_of_address};
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::error::Result;
-use crate::phases::computed::replaced;
+use crate::phases::computed::{replaced, search};
 use crate::phases::plan_document::read;
 
 /// The entries that have values with masks.
@@ -46,6 +47,7 @@ struct Module<'d> {
 #[serde(default)]
 struct Entry {
     address: String,
+    previous_address: Option<String>,
     change: Change,
 }
 
@@ -69,26 +71,84 @@ impl<'d> Document<'d> {
     }
 }
 
+/// Marks all computed values, and gives the result of `complete`. That gets the marked document, and its computed texts that can have no
+/// mark. `former` are the places that the last apply has recorded.
+///
+/// # Errors
+/// The document cannot be read.
+pub(crate) fn completed(
+    document: Vec<u8>,
+    flow: &SecretFlow,
+    former: &ComputedValues,
+    complete: impl Fn(&[u8], BTreeSet<String>) -> Result<Vec<u8>>,
+) -> Result<Vec<u8>> {
+    let mut document = with_marks(document, former, Sides::Before)?;
+    let mut copies = UnmarkedCopies::default();
+    let mut computed = flow.computed(&copies);
+    // A provider can copy a value that was just marked, so this goes on until nothing is new.
+    loop {
+        document = marked(document, &computed)?;
+        let whole = complete(&document, texts(&document, &computed)?)?;
+        add_copies(&whole, &mut copies)?;
+        let more = flow.computed(&copies);
+        if more == computed {
+            return Ok(whole);
+        }
+        computed = more;
+    }
+}
+
+/// Adds the places in which the objects of `document` have one of its secrets without a mark.
+fn add_copies(document: &[u8], copies: &mut UnmarkedCopies) -> Result<()> {
+    // The control plane refuses a document that it cannot read, and says why.
+    let Ok(plan) = PlanDocument::parse_untrusted(document) else { return Ok(()) };
+    let secrets = Secrets::of(&plan, &Redactions::nothing());
+    if secrets.is_empty() {
+        return Ok(());
+    }
+    let is_secret = search(&secrets);
+    for part in read::<Document<'_>>(document)?.entries() {
+        let entry: Value = read(part.get().as_bytes())?;
+        let field = |pointer: &str| entry.pointer(pointer).unwrap_or(&Value::Null);
+        let address = field("/address").as_str().unwrap_or_default();
+        copies.add(address, field("/values"), field("/sensitive_values"), &is_secret);
+        copies.add(address, field("/change/after"), field("/change/after_sensitive"), &is_secret);
+    }
+    Ok(())
+}
+
+/// The values that get marks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sides {
+    Before,
+    Both,
+}
+
 /// The document with a mark on each computed value.
 ///
 /// # Errors
 /// The document cannot be read.
 pub(crate) fn marked(document: Vec<u8>, computed: &ComputedValues) -> Result<Vec<u8>> {
+    with_marks(document, computed, Sides::Both)
+}
+
+fn with_marks(document: Vec<u8>, computed: &ComputedValues, sides: Sides) -> Result<Vec<u8>> {
     if computed.is_empty() {
         return Ok(document);
     }
     let parts: Document<'_> = read(&document)?;
     let mut changed = Vec::new();
     for part in parts.entries() {
-        let Entry { address, .. } = read(part.get().as_bytes())?;
+        let Entry { address, previous_address, .. } = read(part.get().as_bytes())?;
+        let address = previous_address.filter(|_| sides == Sides::Before).unwrap_or(address);
         if computed.reach(&address) {
-            changed.push((part, marked_entry(read(part.get().as_bytes())?, &address, computed)));
+            changed.push((part, marked_entry(read(part.get().as_bytes())?, &address, computed, sides)));
         }
     }
     for (name, part) in &parts.output_changes {
         let mut change: serde_json::Map<String, Value> = read(part.get().as_bytes())?;
         let has_one = |side| computed.mask(&format!("output.{name}"), &json!({"value": change.get(side)})).is_some();
-        if has_one("before") || has_one("after") {
+        if has_one("before") || sides == Sides::Both && has_one("after") {
             change.extend(["before_sensitive", "after_sensitive"].map(|mask| (mask.to_owned(), json!(true))));
             changed.push((part, Value::Object(change)));
         }
@@ -96,7 +156,7 @@ pub(crate) fn marked(document: Vec<u8>, computed: &ComputedValues) -> Result<Vec
     Ok(replaced(&document, changed))
 }
 
-fn marked_entry(mut entry: Value, address: &str, computed: &ComputedValues) -> Value {
+fn marked_entry(mut entry: Value, address: &str, computed: &ComputedValues, sides: Sides) -> Value {
     let of_object = |value: &Value| computed.mask(address, value);
     // The arguments of an action are in its block `config`.
     let of_action =
@@ -105,7 +165,9 @@ fn marked_entry(mut entry: Value, address: &str, computed: &ComputedValues) -> V
     mark(&mut entry, "config_values", "config_sensitive", &of_action);
     if let Some(change) = entry.get_mut("change") {
         mark(change, "before", "before_sensitive", &of_object);
-        mark(change, "after", "after_sensitive", &of_object);
+        if sides == Sides::Both {
+            mark(change, "after", "after_sensitive", &of_object);
+        }
     }
     entry
 }
@@ -136,16 +198,13 @@ fn merge(mask: &mut Value, more: Value) {
 }
 
 /// The computed instance keys and ids of imports. Engines refuse a sensitive value there, so a document has no mask for them.
-///
-/// # Errors
-/// The document cannot be read.
-pub(crate) fn texts(document: &[u8], computed: &ComputedValues) -> Result<BTreeSet<String>> {
+fn texts(document: &[u8], computed: &ComputedValues) -> Result<BTreeSet<String>> {
     let mut texts = BTreeSet::new();
     if computed.is_empty() {
         return Ok(texts);
     }
     for part in read::<Document<'_>>(document)?.entries() {
-        let Entry { address, change } = read(part.get().as_bytes())?;
+        let Entry { address, change, .. } = read(part.get().as_bytes())?;
         let mut names = Vec::new();
         for (name, key) in steps_of_address(&address) {
             names.push(name);

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use plangate_bundle::ComputedValues;
+use plangate_bundle::{ComputedValues, UnmarkedCopies};
+use plangate_plan::projection::Secrets;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 
 use crate::error::{Result, RunnerError};
-use crate::phases::computed::replaced;
+use crate::phases::computed::{replaced, search};
 
 #[derive(Default, Deserialize)]
 #[serde(default, bound(deserialize = "'de: 'd"))]
@@ -26,6 +27,13 @@ struct Resource<'d> {
     kind: String,
     name: String,
     instances: Vec<&'d RawValue>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Instance {
+    attributes: Value,
+    sensitive_attributes: Option<Vec<Value>>,
 }
 
 impl Resource<'_> {
@@ -65,6 +73,69 @@ pub(crate) fn marked(state: Vec<u8>, computed: &ComputedValues) -> Result<Vec<u8
         }
     }
     Ok(replaced(&state, changed))
+}
+
+/// Adds the places in which the objects of `state` have one of the `secrets` without a mark.
+///
+/// # Errors
+/// The state cannot be read.
+pub(crate) fn add_copies(state: &[u8], secrets: &Secrets, copies: &mut UnmarkedCopies) -> Result<()> {
+    if secrets.is_empty() {
+        return Ok(());
+    }
+    let is_secret = search(secrets);
+    for resource in read::<State<'_>>(state)?.resources {
+        for part in &resource.instances {
+            let Instance { attributes, sensitive_attributes } = read(part.get().as_bytes())?;
+            // The engine follows an attribute that it marks as a whole.
+            let whole = sensitive_attributes.iter().flatten().filter(|steps| steps.get(1).is_none());
+            let mask = whole.filter_map(|steps| Some((steps.pointer("/0/value")?.as_str()?, true))).collect();
+            copies.add(&resource.address(), &without_types(attributes), &mask, &is_secret);
+        }
+    }
+    Ok(())
+}
+
+/// The `computed` values of `state` that are too short or too common to be among the `secrets`, so that only a mark hides them.
+///
+/// # Errors
+/// The state cannot be read.
+pub(crate) fn beyond_search(state: &[u8], computed: &ComputedValues, secrets: &Secrets) -> Result<ComputedValues> {
+    if computed.is_empty() {
+        return Ok(ComputedValues::default());
+    }
+    let State { outputs, resources } = read(state)?;
+    let mut addresses = Vec::new();
+    let mut look_at = |address: String, value: &Value| {
+        if computed.mask(&address, value).is_some_and(|mask| has_other_text(value, &mask, secrets)) {
+            addresses.push(address);
+        }
+    };
+    for (name, part) in outputs {
+        look_at(format!("output.{name}"), &json!({"value": read::<Value>(part.get().as_bytes())?.get("value")}));
+    }
+    for resource in resources.iter().filter(|resource| computed.reach(&resource.address())) {
+        for part in &resource.instances {
+            look_at(resource.address(), &without_types(read::<Instance>(part.get().as_bytes())?.attributes));
+        }
+    }
+    Ok(computed.at(&addresses))
+}
+
+/// Whether `mask` marks a text or a number in `value` that has none of the `secrets`.
+fn has_other_text(value: &Value, mask: &Value, secrets: &Secrets) -> bool {
+    let is_marked = *mask == Value::Bool(true);
+    let in_part = |part: &Value, own: Option<&Value>| {
+        let mask = if is_marked { Some(mask) } else { own };
+        mask.is_some_and(|mask| has_other_text(part, mask, secrets))
+    };
+    match value {
+        Value::String(text) => is_marked && !text.is_empty() && !secrets.is_in(text),
+        Value::Number(number) => is_marked && !secrets.is_in(number.as_str()),
+        Value::Object(fields) => fields.iter().any(|(name, field)| in_part(field, mask.get(name))),
+        Value::Array(items) => items.iter().enumerate().any(|(position, item)| in_part(item, mask.get(position))),
+        Value::Null | Value::Bool(_) => false,
+    }
 }
 
 /// The cause is left out, because it can repeat a secret.

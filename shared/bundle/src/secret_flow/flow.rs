@@ -3,20 +3,23 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 /// Beyond these, a path is shortened, so that everything around its end counts.
 const LONGEST_PATH: usize = 12;
 const MOST_PATHS: usize = 128;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(super) enum Kind {
     /// It contains the secret in a form that the search for copies finds.
     Copy,
     Computed,
 }
 
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub(super) enum Step {
     Key(String),
     /// Each value of a map.
@@ -28,8 +31,24 @@ pub(super) enum Step {
 }
 
 /// Paths in a value. Each includes all that is below it.
-#[derive(Clone, Default, PartialEq, Eq)]
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "Paths", into = "Paths")]
 pub(super) struct Flow(Arc<BTreeMap<Vec<Step>, Kind>>);
+
+/// The stored form.
+type Paths = Vec<(Vec<Step>, Kind)>;
+
+impl From<Paths> for Flow {
+    fn from(paths: Paths) -> Self {
+        paths.into_iter().collect()
+    }
+}
+
+impl From<Flow> for Paths {
+    fn from(flow: Flow) -> Self {
+        flow.paths().collect()
+    }
+}
 
 /// Shows no keys: a literal can be a secret.
 impl std::fmt::Debug for Flow {
@@ -78,6 +97,32 @@ impl Flow {
         Self(Arc::new([(Vec::new(), kind)].into()))
     }
 
+    /// The parts of a real value that have a secret, and no mark in `mask`.
+    pub(super) fn of_copies(value: &Value, mask: &Value, is_secret: &dyn Fn(&str) -> bool) -> Self {
+        let below = |step: &dyn Fn() -> Step, part: &Value, mask: &Value| {
+            Some(Self::of_copies(part, mask, is_secret)).filter(|flow| !flow.is_empty()).map(|flow| flow.below(step()))
+        };
+        match value {
+            _ if *mask == Value::Bool(true) => Self::default(),
+            Value::String(text) if is_secret(text) => Self::whole(Kind::Copy),
+            Value::Number(number) if is_secret(number.as_str()) => Self::whole(Kind::Copy),
+            // A path must not have a secret.
+            Value::Object(fields) if fields.keys().any(|key| is_secret(key)) => Self::whole(Kind::Copy),
+            Value::Object(fields) => fields
+                .iter()
+                .filter_map(|(key, field)| {
+                    below(&|| Step::Key(key.clone()), field, mask.get(key).unwrap_or(&Value::Null))
+                })
+                .collect(),
+            Value::Array(items) => items
+                .iter()
+                .enumerate()
+                .filter_map(|(at, item)| below(&|| Step::Element, item, mask.get(at).unwrap_or(&Value::Null)))
+                .collect(),
+            _ => Self::default(),
+        }
+    }
+
     fn paths(&self) -> impl Iterator<Item = (Vec<Step>, Kind)> {
         self.0.iter().map(|(path, kind)| (path.clone(), *kind))
     }
@@ -111,9 +156,9 @@ impl Flow {
         self.paths().map(|(path, _)| (field(path), Kind::Computed)).collect()
     }
 
-    /// This value if only the search for copies has to look at it.
-    pub(super) fn into_copy(self) -> Self {
-        self.paths().map(|(path, _)| (path, Kind::Copy)).collect()
+    /// This value if what is computed in it is public.
+    pub(super) fn only_copies(self) -> Self {
+        self.paths().filter(|(_, kind)| *kind == Kind::Copy).collect()
     }
 
     /// This value as a set, whose elements are its keys too.

@@ -10,7 +10,7 @@ pub(super) fn result(call: &Call, arguments: Vec<Flow>) -> Flow {
     let all = others(0);
     match (call.name.as_str(), call.arguments.as_slice()) {
         // The author declares it public. Copies of the secret stay hidden.
-        ("nonsensitive", _) => first.into_copy(),
+        ("nonsensitive", _) => first.only_copies(),
         ("alltrue" | "anytrue" | "can" | "contains" | "endswith" | "issensitive" | "startswith" | "strcontains", _) => {
             Flow::default()
         }

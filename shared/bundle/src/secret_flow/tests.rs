@@ -7,6 +7,10 @@ use crate::hcl::parser::parse_template;
 
 /// Follows `var.secret`. Each module is its prefix and one file.
 fn computed(modules: &[(&str, &str)]) -> ComputedValues {
+    computed_with(modules, &UnmarkedCopies::default())
+}
+
+fn computed_with(modules: &[(&str, &str)], copies: &UnmarkedCopies) -> ComputedValues {
     let module = |(prefix, text): &(&str, &str)| {
         let name = if text.starts_with('{') { "main.tf.json" } else { "main.tf" };
         let files = vec![read_facts(name, text.as_bytes(), &Limits::default()).unwrap().body];
@@ -20,7 +24,7 @@ fn computed(modules: &[(&str, &str)]) -> ComputedValues {
         };
         parse_template(text.as_bytes(), 1).ok()
     };
-    ComputedValues::of(&Vec::from_iter(modules.iter().map(module)), &["secret"], &templates)
+    ComputedValues::of(&Vec::from_iter(modules.iter().map(module)), &["secret".to_owned()], copies, &templates)
 }
 
 const AROUND: &str = r#"
@@ -57,6 +61,7 @@ fn a_copy_and_a_value_beside_a_secret_are_not_computed() {
         r#"format("%s:%d%%", var.secret, 5)"#,
         r#"var.secret == "" ? upper("a") : "b""#,
         "nonsensitive(sha256(var.secret))",
+        "upper(nonsensitive(sha256(var.secret)))",
         "upper(local.users.ana.name)",
         "[for key, user in local.users : upper(\"${key}${user.name}\")]",
         r#"upper(lookup(local.users["ana"], "name", ""))"#,
@@ -81,6 +86,7 @@ fn any_other_function_of_a_secret_is_computed() {
         r#"format("%.4s", var.secret)"#,
         r#"format(var.format, var.secret)"#,
         "var.secret + 1",
+        "upper(nonsensitive(var.secret))",
         "length(var.secret)",
         "jsondecode(var.secret).pin",
         "local.users.ana.hash",
@@ -175,6 +181,28 @@ fn the_settings_of_a_provider_count_although_no_object_has_them() {
     assert!(computed(&[("", "provider \"a\" { token = var.secret }")]).is_empty());
     let found = computed(&[("", "provider \"a\" { port = tonumber(upper(var.secret)) }")]);
     assert!(!found.is_empty() && !found.reach("a.b"));
+}
+
+#[test]
+fn a_copy_by_a_provider_is_followed_unless_the_engine_does_that() {
+    let attributes = json!({"url": "db://hunter2@a", "host": "a", "key": "hunter2", "user": [{"name": "ana", "pin": "hunter2"}], "by": {"hunter2": 1}});
+    let mut copies = UnmarkedCopies::default();
+    copies.add("db.one[0]", &attributes, &json!({"key": true}), &|text| text.contains("hunter2"));
+    for (expression, is_computed) in [
+        ("md5(db.one[0].url)", true),
+        ("md5(db.one[0].user[0].pin)", true),
+        ("md5(keys(db.one[0].by)[0])", true),
+        ("db.one[0].url", false),
+        ("md5(db.one[0].host)", false),
+        ("md5(db.one[0].user[0].name)", false),
+        ("md5(db.one[0].key)", false),
+    ] {
+        let text = format!("resource \"db\" \"one\" {{ count = 1 }}\noutput \"a\" {{ value = {expression} }}\n");
+        let found = computed_with(&[("", &text)], &copies);
+        assert_eq!(found.reach("output.a"), is_computed, "{expression}");
+        let stored = serde_json::to_string(&found).unwrap();
+        assert!(serde_json::from_str::<ComputedValues>(&stored).unwrap() == found && !stored.contains("hunter2"));
+    }
 }
 
 #[test]

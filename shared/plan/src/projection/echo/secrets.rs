@@ -94,7 +94,9 @@ impl Secrets {
         Self { copies: Arc::new(Copies::new(rules, exempt, delimited, short, anywhere)), whole: Arc::new(whole), rules }
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    /// Whether there is nothing to find.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
         self.copies.is_empty()
     }
 
