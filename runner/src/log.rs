@@ -7,7 +7,7 @@ pub(crate) mod printed;
 use std::io::Write;
 use std::path::Path;
 
-use plangate_bundle::ComputedValues;
+use plangate_bundle::ComputingBlocks;
 use plangate_plan::projection::SensitiveText;
 use plangate_records::protocol::log_parts::MAX_PARTS;
 
@@ -34,7 +34,8 @@ pub struct Log {
     lost: u64,
     masker: Masker,
     held: Option<Diagnostics>,
-    computed: ComputedValues,
+    /// The blocks about which the engine's texts are left out.
+    pub(crate) computing: ComputingBlocks,
 }
 
 /// The engine's errors and warnings, as it wrote them.
@@ -56,8 +57,8 @@ impl Log {
     #[must_use]
     pub fn new(out: Box<dyn Write + Send>, limit: u64) -> Self {
         let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-        let (masker, computed) = Default::default();
-        Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, computed }
+        let (masker, computing) = Default::default();
+        Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, computing }
     }
 
     /// The same log with room for more parts, in a file below `folder` that has no name.
@@ -82,21 +83,6 @@ impl Log {
     pub fn learn_sensitive(&mut self, texts: Vec<SensitiveText>) -> Result<()> {
         self.masker = self.masker.with_sensitive(texts)?;
         Ok(())
-    }
-
-    /// From now on, leaves out what the engine says about these values.
-    pub(crate) fn withhold_texts_about(&mut self, computed: ComputedValues) {
-        if !computed.is_empty() {
-            self.text(
-                "plangate: the configuration computes values from a secret whose variable is not declared `sensitive`, so this log \
-                 leaves out the texts about them (docs/guides/masking.md#computed-values)",
-            );
-        }
-        self.computed = computed;
-    }
-
-    pub(crate) const fn computed(&self) -> &ComputedValues {
-        &self.computed
     }
 
     /// What hides secrets.

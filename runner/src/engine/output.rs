@@ -147,14 +147,15 @@ impl Renderer {
                     self.missing.learn(&text);
                 }
                 count_warning(&text, log.masker(), &mut self.warnings);
-                let is_first_error = self.first_error.is_none() && is_error(&text);
-                let Some(text) = withheld_texts::shown(&text, log.computed(), FIXED_HEADLINES) else { return };
-                if is_first_error {
-                    self.first_error = place_of_error(&text, log.masker()).map(|place| place + &cause_of_error(&text));
+                let Some(shown) = withheld_texts::shown(&text, &log.computing, FIXED_HEADLINES) else { return };
+                if self.first_error.is_none() && is_error(&text) {
+                    self.first_error =
+                        place_of_error(&shown, log.masker()).map(|place| place + &cause_of_error(&shown));
                 }
                 if log.holds_diagnostics() && is_diagnostic(&text) {
                     log.hold(text.into_owned());
                 } else {
+                    let text = shown;
                     let (lines, is_taken) = self.scripts.take(&text, log.masker());
                     print_lines(lines, log);
                     if !is_taken {
@@ -206,6 +207,7 @@ fn print_lines(lines: Vec<String>, log: &mut Log) {
 /// repeat sensitive values that `log` does not know.
 pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
     for line in log.take_held() {
+        let Some(line) = withheld_texts::shown(&line, &log.computing, FIXED_HEADLINES) else { continue };
         let shown = if knows_values {
             render(&line, log.masker())
         } else {

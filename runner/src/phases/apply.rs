@@ -99,12 +99,17 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
     let new = new_attributes::of_plan_file(&artifact, context)?;
-    let document = sections::add(document, context.order, &prepared, &copies, &former, &new, &context.config.region)?;
+    let (document, mut unmarked) =
+        sections::add(document, context.order, &prepared, &copies, &former, &new, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if let Some(given) = given {
         given.check(&prepared, &document)?;
     }
     sensitive::learn_plan(&document, &withhold, &prepared.configuration, context.log)?;
+    context.log.computing.extend(prepared.flow.computed(&unmarked).computing());
+    // Scripts print before any state tells what the new results are.
+    computed::document::add_unknown(&document, &mut unmarked)?;
+    context.log.computing.extend_scripts(prepared.flow.computed(&unmarked).computing());
     let ephemeral = prepared.configuration.ephemeral_variables();
     let again = prepared.variables.for_apply(ephemeral, prepared.dialect, &document, context.log)?;
     let variables = if again.is_empty() {
@@ -348,7 +353,9 @@ fn keep_errored_state(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Un
         Err(error) => return UnsavedState::Lost(error),
     };
     let is_readable = !sensitive_state::is_encrypted(&bytes)
-        && sensitive_state::learn_state(context, prepared, bytes.clone()).is_ok();
+        && sensitive_state::learn_state(context, prepared, bytes.clone())
+            .and_then(|state| sensitive_state::follow(context.log, prepared, state))
+            .is_ok();
     let key = errored_state_key(&context.order.run);
     let kept = retry(context, "cannot store the state that the engine could not save", |context| {
         let sealed = &context.order.sealed;

@@ -69,7 +69,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let former = hidden_places::of_state(context, &state)?;
     sensitive_state::learn(context.log, &state)?;
     let stored = StoredAttributes::of_state(&state);
-    drop(state);
+    sensitive_state::follow(context.log, prepared, state)?;
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
     let started = crate::now()?;
@@ -105,7 +105,8 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
         let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
         return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     }
-    let document = sections::add(document, context.order, prepared, &copies, &former, &new, &context.config.region)?;
+    let (document, _) =
+        sections::add(document, context.order, prepared, &copies, &former, &new, &context.config.region)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);
@@ -154,7 +155,8 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
     if let Ok(Some(artifact)) = &artifact
         && let Ok(state) = state::of_plan_file(artifact, limits.document_bytes)
     {
-        sensitive_state::learn_state(context, prepared, state)?;
+        let state = sensitive_state::learn_state(context, prepared, state)?;
+        sensitive_state::follow(context.log, prepared, state)?;
     }
     print_held(context.log, true);
     check_stopped(&ended, context)?;

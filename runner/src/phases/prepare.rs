@@ -228,7 +228,7 @@ impl Prepared {
         let record = read_plain(&self.folder.data().join("terraform.tfstate"), 1024 * 1024)
             .map_err(|error| error.because(FailureReason::BackendMismatch))?;
         backend::check(record.as_deref(), context.order)?;
-        context.log.withhold_texts_about(self.computed.clone());
+        context.log.computing.extend(self.computed.computing());
         Ok(installed)
     }
 

@@ -59,13 +59,14 @@ impl Publisher {
         let (mut copies, mut marked) = (UnmarkedCopies::default(), prepared.computed.clone());
         // A provider can copy a value that was just marked, so this goes on until nothing is new.
         while let Some(after) = self.secrets_of(context, &state) {
-            computed::state::add_copies(&state, &after.secrets, &mut copies)?;
+            computed::state::add_copies(&state, &after.secrets, &mut copies);
             let more = prepared.flow.computed(&copies);
             if more == marked {
                 let beyond_search = computed::state::beyond_search(&state, &marked, &after.secrets)?;
                 return Ok(SearchedState { state, after: Some(after), beyond_search });
             }
             marked = more;
+            context.log.computing.extend(marked.computing());
             state = computed::state::marked(state, &marked)?;
             sensitive_state::learn(context.log, &state)?;
         }

@@ -1,6 +1,7 @@
 //! The sections that the runner adds to the engine's plan document. They contain what the engine does not mention.
 
 use plangate_bundle::Dialect;
+use plangate_bundle::UnmarkedCopies;
 use plangate_plan::document::{
     FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION,
     PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
@@ -18,6 +19,7 @@ use crate::phases::prepare::Prepared;
 use crate::phases::{computed, ephemeral};
 
 /// Adds the sections and the marks of computed values to `document`. The apply adds them again, because a projection is also made of them.
+/// The copies that were followed come with the result.
 ///
 /// # Errors
 /// The document is not a JSON object.
@@ -29,7 +31,7 @@ pub(crate) fn add(
     former: &Former,
     new_attributes: &NewAttributes,
     region: &str,
-) -> Result<Vec<u8>> {
+) -> Result<(Vec<u8>, UnmarkedCopies)> {
     let configuration = &prepared.configuration;
     let mut variables = prepared.variables.recorded(configuration, &document)?;
     // They can lead a provider elsewhere, so approvers see and sign them.

@@ -2,7 +2,8 @@
 
 use std::ffi::OsString;
 
-use plangate_plan::projection::sensitive_texts_of_state;
+use plangate_bundle::UnmarkedCopies;
+use plangate_plan::projection::{Secrets, sensitive_texts_of_state};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
@@ -31,6 +32,25 @@ pub(crate) fn learn_state(context: &mut PhaseContext<'_>, prepared: &Prepared, s
     let state = in_plain_text(context, prepared, state)?;
     learn(context.log, &state)?;
     Ok(state)
+}
+
+/// Also hides what the configuration computes from the unmarked secrets in `state`, which the log has learned.
+///
+/// # Errors
+/// The log cannot hide so many texts.
+pub(crate) fn follow(log: &mut Log, prepared: &Prepared, mut state: Vec<u8>) -> Result<()> {
+    let (mut copies, mut marked) = (UnmarkedCopies::default(), prepared.computed.clone());
+    loop {
+        computed::state::add_copies(&state, &Secrets::of_texts(log.masker().texts()), &mut copies);
+        let more = prepared.flow.computed(&copies);
+        if more == marked {
+            return Ok(());
+        }
+        marked = more;
+        log.computing.extend(marked.computing());
+        state = computed::state::marked(state, &marked)?;
+        learn(log, &state)?;
+    }
 }
 
 /// Hides the secrets of a state in plain text.

@@ -162,7 +162,7 @@ fn an_error_about_a_computed_value_has_only_its_place() {
     assert_eq!(failure.reason, FailureReason::PlanErrored);
     let log = program.log("plan");
     assert!(
-        log.contains("Error: Invalid function argument\n  in main.tf line 3\n") && log.contains("`sensitive`"),
+        log.contains("Error: Invalid function argument\n  in main.tf line 3\n") && log.contains("#computed-values"),
         "{log}"
     );
     assert!(!stored_for_readers(&program).contains("WALNUT"));
@@ -233,4 +233,56 @@ fn no_function_of_an_unmarked_copy_of_a_sensitive_value_is_shown() {
         assert!(!text.to_lowercase().contains("7tunlaw"), "text {number}: {text}");
     }
     assert!(shown[3].contains(r#""second_name":{"value":"BESIDE""#), "{}", shown[3]);
+}
+
+const WITH_COPY: &str = r#"
+variable "password" { sensitive = true }
+resource "terraform_data" "source" { input = var.password }
+"#;
+
+#[test]
+fn the_letters_of_a_sensitive_value_are_hidden_where_the_engine_repeats_them_without_marks() {
+    let letters = r#"
+        resource "terraform_data" "letters" { input = { all = split("", var.password) } }
+        output "letters" { value = terraform_data.letters.output }
+    "#;
+    let mut program = program();
+    for (number, (secret, blocks)) in (1..).zip([(SECRETS[0], letters), (SECRETS[1], letters), (SECRETS[1], "")]) {
+        set_secret(&program, secret);
+        program.stage.bundle(&[("main.tf", &format!("{WITH_COPY}{blocks}"))]);
+        let planned = program.plan_run(number);
+        let shown = projection(&program, &planned);
+        program.apply_well(&planned);
+        assert!(!(shown + &stored_for_readers(&program)).contains(r#""t","#), "run {number}");
+    }
+}
+
+#[test]
+fn scripts_and_errors_repeat_no_function_of_an_unmarked_copy_and_others_stay_readable() {
+    let scripts = r#"
+        resource "terraform_data" "plain" {
+          triggers_replace = md5(terraform_data.source.output)
+          provisioner "local-exec" { command = "echo readable-output" }
+        }
+        resource "terraform_data" "echoes" {
+          depends_on = [terraform_data.plain]
+          provisioner "local-exec" { command = "echo ${strrev(substr(terraform_data.source.output, 0, 7))}; exit 3" }
+        }
+    "#;
+    let errors = r#"
+        output "chosen" { value = tonumber(strrev(terraform_data.source.output)) > 1 ? 1 : 2 }
+        output "other" { value = tonumber(terraform_data.source.id) }
+    "#;
+    let mut program = program();
+    program.stage.bundle(&[("main.tf", &format!("{WITH_COPY}{scripts}"))]);
+    let planned = program.plan_run(1);
+    assert!(program.apply(&planned).failure.is_some());
+    assert!(program.log("apply").contains("(local-exec): readable-output"), "{}", program.log("apply"));
+
+    program.stage.bundle(&[("main.tf", &format!("{WITH_COPY}{errors}"))]);
+    program.another_run(&format!("run-{:026}", 2));
+    assert!(program.plan().failure.is_some());
+    let log = program.log("plan");
+    assert_eq!([log.matches("The text was omitted").count(), log.matches("cannot convert").count()], [1, 1], "{log}");
+    assert!(!stored_for_readers(&program).contains("7tunlaw"));
 }

@@ -47,7 +47,7 @@ pub use content::archive::inspect;
 pub use content::names::{STACK_FILE, STACK_FOLDER};
 pub use error::BundleError;
 pub use limits::Limits;
-pub use secret_flow::{ComputedValues, UnmarkedCopies};
+pub use secret_flow::{ComputedValues, ComputingBlocks, UnmarkedCopies};
 pub use verifying::computed::SecretFlow;
 pub use verifying::inputs::Inputs;
 pub use verifying::planned::{PlanFileError, ReadyBundle};

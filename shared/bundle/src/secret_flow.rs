@@ -3,13 +3,15 @@
 //! A search finds a copy of a secret, such as `"Bearer ${var.token}"`. No search finds `upper(var.token)`, so its place has to be marked.
 //! Each operation that is not known to copy counts as computing. Too many places may be found, and never too few.
 
+mod computing;
+mod copies;
 mod expressions;
 mod flow;
 mod functions;
 #[cfg(test)]
 mod tests;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -20,6 +22,9 @@ use serde_json::Value;
 use crate::hcl::syntax::{Block, Body, Expression};
 use crate::secret_flow::expressions::{Names, Scope};
 use crate::secret_flow::flow::{Flow, Kind, Step};
+
+pub use computing::ComputingBlocks;
+pub use copies::UnmarkedCopies;
 
 /// The root, or one call of a module.
 pub(crate) struct ModuleFiles {
@@ -33,34 +38,13 @@ pub(crate) struct ModuleFiles {
 /// Reads a template by its path from the planned folder.
 pub(crate) type Templates<'a> = dyn Fn(&str) -> Option<Expression> + 'a;
 
-/// The places in which providers return a secret without a mark, such as `rendered` of a template.
-#[derive(Debug, Clone, Default)]
-pub struct UnmarkedCopies(BTreeMap<String, Flow>);
-
-impl UnmarkedCopies {
-    /// Adds those of the object at `address`. Its `mask` has the form of the engines' `after_sensitive`.
-    pub fn add(&mut self, address: &str, attributes: &Value, mask: &Value, is_secret: &dyn Fn(&str) -> bool) {
-        let found = Flow::of_copies(attributes, mask, is_secret);
-        if !found.is_empty() {
-            let known = self.0.entry(block_of_address(address)).or_default();
-            *known = known.clone().or(found);
-        }
-    }
-
-    /// Whether there is none.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-}
-
 /// Where a configuration has values that it computes from unmarked secrets. It contains no value.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ComputedValues {
     /// By the address of a block, without instance keys.
     blocks: BTreeMap<String, Flow>,
-    /// The blocks and module calls whose instance keys are computed.
-    keyed: BTreeSet<String>,
+    #[serde(skip)]
+    computing: ComputingBlocks,
 }
 
 impl ComputedValues {
@@ -82,7 +66,13 @@ impl ComputedValues {
         let mut turns: BTreeMap<usize, usize> = BTreeMap::new();
         while let Some((_, number)) = open.pop_first() {
             let Some(definition) = definitions.get(number) else { break };
-            let names = Names { module: definition.module, flows: &flows, templates, read: RefCell::default() };
+            let names = Names {
+                module: definition.module,
+                flows: &flows,
+                templates,
+                read: RefCell::default(),
+                computes: Cell::new(false),
+            };
             let results = definition.results(&names, copies, &mut found);
             for name in names.read.take() {
                 readers.entry(name).or_default().insert(number);
@@ -102,39 +92,35 @@ impl ComputedValues {
         found
     }
 
-    /// Whether the configuration only copies the secrets.
+    /// Whether no block has such a value.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.blocks.is_empty() && self.keyed.is_empty()
+        self.blocks.is_empty()
     }
 
-    /// Whether the block of the object at `address` has such a value anywhere, also in its address or in a provisioner.
+    /// Whether the block of the object at `address` has such a value.
     #[must_use]
     pub fn reach(&self, address: &str) -> bool {
-        let block = block_of_address(address);
-        // An `import` block has no name, so it can be about any object.
-        self.blocks.contains_key(&block) || self.blocks.contains_key("import") || self.are_in_address(address)
+        self.blocks.contains_key(&block_of_address(address))
     }
 
-    /// Whether an instance key in `address` is computed.
+    /// The blocks that compute them.
     #[must_use]
-    pub fn are_in_address(&self, address: &str) -> bool {
-        let block = block_of_address(address);
-        let mut callers = block.match_indices('.').filter_map(|(end, _)| block.get(..end));
-        self.keyed.contains(&block) || callers.any(|call| self.keyed.contains(call))
+    pub const fn computing(&self) -> &ComputingBlocks {
+        &self.computing
     }
 
     /// The values in the blocks of the objects at `addresses`.
     #[must_use]
     pub fn at(&self, addresses: &[String]) -> Self {
         let blocks = addresses.iter().filter_map(|address| self.blocks.get_key_value(&block_of_address(address)));
-        Self { blocks: blocks.map(|(block, flow)| (block.clone(), flow.clone())).collect(), keyed: BTreeSet::new() }
+        Self { blocks: blocks.map(|(block, flow)| (block.clone(), flow.clone())).collect(), ..Self::default() }
     }
 
     /// Whether the instance keys of a block or a module call are computed.
     #[must_use]
     pub fn has_computed_keys(&self, block: &str) -> bool {
-        self.keyed.contains(block)
+        self.computing.keyed.contains(block)
     }
 
     /// The computed parts of `value`, in the form of the engines' `after_sensitive`. `value` has the arguments of the block of the
@@ -191,6 +177,12 @@ impl<'a> Definition<'a> {
             }
             Content::Blocks(blocks) => self.results_of_blocks(blocks, names, copies, found),
         };
+        if names.computes.get() {
+            found.computing.all.insert(address.clone());
+        }
+        if own.field("provisioner").kind() == Some(Kind::Computed) {
+            found.computing.scripts.insert(address.clone());
+        }
         if own.kind() == Some(Kind::Computed) {
             let known = found.blocks.remove(&address).unwrap_or_default();
             found.blocks.insert(address, known.or(own));
@@ -212,7 +204,7 @@ impl<'a> Definition<'a> {
         let collection = argument("for_each").map(|collection| Scope::of(names).flow(collection));
         let keys = collection.as_ref().map(Flow::keys).unwrap_or_default();
         if keys.kind() == Some(Kind::Computed) {
-            found.keyed.insert(address.clone());
+            found.computing.keyed.insert(address.clone());
         }
         let instances = |one: Flow| match (&collection, argument("count")) {
             (Some(_), _) => one.below(Step::AnyKey).or(keys.clone().below(Step::Keys)),
@@ -222,8 +214,7 @@ impl<'a> Definition<'a> {
         let each = collection.as_ref().map(Flow::iterator).unwrap_or_default();
         let instance = format!("{} instance", self.name);
         let scope = Scope::of(names).with("each", each).with("self", names.flow(&instance));
-        let mut own: Flow = blocks.iter().map(|block| scope.body(&block.body)).collect();
-        own = own.or(copies.0.get(&address).cloned().unwrap_or_default());
+        let mut own = copies.added_to(&address, blocks.iter().map(|block| scope.arguments(&block.body)).collect());
         if self.name.starts_with("terraform_data.") {
             own = own.field("input").below(Step::Key("output".to_owned())).or(own);
         }

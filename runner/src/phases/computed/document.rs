@@ -55,6 +55,8 @@ struct Entry {
 #[serde(default)]
 struct Change {
     importing: Value,
+    after_unknown: Value,
+    after_sensitive: Value,
 }
 
 impl<'d> Document<'d> {
@@ -72,7 +74,7 @@ impl<'d> Document<'d> {
 }
 
 /// Marks all computed values, and gives the result of `complete`. That gets the marked document, and its computed texts that can have no
-/// mark. `former` are the places that the last apply has recorded.
+/// mark. `former` are the places that the last apply has recorded. The copies that were followed come with the result.
 ///
 /// # Errors
 /// The document cannot be read.
@@ -81,7 +83,7 @@ pub(crate) fn completed(
     flow: &SecretFlow,
     former: &ComputedValues,
     complete: impl Fn(&[u8], BTreeSet<String>) -> Result<Vec<u8>>,
-) -> Result<Vec<u8>> {
+) -> Result<(Vec<u8>, UnmarkedCopies)> {
     let mut document = with_marks(document, former, Sides::Before)?;
     let mut copies = UnmarkedCopies::default();
     let mut computed = flow.computed(&copies);
@@ -92,7 +94,7 @@ pub(crate) fn completed(
         add_copies(&whole, &mut copies)?;
         let more = flow.computed(&copies);
         if more == computed {
-            return Ok(whole);
+            return Ok((whole, copies));
         }
         computed = more;
     }
@@ -103,16 +105,29 @@ fn add_copies(document: &[u8], copies: &mut UnmarkedCopies) -> Result<()> {
     // The control plane refuses a document that it cannot read, and says why.
     let Ok(plan) = PlanDocument::parse_untrusted(document) else { return Ok(()) };
     let secrets = Secrets::of(&plan, &Redactions::nothing());
-    if secrets.is_empty() {
-        return Ok(());
-    }
     let is_secret = search(&secrets);
     for part in read::<Document<'_>>(document)?.entries() {
+        if secrets.is_empty() && !part.get().contains("terraform_data") {
+            continue;
+        }
         let entry: Value = read(part.get().as_bytes())?;
         let field = |pointer: &str| entry.pointer(pointer).unwrap_or(&Value::Null);
         let address = field("/address").as_str().unwrap_or_default();
         copies.add(address, field("/values"), field("/sensitive_values"), &is_secret);
+        copies.add(address, field("/change/before"), field("/change/before_sensitive"), &is_secret);
         copies.add(address, field("/change/after"), field("/change/after_sensitive"), &is_secret);
+    }
+    Ok(())
+}
+
+/// Adds the results that only the apply will know, because each can be a copy.
+///
+/// # Errors
+/// The document cannot be read.
+pub(crate) fn add_unknown(document: &[u8], copies: &mut UnmarkedCopies) -> Result<()> {
+    for part in read::<Document<'_>>(document)?.resource_changes {
+        let Entry { address, change, .. } = read(part.get().as_bytes())?;
+        copies.add_unknown(&address, &change.after_unknown, &change.after_sensitive);
     }
     Ok(())
 }

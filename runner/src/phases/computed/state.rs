@@ -76,24 +76,35 @@ pub(crate) fn marked(state: Vec<u8>, computed: &ComputedValues) -> Result<Vec<u8
 }
 
 /// Adds the places in which the objects of `state` have one of the `secrets` without a mark.
-///
-/// # Errors
-/// The state cannot be read.
-pub(crate) fn add_copies(state: &[u8], secrets: &Secrets, copies: &mut UnmarkedCopies) -> Result<()> {
-    if secrets.is_empty() {
-        return Ok(());
-    }
+/// What cannot be read has none: a damaged state ends the phase elsewhere.
+pub(crate) fn add_copies(state: &[u8], secrets: &Secrets, copies: &mut UnmarkedCopies) {
     let is_secret = search(secrets);
-    for resource in read::<State<'_>>(state)?.resources {
-        for part in &resource.instances {
-            let Instance { attributes, sensitive_attributes } = read(part.get().as_bytes())?;
-            // The engine follows an attribute that it marks as a whole.
-            let whole = sensitive_attributes.iter().flatten().filter(|steps| steps.get(1).is_none());
-            let mask = whole.filter_map(|steps| Some((steps.pointer("/0/value")?.as_str()?, true))).collect();
-            copies.add(&resource.address(), &without_types(attributes), &mask, &is_secret);
+    let resources = read::<State<'_>>(state).unwrap_or_default().resources;
+    for resource in resources.iter().filter(|resource| !secrets.is_empty() || resource.kind == "terraform_data") {
+        for instance in resource.instances.iter().filter_map(|part| read::<Instance>(part.get().as_bytes()).ok()) {
+            let attributes = without_types(instance.attributes);
+            let paths = instance.sensitive_attributes.unwrap_or_default();
+            let paths = Vec::from_iter(paths.iter().filter_map(|steps| Some(steps.as_array()?.as_slice())));
+            copies.add(&resource.address(), &attributes, &mask_of(&attributes, &paths), &is_secret);
         }
     }
-    Ok(())
+}
+
+/// The `paths` that a state marks in `value`, in the form of a plan's masks.
+fn mask_of(value: &Value, paths: &[&[Value]]) -> Value {
+    let below = |part: &Value, key: Value| {
+        // The key of a list or a map has its type beside it.
+        let leads_there = |step: &Value| step.pointer("/value/value").or_else(|| step.get("value")) == Some(&key);
+        let rests = paths.iter().filter_map(|path| path.split_first().filter(|(step, _)| leads_there(step)));
+        mask_of(part, &Vec::from_iter(rests.map(|(_, rest)| rest)))
+    };
+    match value {
+        _ if paths.is_empty() => json!(false),
+        _ if paths.iter().any(|path| path.is_empty()) => json!(true),
+        Value::Object(fields) => fields.iter().map(|(name, field)| (name.clone(), below(field, json!(name)))).collect(),
+        Value::Array(items) => items.iter().enumerate().map(|(position, item)| below(item, json!(position))).collect(),
+        _ => json!(false),
+    }
 }
 
 /// The `computed` values of `state` that are too short or too common to be among the `secrets`, so that only a mark hides them.

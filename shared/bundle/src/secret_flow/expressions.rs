@@ -2,11 +2,11 @@
 //!
 //! To choose is not to compute: `var.token == "" ? 0 : 1` and `local.sizes[var.tier]` give values that the configuration shows anyway.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::hcl::syntax::{Block, Body, Call, Expression, For, Operator};
-use crate::secret_flow::flow::{Flow, Step};
+use crate::secret_flow::flow::{Flow, Kind, Step};
 use crate::secret_flow::{ModuleFiles, Templates, functions};
 
 /// What is known of the names in a module.
@@ -17,6 +17,8 @@ pub(super) struct Names<'a> {
     pub(super) templates: &'a Templates<'a>,
     /// The addresses that were asked for.
     pub(super) read: RefCell<BTreeSet<String>>,
+    /// Whether any expression has had a computed value, even if its result has none.
+    pub(super) computes: Cell<bool>,
 }
 
 impl Names<'_> {
@@ -48,8 +50,15 @@ impl<'a> Scope<'a> {
         self
     }
 
-    /// The object that a block makes.
-    pub(super) fn body(&self, body: &Body) -> Flow {
+    /// The object that a block of a file makes. `depends_on` names others, and has none of their values.
+    pub(super) fn arguments(&self, body: &Body) -> Flow {
+        let attributes = body.attributes.iter().filter(|attribute| attribute.key != "depends_on");
+        let attributes = attributes.map(|attribute| self.field(&attribute.key, &attribute.value));
+        attributes.chain(body.blocks.iter().map(|block| self.nested(block))).collect()
+    }
+
+    /// The object that a nested block makes.
+    fn body(&self, body: &Body) -> Flow {
         let attributes = body.attributes.iter().map(|attribute| self.field(&attribute.key, &attribute.value));
         attributes.chain(body.blocks.iter().map(|block| self.nested(block))).collect()
     }
@@ -83,6 +92,21 @@ impl<'a> Scope<'a> {
     }
 
     pub(super) fn flow(&self, expression: &Expression) -> Flow {
+        let flow = self.result(expression);
+        if flow.kind() == Some(Kind::Computed) {
+            self.names.computes.set(true);
+        }
+        flow
+    }
+
+    /// Visits expressions that only choose. An error can repeat their values too.
+    fn choose_by<'e>(&self, expressions: impl IntoIterator<Item = &'e Expression>) {
+        for expression in expressions {
+            self.flow(expression);
+        }
+    }
+
+    fn result(&self, expression: &Expression) -> Flow {
         let any_of = |parts: &[Expression]| parts.iter().map(|part| self.flow(part)).collect::<Flow>();
         match expression {
             Expression::Null | Expression::Bool(_) | Expression::Number(_) | Expression::String(_) => Flow::default(),
@@ -92,20 +116,27 @@ impl<'a> Scope<'a> {
             Expression::Array(items) => any_of(items).below(Step::Element),
             Expression::Object(fields) => fields.iter().map(|(key, value)| self.entry(key, value)).collect(),
             Expression::Variable(name) => self.reference(name, &[]),
-            Expression::Traversal(start, keys, _) => match &**start {
-                Expression::Variable(name) => self.reference(name, keys),
-                start => traverse(self.flow(start), keys),
-            },
+            Expression::Traversal(start, keys, _) => {
+                self.choose_by(keys.iter().flatten());
+                match &**start {
+                    Expression::Variable(name) => self.reference(name, keys),
+                    start => traverse(self.flow(start), keys),
+                }
+            }
             Expression::Call(call) => self.call(call),
             Expression::Conditional(parts) => {
-                let [_, results @ ..] = &**parts;
+                let [condition, results @ ..] = &**parts;
+                self.choose_by([condition]);
                 any_of(results)
             }
             Expression::Operation(Operator::Other, operands) => any_of(operands).into_computed(),
             Expression::Operation(
                 Operator::Or | Operator::And | Operator::Not | Operator::Equal | Operator::NotEqual,
-                _,
-            ) => Flow::default(),
+                operands,
+            ) => {
+                self.choose_by(operands);
+                Flow::default()
+            }
             Expression::For(each) => self.for_loop(each),
         }
     }
@@ -140,6 +171,7 @@ impl<'a> Scope<'a> {
         if let Some(name) = &each.key_name {
             scope = scope.with(name, collection.keys());
         }
+        scope.choose_by(&each.condition);
         let value = scope.flow(&each.value);
         let Some(key) = &each.key else { return value.below(Step::Element) };
         let value = if each.groups { value.below(Step::Element) } else { value };

@@ -97,32 +97,6 @@ impl Flow {
         Self(Arc::new([(Vec::new(), kind)].into()))
     }
 
-    /// The parts of a real value that have a secret, and no mark in `mask`.
-    pub(super) fn of_copies(value: &Value, mask: &Value, is_secret: &dyn Fn(&str) -> bool) -> Self {
-        let below = |step: &dyn Fn() -> Step, part: &Value, mask: &Value| {
-            Some(Self::of_copies(part, mask, is_secret)).filter(|flow| !flow.is_empty()).map(|flow| flow.below(step()))
-        };
-        match value {
-            _ if *mask == Value::Bool(true) => Self::default(),
-            Value::String(text) if is_secret(text) => Self::whole(Kind::Copy),
-            Value::Number(number) if is_secret(number.as_str()) => Self::whole(Kind::Copy),
-            // A path must not have a secret.
-            Value::Object(fields) if fields.keys().any(|key| is_secret(key)) => Self::whole(Kind::Copy),
-            Value::Object(fields) => fields
-                .iter()
-                .filter_map(|(key, field)| {
-                    below(&|| Step::Key(key.clone()), field, mask.get(key).unwrap_or(&Value::Null))
-                })
-                .collect(),
-            Value::Array(items) => items
-                .iter()
-                .enumerate()
-                .filter_map(|(at, item)| below(&|| Step::Element, item, mask.get(at).unwrap_or(&Value::Null)))
-                .collect(),
-            _ => Self::default(),
-        }
-    }
-
     fn paths(&self) -> impl Iterator<Item = (Vec<Step>, Kind)> {
         self.0.iter().map(|(path, kind)| (path.clone(), *kind))
     }

@@ -9,6 +9,8 @@ pub(super) fn result(call: &Call, arguments: Vec<Flow>) -> Flow {
     let others = |skipped: usize| arguments.iter().skip(skipped).cloned().collect::<Flow>();
     let all = others(0);
     match (call.name.as_str(), call.arguments.as_slice()) {
+        // From here on the engine follows it.
+        ("sensitive", _) => Flow::default(),
         // The author declares it public. Copies of the secret stay hidden.
         ("nonsensitive", _) => first.only_copies(),
         ("alltrue" | "anytrue" | "can" | "contains" | "endswith" | "issensitive" | "startswith" | "strcontains", _) => {
@@ -16,7 +18,7 @@ pub(super) fn result(call: &Call, arguments: Vec<Flow>) -> Flow {
         }
         (
             "coalesce" | "coalescelist" | "compact" | "concat" | "distinct" | "ephemeralasnull" | "flatten" | "merge"
-            | "reverse" | "sensitive" | "sort" | "tolist" | "tomap" | "tostring" | "try",
+            | "reverse" | "sort" | "tolist" | "tomap" | "tostring" | "try",
             _,
         ) => all,
         ("setintersection" | "setsubtract" | "setunion" | "toset", _) => all.into_set(),

@@ -62,6 +62,7 @@ fn a_copy_and_a_value_beside_a_secret_are_not_computed() {
         r#"var.secret == "" ? upper("a") : "b""#,
         "nonsensitive(sha256(var.secret))",
         "upper(nonsensitive(sha256(var.secret)))",
+        "upper(sensitive(var.secret))",
         "upper(local.users.ana.name)",
         "[for key, user in local.users : upper(\"${key}${user.name}\")]",
         r#"upper(lookup(local.users["ana"], "name", ""))"#,
@@ -155,7 +156,7 @@ fn a_secret_is_followed_into_modules_and_out_of_them() {
         output "name" { value = var.login.name }"#;
     let found = computed(&[("", top), ("module.inner.", inner)]);
     assert!(found.reach("output.hash") && found.reach(r#"module.inner["a"].a.b"#) && !found.reach("output.name"));
-    assert_eq!(Vec::from_iter(&found.keyed), ["module.inner.a.user"]);
+    assert_eq!(Vec::from_iter(&found.computing.keyed), ["module.inner.a.user"]);
 }
 
 #[test]
@@ -171,7 +172,7 @@ fn instance_keys_are_computed_unless_they_are_names() {
         let text =
             format!("resource \"a\" \"b\" {{\n for_each = {collection}\n}}\nmodule \"m\" {{\n for_each = a.b\n}}\n");
         let found = computed(&[("", &text)]);
-        let seen = [found.has_computed_keys("a.b"), found.reach(r#"module.m["k"].c.d"#)];
+        let seen = [found.has_computed_keys("a.b"), found.computing.make_key_in(r#"module.m["k"].c.d"#)];
         assert_eq!(seen, [is_keyed; 2], "{collection}");
     }
 }
@@ -180,7 +181,7 @@ fn instance_keys_are_computed_unless_they_are_names() {
 fn the_settings_of_a_provider_count_although_no_object_has_them() {
     assert!(computed(&[("", "provider \"a\" { token = var.secret }")]).is_empty());
     let found = computed(&[("", "provider \"a\" { port = tonumber(upper(var.secret)) }")]);
-    assert!(!found.is_empty() && !found.reach("a.b"));
+    assert!(found.computing.include_header("provider \"a\"") && !found.computing.include("a.b"));
 }
 
 #[test]
@@ -201,8 +202,51 @@ fn a_copy_by_a_provider_is_followed_unless_the_engine_does_that() {
         let found = computed_with(&[("", &text)], &copies);
         assert_eq!(found.reach("output.a"), is_computed, "{expression}");
         let stored = serde_json::to_string(&found).unwrap();
-        assert!(serde_json::from_str::<ComputedValues>(&stored).unwrap() == found && !stored.contains("hunter2"));
+        assert!(
+            serde_json::from_str::<ComputedValues>(&stored).unwrap().blocks == found.blocks
+                && !stored.contains("hunter2")
+        );
     }
+}
+
+#[test]
+fn a_block_computes_also_in_a_condition_and_a_script_only_with_its_own_values() {
+    let top = r#"
+        module "inner" { text = var.secret }
+        locals { size = tonumber(upper(var.secret)) > 1 ? 1 : 2 }
+        output "size" { value = local.size }
+        resource "a" "triggered" {
+          hash = md5(var.secret)
+          provisioner "local-exec" { command = "echo" }
+        }
+        resource "a" "echoes" {
+          provisioner "local-exec" { command = a.triggered.hash }
+        }
+        resource "a" "later" { depends_on = [a.triggered] }"#;
+    let inner = r#"output "chosen" { value = [for one in [1] : one if md5(var.text) != ""] }"#;
+    let found = computed(&[("", top), ("module.inner.", inner)]).computing;
+    assert_eq!(Vec::from_iter(&found.all), ["a.echoes", "a.triggered", "local.size", "module.inner.output.chosen"]);
+    assert_eq!(Vec::from_iter(&found.scripts), ["a.echoes"]);
+    for header in ["locals", r#"module "inner""#, r#"output "chosen""#, r#"resource "a" "echoes""#] {
+        assert!(found.include_header(header), "{header}");
+    }
+    assert!(!found.include_header(r#"output "size""#) && !found.include_header(r#"resource "a" "later""#));
+    assert!(found.are_named_in("the plan for a.triggered[0]") && !found.are_named_in("the lock of the state"));
+}
+
+#[test]
+fn unknown_results_count_as_far_as_a_secret_goes() {
+    let text = r#"
+        resource "a" "marked" {}
+        resource "a" "next" { input = a.marked.result }
+        resource "a" "plain" {}
+        output "next" { value = md5(a.next.result) }
+        output "plain" { value = md5(a.plain.result) }"#;
+    let mut copies = UnmarkedCopies::default();
+    for (address, is_marked) in [("a.marked", true), ("a.next", false), ("a.plain", false)] {
+        copies.add_unknown(address, &json!({"result": true}), &json!({"input": is_marked}));
+    }
+    assert_eq!(Vec::from_iter(computed_with(&[("", text)], &copies).blocks.keys()), ["output.next"]);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use crate::address::block_of_address;
+use crate::address::{block_of_address, is_data_source};
 use crate::document::PlanDocument;
 use crate::json::Reader;
 use crate::projection::echo::clean::CleanTexts;
@@ -52,7 +52,8 @@ pub(super) fn add(
     let readable = CleanTexts::default();
     for object in objects {
         let can_compute = can_compute_anything(&object.kind);
-        if !can_compute && !object.sources.iter().any(|source| may_have_one(source)) {
+        let is_read = is_data_source(&object.address);
+        if !can_compute && !is_read && !object.sources.iter().any(|source| may_have_one(source)) {
             continue;
         }
         let sides: Vec<Value<'_>> = object.sides().collect();
@@ -74,7 +75,9 @@ pub(super) fn add(
                 Some(expressions) => values.sort(value, &Vec::from_iter(expressions.field(name)), is_dynamic.is_none()),
                 None => values.add_unknown(value),
             }
-            if name.contains(SHORT_CHECKSUM) || can_compute && expressions.is_some() && name != "id" {
+            let is_checksum =
+                name.contains(SHORT_CHECKSUM) || is_read && name == "id" && value.text().is_some_and(is_crc);
+            if is_checksum || can_compute && expressions.is_some() && name != "id" {
                 opaque.extend(values.computed.iter().skip(earlier).copied());
             }
         }
@@ -95,6 +98,11 @@ pub(super) fn add(
             }
         }
     }
+}
+
+/// Data sources that render a text have its CRC-32 as their id. That of an AWS account is longer.
+fn is_crc(id: &str) -> bool {
+    id.len() < "111122223333".len() && id.parse::<i64>().is_ok()
 }
 
 fn can_compute_anything(kind: &str) -> bool {
@@ -230,7 +238,24 @@ fn is_scrambled(word: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+    use crate::projection::{Redactions, Secrets};
+
+    #[test]
+    fn the_id_of_a_rendered_text_is_hidden_if_the_text_has_a_secret() {
+        let read = |name: &str, id: &str, content: &str| {
+            json!({"address": format!("data.cloudinit_config.{name}"), "type": "cloudinit_config",
+                "values": {"id": id, "part": [{"content": content}]}, "sensitive_values": {"part": [{"content": name == "secret"}]}})
+        };
+        let resources = [read("secret", "579053752", "walnut7-kettle"), read("plain", "3822065087", "echo hello")];
+        let text =
+            json!({"format_version": "1.2", "resource_changes": [], "prior_state": {"values": {"root_module": {"resources": resources}}}})
+                .to_string();
+        let secrets = Secrets::of(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing());
+        assert_eq!(["579053752", "3822065087"].map(|id| secrets.is_in(id)), [true, false]);
+    }
 
     #[test]
     fn a_word_is_shown_only_if_it_is_a_name_or_an_address() {
