@@ -13,7 +13,6 @@ mod tests;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use plangate_plan::projection::block_of_address;
 use serde::{Deserialize, Serialize};
@@ -25,18 +24,7 @@ use crate::secret_flow::flow::{Flow, Kind, Step};
 
 pub use computing::ComputingBlocks;
 pub use copies::UnmarkedCopies;
-
-/// The root, or one call of a module.
-pub(crate) struct ModuleFiles {
-    /// What the addresses in it begin with, such as `module.dns.`.
-    pub(crate) prefix: String,
-    /// Its path from the planned folder.
-    pub(crate) dir: String,
-    pub(crate) files: Vec<Arc<Body>>,
-}
-
-/// Reads a template by its path from the planned folder.
-pub(crate) type Templates<'a> = dyn Fn(&str) -> Option<Expression> + 'a;
+pub(crate) use expressions::{ModuleFiles, Templates};
 
 /// Where a configuration has values that it computes from unmarked secrets. It contains no value.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

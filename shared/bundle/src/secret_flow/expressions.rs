@@ -4,10 +4,23 @@
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use crate::hcl::syntax::{Block, Body, Call, Expression, For, Operator};
 use crate::secret_flow::flow::{Flow, Kind, Step};
-use crate::secret_flow::{ModuleFiles, Templates, functions};
+use crate::secret_flow::functions;
+
+/// The root, or one call of a module.
+pub(crate) struct ModuleFiles {
+    /// What the addresses in it begin with, such as `module.dns.`.
+    pub(crate) prefix: String,
+    /// Its path from the planned folder.
+    pub(crate) dir: String,
+    pub(crate) files: Vec<Arc<Body>>,
+}
+
+/// Reads a template by its path from the planned folder.
+pub(crate) type Templates<'a> = dyn Fn(&str) -> Option<Expression> + 'a;
 
 /// What is known of the names in a module.
 pub(super) struct Names<'a> {
