@@ -24,7 +24,7 @@ impl UnmarkedCopies {
         let mut found = parts(attributes, mask, &|part, is_marked| {
             let has_secret = match part {
                 _ if is_marked => return Some(Flow::default()),
-                Value::String(text) => is_secret(text),
+                Value::String(text) => is_secret(text) && !only_account_is_secret(text, is_secret),
                 Value::Number(number) => is_secret(number.as_str()),
                 // A path must not have a secret.
                 Value::Object(fields) => fields.keys().any(|key| is_secret(key)),
@@ -89,6 +89,14 @@ fn parts(value: &Value, mask: &Value, judge: &dyn Fn(&Value, bool) -> Option<Flo
         }
         _ => Flow::default(),
     })
+}
+
+/// Whether `text` is an ARN whose only secret is its account. That is in every ARN, and `split("/", arn)[1]` has to stay readable. The
+/// search still finds each copy of the account.
+fn only_account_is_secret(text: &str, is_secret: &dyn Fn(&str) -> bool) -> bool {
+    let account = text.strip_prefix("arn:").and_then(|rest| rest.split(':').nth(3));
+    let is_account = |id: &&str| id.len() == "111122223333".len() && id.bytes().all(|byte| byte.is_ascii_digit());
+    account.filter(is_account).is_some_and(|id| is_secret(id) && !is_secret(&text.replacen(id, "", 1)))
 }
 
 fn has_short_text(value: &Value) -> bool {

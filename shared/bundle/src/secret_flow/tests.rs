@@ -250,6 +250,17 @@ fn unknown_results_count_as_far_as_a_secret_goes() {
 }
 
 #[test]
+fn an_arn_is_followed_unless_only_its_account_is_secret() {
+    for (role, is_followed) in [("deploy", false), ("hunter2", true)] {
+        let mut copies = UnmarkedCopies::default();
+        let attributes = json!({"arn": format!("arn:aws:iam::444455556666:role/{role}")});
+        let is_secret = |text: &str| text.contains("444455556666") || text.contains("hunter2");
+        copies.add("a.b", &attributes, &json!(false), &is_secret);
+        assert_eq!(copies.is_empty(), !is_followed, "{role}");
+    }
+}
+
+#[test]
 fn long_chains_wide_trees_and_circles_end_and_lose_nothing() {
     let chain = (0..5000).map(|number| format!("chain{number} = local.chain{}\n", number + 1));
     let tree = (0..40).map(|number| format!("tree{number} = {{ a = local.tree{0}, b = local.tree{0} }}\n", number + 1));
