@@ -201,7 +201,9 @@ impl<'a> Definition<'a> {
         };
         let each = collection.as_ref().map(Flow::iterator).unwrap_or_default();
         let instance = format!("{} instance", self.name);
-        let scope = Scope::of(names).with("each", each).with("self", names.flow(&instance));
+        // The object of a `removed` block has no arguments any more, so each attribute can be a secret.
+        let object = if self.name == "removed" { Flow::whole(Kind::Copy) } else { names.flow(&instance) };
+        let scope = Scope::of(names).with("each", each).with("self", object);
         let mut own = copies.added_to(&address, blocks.iter().map(|block| scope.arguments(&block.body)).collect());
         if self.name.starts_with("terraform_data.") {
             own = own.field("input").below(Step::Key("output".to_owned())).or(own);

@@ -44,7 +44,9 @@ impl ComputingBlocks {
     /// Whether a provisioner of the object at `address` gets such a value.
     #[must_use]
     pub fn include_script_of(&self, address: &str) -> bool {
-        self.scripts.contains(&block_of_address(address)) || self.make_key_in(address)
+        // A `removed` block has no name, so its provisioner can belong to any object.
+        let is_in_removed = self.scripts.iter().any(|block| block == "removed" || block.ends_with(".removed"));
+        is_in_removed || self.scripts.contains(&block_of_address(address)) || self.make_key_in(address)
     }
 
     /// Whether an instance key in `address` is computed.

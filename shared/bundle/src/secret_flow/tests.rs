@@ -261,6 +261,14 @@ fn an_arn_is_followed_unless_only_its_account_is_secret() {
 }
 
 #[test]
+fn the_script_of_a_removed_block_can_compute_from_a_secret() {
+    for (command, computes) in [("upper(self.input)", true), ("self.input", false)] {
+        let text = format!("removed {{\n from = a.b\n provisioner \"local-exec\" {{ command = {command} }}\n}}\n");
+        assert_eq!(computed(&[("", &text)]).computing.include_script_of("a.b"), computes, "{command}");
+    }
+}
+
+#[test]
 fn long_chains_wide_trees_and_circles_end_and_lose_nothing() {
     let chain = (0..5000).map(|number| format!("chain{number} = local.chain{}\n", number + 1));
     let tree = (0..40).map(|number| format!("tree{number} = {{ a = local.tree{0}, b = local.tree{0} }}\n", number + 1));
