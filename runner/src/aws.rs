@@ -19,7 +19,7 @@ use aws_sdk_s3::primitives::ByteStream;
 use aws_sdk_s3::types::ServerSideEncryption;
 use aws_smithy_http_client::tls;
 use base64::Engine as _;
-use plangate_aws::{KMS, PARAMETERS_AT_ONCE, SSM, Service, get_parameters};
+use plangate_aws::{KMS, PARAMETERS_AT_ONCE, Service, get_parameters};
 use plangate_base::digest::Digest;
 use plangate_records::protocol::keys::{NO_TASK_TOKEN, TASK_TOKEN};
 use plangate_records::protocol::receipt_keys::RECEIPT_SIGNATURE;
@@ -67,7 +67,7 @@ const LONGEST_TOKEN: usize = 1800;
 pub struct Aws {
     runtime: Handle,
     s3: aws_sdk_s3::Client,
-    ssm: Service,
+    ssm: aws_sdk_ssm::Client,
     sts: aws_sdk_sts::Client,
     kms: Service,
     writer: String,
@@ -121,7 +121,7 @@ impl Aws {
         Ok(Self {
             runtime: handle,
             s3: aws_sdk_s3::Client::from_conf(s3),
-            ssm: Service::new(&shared, SSM),
+            ssm: aws_sdk_ssm::Client::new(&shared),
             sts: aws_sdk_sts::Client::from_conf(sts),
             kms: Service::new(&signing, KMS),
             writer,
@@ -327,7 +327,8 @@ impl Cloud for Aws {
             let found = answer.map_err(|error| failed("GetParameters", &named, &error))?;
             let found = found
                 .ok_or_else(|| RunnerError::gate(format!("GetParameters of `{named}` has an incomplete answer")))?;
-            values.extend(found.into_iter().map(|parameter| (parameter.name, Secret::new(parameter.value))));
+            values
+                .extend(found.into_iter().filter_map(|parameter| parameter.name.zip(parameter.value.map(Secret::new))));
         }
         Ok(values)
     }

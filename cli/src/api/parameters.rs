@@ -1,6 +1,7 @@
 //! Reads parameters of SSM.
 
-use plangate_aws::{Parameter, Service, get_parameters};
+use aws_sdk_ssm::types::Parameter;
+use plangate_aws::get_parameters;
 
 use crate::error::CliError;
 
@@ -8,7 +9,7 @@ use crate::error::CliError;
 ///
 /// # Errors
 /// SSM does not respond, refuses, or omits a name.
-pub(crate) async fn read(ssm: &Service, names: &[String]) -> Result<Vec<Parameter>, CliError> {
+pub(crate) async fn read(ssm: &aws_sdk_ssm::Client, names: &[String]) -> Result<Vec<Parameter>, CliError> {
     let answer = get_parameters(ssm, names, false).await;
     let found = answer.map_err(|error| CliError::store(&place(names), &error))?;
     found.ok_or_else(|| incomplete(names))

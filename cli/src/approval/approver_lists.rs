@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use plangate_approval::{Approvers, ApproversError, ApproversList, ApproversParameter, ListProblem};
-use plangate_aws::{PARAMETERS_AT_ONCE, Service};
+use plangate_aws::PARAMETERS_AT_ONCE;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::time::Timestamp;
 use plangate_records::protocol::keys::approvers_parameter;
@@ -30,17 +30,22 @@ pub(crate) struct StoredVersion {
 ///
 /// # Errors
 /// SSM does not respond or refuses.
-pub(crate) async fn read_parameters(client: &Service, workspace: &WorkspaceId) -> Result<Vec<StoredVersion>, CliError> {
+pub(crate) async fn read_parameters(
+    client: &aws_sdk_ssm::Client,
+    workspace: &WorkspaceId,
+) -> Result<Vec<StoredVersion>, CliError> {
     let mut versions = Vec::new();
     for first in (1..).step_by(PARAMETERS_AT_ONCE) {
         let names: Vec<String> =
             (first..).take(PARAMETERS_AT_ONCE).map(|version| approvers_parameter(workspace, version)).collect();
         let answer = parameters::read(client, &names).await?;
         for (version, name) in (first..).zip(&names) {
-            let Some(found) = answer.iter().find(|found| found.name == *name) else { continue };
-            let written_at = found.modified_at().and_then(|seconds| Timestamp::from_unix_seconds(seconds).ok());
-            let written_at = written_at.ok_or_else(|| parameters::incomplete(&names))?;
-            versions.push(StoredVersion { version, written_at, value: found.value.clone() });
+            let Some(found) = answer.iter().find(|found| found.name() == Some(name)) else { continue };
+            let written_at = found.last_modified_date().and_then(|at| Timestamp::from_unix_seconds(at.secs()).ok());
+            let (Some(written_at), Some(value)) = (written_at, found.value()) else {
+                return Err(parameters::incomplete(&names));
+            };
+            versions.push(StoredVersion { version, written_at, value: value.to_owned() });
         }
         if answer.len() < PARAMETERS_AT_ONCE {
             break;

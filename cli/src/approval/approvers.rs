@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use plangate_approval::{APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, ApproversSummary, next_version};
-use plangate_aws::{SSM, Service};
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_records::protocol::keys::approvers_parameter;
 use serde::Serialize;
@@ -74,7 +73,7 @@ fn each<T>(console: &Console, lists: &[T], run: impl Fn(&T) -> Result<Exit, CliE
 
 fn show(console: &Console, workspace: &WorkspaceId, save: Option<&Path>) -> Result<Exit, CliError> {
     let (runtime, config) = credentials::load(None)?;
-    let stored = runtime.block_on(read_parameters(&Service::new(&config, SSM), workspace))?;
+    let stored = runtime.block_on(read_parameters(&aws_sdk_ssm::Client::new(&config), workspace))?;
     let values: BTreeMap<u32, String> = stored.into_iter().map(|stored| (stored.version, stored.value)).collect();
     let approvers = Approvers::of(workspace, &values).map_err(|error| CliError::File {
         path: approvers_parameter(workspace, error.version),

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use plangate_approval::{Approvers, Expected, SignedApproval, Signer};
-use plangate_aws::{SSM, Service};
 use plangate_base::digest::Digest;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -64,7 +63,7 @@ pub(super) async fn export(
     config: &aws_config::SdkConfig,
     (gate, archive): (&str, &str),
 ) -> Result<(), CliError> {
-    let client = Service::new(config, SSM);
+    let client = aws_sdk_ssm::Client::new(config);
     let mut versions = Vec::new();
     for piece in folder.workspaces()?.chunks(LISTS) {
         let read = |workspace: WorkspaceId| {

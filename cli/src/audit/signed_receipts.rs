@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use plangate_aws::{PARAMETERS_AT_ONCE, SSM, Service};
+use plangate_aws::PARAMETERS_AT_ONCE;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
@@ -38,7 +38,7 @@ pub(super) async fn export(
     (gate, archive): (&str, &str),
     console: &Console,
 ) -> Result<(), CliError> {
-    let (ssm, s3) = (Service::new(config, SSM), aws_sdk_s3::Client::new(config));
+    let (ssm, s3) = (aws_sdk_ssm::Client::new(config), aws_sdk_s3::Client::new(config));
     let mut keys = Vec::new();
     for workspaces in folder.workspaces()?.chunks(PARAMETERS_AT_ONCE) {
         keys.extend(read_keys(&ssm, workspaces).await?);
@@ -62,10 +62,13 @@ pub(super) async fn export(
 }
 
 /// Reads the keys of at most [`PARAMETERS_AT_ONCE`] workspaces.
-async fn read_keys(client: &Service, workspaces: &[WorkspaceId]) -> Result<Vec<WorkspaceReceiptKeys>, CliError> {
+async fn read_keys(
+    client: &aws_sdk_ssm::Client,
+    workspaces: &[WorkspaceId],
+) -> Result<Vec<WorkspaceReceiptKeys>, CliError> {
     let names: Vec<String> = workspaces.iter().map(receipt_keys_parameter).collect();
     let found = parameters::read(client, &names).await?;
-    let value = |name: &String| found.iter().find(|found| found.name == *name).map(|found| found.value.clone());
+    let value = |name: &String| found.iter().find(|found| found.name() == Some(name))?.value().map(str::to_owned);
     let keys = workspaces.iter().zip(&names).filter_map(|(workspace, name)| {
         Some(WorkspaceReceiptKeys { workspace: workspace.clone(), value: value(name)? })
     });

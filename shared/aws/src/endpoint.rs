@@ -47,7 +47,7 @@ impl ResolveEndpoint for ServiceEndpoint {
 fn is_plain_in_govcloud(host: &str, dual_stack: bool) -> bool {
     match host {
         "events" => true,
-        "logs" | "ssm" => !dual_stack,
+        "logs" => !dual_stack,
         _ => false,
     }
 }

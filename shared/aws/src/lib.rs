@@ -1,11 +1,11 @@
-//! Services of AWS without an SDK crate, for the control plane, the runner and the command line.
+//! AWS calls that the control plane, the runner and the CLI share, and a client for services without an SDK crate.
 
 mod endpoint;
 mod kms;
+mod parameters;
 mod service;
-mod ssm;
 
 pub use endpoint::ServiceEndpoint;
 pub use kms::{KMS, sign};
+pub use parameters::{PARAMETERS_AT_ONCE, get_parameters};
 pub use service::{CallError, Names, Post, Service};
-pub use ssm::{PARAMETERS_AT_ONCE, Parameter, SSM, get_parameter, get_parameters};

@@ -6,7 +6,7 @@ use aws_config::retry::RetryConfig;
 use aws_config::{BehaviorVersion, Region, SdkConfig};
 use aws_sdk_dynamodb::config::{Credentials, SharedCredentialsProvider};
 use aws_smithy_runtime_api::client::endpoint::{EndpointResolverParams, ResolveEndpoint as _};
-use plangate_aws::{SSM, Service, ServiceEndpoint, get_parameter, get_parameters};
+use plangate_aws::{Service, ServiceEndpoint, get_parameters};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::Phase;
@@ -16,8 +16,9 @@ use plangate_test_support::{Reply, Server};
 use serde_json::{Value, json};
 
 use super::review_function::{InFunction, LAMBDA};
-use super::{CloudWatchLogs, EcsTasks, KmsSigner};
+use super::{CloudWatchLogs, EcsTasks, KmsSigner, SsmParameters};
 use crate::ports::logs::{LiveLogs as _, LogPage};
+use crate::ports::parameters::Parameters as _;
 use crate::ports::signer::Signer as _;
 use crate::ports::tasks::{TaskState, Tasks as _};
 
@@ -173,9 +174,6 @@ async fn endpoints_follow_region_and_settings() {
         ("kms", "cn-north-1", false, false, "https://kms.cn-north-1.amazonaws.com.cn"),
         ("kms", "us-gov-west-1", true, false, "https://kms-fips.us-gov-west-1.amazonaws.com"),
         ("logs", "us-gov-west-1", true, false, "https://logs.us-gov-west-1.amazonaws.com"),
-        ("ssm", "us-gov-west-1", true, false, "https://ssm.us-gov-west-1.amazonaws.com"),
-        ("ssm", "us-gov-west-1", true, true, "https://ssm-fips.us-gov-west-1.api.aws"),
-        ("ssm", "us-east-1", false, false, "https://ssm.us-east-1.amazonaws.com"),
         ("logs", "us-east-1", true, true, "https://logs-fips.us-east-1.api.aws"),
         ("lambda", "eu-west-1", false, true, "https://lambda.eu-west-1.api.aws"),
         ("events", "us-iso-east-1", false, false, "https://events.us-iso-east-1.c2s.ic.gov"),
@@ -203,19 +201,22 @@ async fn a_parameter_is_missing_only_if_ssm_names_it_so() {
     let script = [
         Reply::new(200, json!({"Parameters": [found], "InvalidParameters": ["b"]}).to_string()),
         Reply::new(200, json!({"Parameters": [found]}).to_string()),
+        Reply::new(200, json!({"Parameters": [found, {"Name": "b"}]}).to_string()),
         fails(400, "ParameterNotFound"),
         fails(400, "AccessDeniedException"),
         Reply::new(200, "{}"),
     ];
     let server = Server::scripted(&script);
-    let ssm = Service::new(&config(&server.address()), SSM);
+    let client = aws_sdk_ssm::Client::new(&config(&server.address()));
+    let ssm = SsmParameters::new(&config(&server.address()));
     let names = ["a", "b"].map(str::to_owned);
-    let [parameter] = get_parameters(&ssm, &names, true).await.unwrap().unwrap().try_into().unwrap();
-    assert_eq!((parameter.value.as_str(), parameter.modified_at()), ("1", Some(1_700_000_000)));
-    assert!(get_parameters(&ssm, &names, true).await.unwrap().is_none());
-    assert!(get_parameter(&ssm, "b").await.unwrap().is_none());
-    assert!(get_parameter(&ssm, "b").await.is_err(), "refused");
-    assert!(get_parameter(&ssm, "b").await.is_err(), "an answer without a parameter");
+    let [parameter] = get_parameters(&client, &names, true).await.unwrap().unwrap().try_into().unwrap();
+    assert_eq!(parameter.value(), Some("1"));
+    assert!(get_parameters(&client, &names, true).await.unwrap().is_none());
+    assert!(get_parameters(&client, &names, true).await.unwrap().is_none(), "a parameter without a value");
+    assert!(ssm.secret("b").await.unwrap().is_none());
+    assert!(ssm.secret("b").await.is_err(), "refused");
+    assert!(ssm.secret("b").await.is_err(), "an answer without a parameter");
     let request = server.seen().remove(0);
     assert_eq!(request.headers["x-amz-target"], "AmazonSSM.GetParameters");
     assert_eq!(request.json(), json!({"Names": ["a", "b"], "WithDecryption": true}));
@@ -229,8 +230,8 @@ async fn the_most_detailed_log_lacks_the_value_of_a_parameter() {
     let _second = tracing::Dispatch::new(tracing_subscriber::registry());
     let _logging = tracing::subscriber::set_default(subscriber.finish());
     let server = answers(&[json!({"Parameter": {"Name": "/slack/token", "Value": "open-sesame"}})]);
-    let ssm = Service::new(&config(&server.address()), SSM);
-    assert_eq!(get_parameter(&ssm, "/slack/token").await.unwrap().unwrap().value, "open-sesame");
+    let ssm = SsmParameters::new(&config(&server.address()));
+    assert_eq!(ssm.secret("/slack/token").await.unwrap().unwrap(), "open-sesame");
     let logged = std::fs::read_to_string(log.path()).unwrap();
     assert!(logged.contains("GetParameter") && !logged.contains("open-sesame"), "{logged}");
 }

@@ -2,7 +2,8 @@
 
 use async_trait::async_trait;
 use aws_config::SdkConfig;
-use plangate_aws::{SSM, Service, get_parameter};
+use aws_sdk_ssm::Client;
+use aws_sdk_ssm::error::SdkError;
 use plangate_records::review::Cause;
 use plangate_reviewer::Key;
 
@@ -14,22 +15,26 @@ use crate::ports::workflow::WorkflowError;
 /// Parameter Store.
 #[derive(Debug, Clone)]
 pub struct SsmParameters {
-    ssm: Service,
+    client: Client,
 }
 
 impl SsmParameters {
     /// The account's parameters, as far as the role may read them.
     #[must_use]
     pub fn new(config: &SdkConfig) -> Self {
-        Self { ssm: Service::new(config, SSM) }
+        Self { client: Client::new(config) }
     }
 }
 
 #[async_trait]
 impl Parameters for SsmParameters {
     async fn secret(&self, name: &str) -> Result<Option<String>, WorkflowError> {
-        match get_parameter(&self.ssm, name).await {
-            Ok(found) => Ok(found.map(|parameter| parameter.value)),
+        match self.client.get_parameter().name(name).with_decryption(true).send().await {
+            Ok(response) => match response.parameter.and_then(|parameter| parameter.value) {
+                Some(value) => Ok(Some(value)),
+                None => Err(WorkflowError { call: "GetParameter", error: "an unreadable response".to_owned() }),
+            },
+            Err(SdkError::ServiceError(error)) if error.err().is_parameter_not_found() => Ok(None),
             Err(error) => Err(WorkflowError { call: "GetParameter", error: kind(&error) }),
         }
     }
