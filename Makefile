@@ -139,9 +139,15 @@ corpus-record: real-tools ## record these plans again, on the emulator
 	@$(PYTHON) -m tests.corpus.everyday.other_providers
 	@$(REAL) $(PYTHON) -m tests.corpus.everyday.record_others
 
+PUBLISHED := $(notdir $(wildcard releases/[0-9]*))
+
+.PHONY: published-release
+published-release:
+	@test "$(RELEASE)" = "$(firstword $(filter $(PUBLISHED),$(RELEASE)))" || { echo "error: RELEASE must be one of: $(PUBLISHED)" >&2; exit 2; }
+
 .PHONY: test-upgrade
-test-upgrade: setup build provider ## build releases 0.1, 0.2 and 0.3 from the history, update them to this one, and use their programs
-	@$(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
+test-upgrade: published-release setup build provider ## build each published release from the history, upgrade it to this one, and use its binaries; RELEASE=0.4 selects one
+	@UPGRADE_FROM="$(RELEASE)" $(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
 
 .PHONY: test-release
 test-release: setup build provider dist ## build the files of a release, start its programs in an empty root, and install it on the emulator

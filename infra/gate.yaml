@@ -46,7 +46,7 @@ Parameters:
   RecordFormat:
     Type: String
     Default: "1"
-    AllowedValues: ["1", "2", "3", "4"]
+    AllowedValues: ["1", "2", "3", "4", "5"]
     Description: Newest format of records that the functions write. Raising it closes the way back to a release that cannot read it (docs/operate/upgrade.md#record-formats). `plangate-install` sets this.
   OldestClient:
     Type: String

@@ -10,7 +10,7 @@ from test_schemas import WITHOUT_READER, problems, read, text
 RELEASES = pathlib.Path(__file__).resolve().parents[1] / "releases"
 
 
-@pytest.fixture(params=["0.1", "0.2", "0.3"])
+@pytest.fixture(params=sorted(path.name for path in RELEASES.iterdir() if path.is_dir()))
 def examples(request):
     found = [(path.name, document) for path in sorted((RELEASES / request.param / "examples").iterdir()) for document in json.loads(path.read_text())]
     assert found

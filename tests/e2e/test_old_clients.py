@@ -105,3 +105,11 @@ def test_each_release_can_read_its_records_and_its_answers(world, workspace, mir
     page = (folder / f"runs/{oldest.id}.html").read_text()
     assert all(part in page for part in (oldest.digest, "Summer sale", "may approve by grant")), page
     world.heard("the evidence", page)
+
+    world.gate.update(RecordFormat="4")
+    runs[0].reject()
+    runs[0].settled()
+    runs.insert(0, shop.waiting())
+    assert frozen.of_records("0.4", world) == []
+    assert frozen.of_records("0.3", world), "format 4 has more"
+    assert problems(client(world, "0.4"), "0.4", runs) == []

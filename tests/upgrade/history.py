@@ -20,7 +20,10 @@ COMMITS = {
     "0.1": "5492dec51109887b2292024bd91536e4bd16db38",
     "0.2": "8ed77ee86ab69e94fa28e2a1a1a06380f8e621bd",
     "0.3": "f292ce6f2f9370ed135fe08eafc39d12debbc67b",
+    "0.4": "fea3d51f9d5da0239a247e39b320390aeb6c6657",
 }
+# The releases that `make test-upgrade` upgrades from: all, or the one that its RELEASE names.
+SELECTED = [os.environ["UPGRADE_FROM"]] if os.environ.get("UPGRADE_FROM") else list(COMMITS)
 # What cargo builds. Since release 0.2, one program has all functions.
 ALL_PROGRAMS = ["--bins"]
 LAPTOP_PROGRAMS = ["--bin", "plangate", "--bin", "plangate-runner", "--bin", "plangate-functions", "--example", "reader"]
@@ -60,7 +63,7 @@ def programs(name: str) -> pathlib.Path:
         # The releases share compiled dependencies. Cargo takes their own crates for the same ones too, unless their files are newer.
         for path in source.rglob("*.rs"):
             path.touch()
-        environment = {**os.environ, "CARGO_TARGET_DIR": str(TARGET / "releases/target"), "CARGO_INCREMENTAL": "0"}
+        environment = {**os.environ, "CARGO_TARGET_DIR": str(TARGET / "releases/target"), "CARGO_INCREMENTAL": "0", "CARGO_PROFILE_DEV_DEBUG": "0"}
         targets = ALL_PROGRAMS if name == "0.1" else LAPTOP_PROGRAMS
         command = ["cargo", "build", "--locked", "--workspace", "--message-format", "json-render-diagnostics", *targets]
         built = subprocess.run(command, cwd=source, env=environment, stdout=subprocess.PIPE, check=True)

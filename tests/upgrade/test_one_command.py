@@ -13,7 +13,7 @@ from tests.upgrade import history
 from tests.upgrade.installation import NAME, Installation, source
 
 
-@pytest.mark.parametrize("old", history.COMMITS)
+@pytest.mark.parametrize("old", history.SELECTED)
 @pytest.mark.stack
 def test_the_installer_takes_over_an_installation(old, tmp_path):
     with Stack.start(f"one-command-{os.getpid()}") as stack, served.serve(tmp_path / "served") as url:
@@ -28,8 +28,8 @@ def test_the_installer_takes_over_an_installation(old, tmp_path):
         address = clone.publish("today")
         command = f"{clone.leave('today')} --settings {path} --release {address} --pause 0.2"
         screen = clone.types(command, [("Carry this out?", "yes"), ("Close the way back?", "yes")])
-        assert "IsolationPolicy" in screen, "each release gets today's isolation of its workspaces"
-        assert installation.parameter("RecordFormat") == "4" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
+        assert old >= "0.4" or "IsolationPolicy" in screen, "each release gets today's isolation of its workspaces"
+        assert installation.parameter("RecordFormat") == "5" and "@sha256:" in clone.stacks()[NAME]["RunnerImage"]
         for name, values in clone.stacks().items():
             assert all(values[key] == value for key, value in before[name].items() if key.endswith(("Table", "Bucket", "KeyArn")))
         clone.approves(clone.proposes("shop"))

@@ -17,7 +17,7 @@ from runs import ACTIONS
 from tests.upgrade import history
 from tests.upgrade.installation import TODAY, Installation
 
-pytestmark = pytest.mark.parametrize("old", history.COMMITS)
+pytestmark = pytest.mark.parametrize("old", history.SELECTED)
 POLICY = {"schema": "plangate.policy.v1"}
 # Release 0.3 shows the token. Release 0.2 also takes the phrase for ordinary words, and 0.1 does not know that it is secret.
 COPY = '''
@@ -83,7 +83,7 @@ class Story:
         self.projected_after = shop.propose().wait("queued")
         expired.wait("expired")
 
-        self.of_its_features = self.runs_with_features_of_0_3() if self.old == "0.3" else []
+        self.of_its_features = self.runs_with_features_of_0_3() if self.old >= "0.3" else []
         self.approved = self.shop().waiting()
         self.token = self.approved.lose_token()
         self.approved.approve()
@@ -127,6 +127,10 @@ class Story:
         for run in (self.planning, self.waiting, self.queued, self.projected_before, *self.of_its_features):
             self.applies(run)
         run = self.projected_after
+        if self.old >= "0.4":
+            # Its runner confirms today's redaction.
+            run.wait("awaiting_approval").cancel()
+            return
         assert run.end() == "failed" and "approval-requested" not in run.happened() and "projection" not in run.record
         assert "again" in run.record["failure"]["detail"] and "image" in run.record["failure"]["detail"]
 
@@ -152,7 +156,7 @@ class Story:
         self.installation.deploy(TODAY, image=self.old)
 
     def raise_the_format(self):
-        assert f"to 4, and closes the way back to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
+        assert f"to 5, and closes the way back to release {self.old}" in self.installation.deploy(TODAY, image=self.old)
         prefix = self.installation.parameter("CodePrefix")
         assert f"release {self.old} cannot read them" in self.installation.deploy(self.old, expect=1)
         assert self.installation.parameter("CodePrefix") == prefix
@@ -169,7 +173,7 @@ class Story:
             with self.today():
                 runs.append(shop.propose())
         for run in runs:
-            if self.old == "0.3":
+            if self.old >= "0.3":
                 self.applies(run)
             else:
                 assert run.end() == "failed" and "too old" in run.record["failure"]["detail"], run.story()
@@ -181,7 +185,7 @@ class Story:
         shop = self.main
         shop.change(policy="two", plan_minutes=30, apply_minutes=45, variables={"size": "3"}, reviewer={"binding": "rules"}, shadow_review=True,
                     task_size={"cpu": 2048, "memory": 8192})
-        for release in (name for name in history.COMMITS if name >= self.old):
+        for release in (name for name in history.SELECTED if name >= self.old):
             with self.installation.programs_of(release):
                 shop.edit("sale", f"sale {release}")
                 outputs, comment = self.installation.pipeline(release, shop)
@@ -195,7 +199,7 @@ class Story:
         configure_aws(shop, self.installation.mirror, "us-east-1")
         outputs, comment = self.installation.pipeline(self.old, shop)
         # Releases that do not know the finding show its code.
-        assert ("another account, role or region" if self.old == "0.3" else "provider-changed") in comment.replace("\\", ""), comment
+        assert ("another account, role or region" if self.old >= "0.3" else "provider-changed") in comment.replace("\\", ""), comment
         shop.run(outputs["run"]).reject()
         shop.change(policy="default")
         shop.edit('"banner"', '"sign"')
@@ -204,7 +208,7 @@ class Story:
             moved = shop.propose("--replace", "terraform_data.shop").wait("awaiting_approval")
         if self.old == "0.1":
             assert self.bob.cli("approve", moved.id, "--yes", expect=3).reason == "projection-mismatch", "it cannot show a move"
-        with self.installation.programs_of("0.2"):
+        with self.installation.programs_of("0.2" if "0.2" in history.SELECTED else max(self.old, "0.2")):
             self.applies(moved)
         self.world.quiet()
         for release in (self.old, TODAY):

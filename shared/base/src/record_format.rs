@@ -14,6 +14,8 @@ pub enum RecordFormat {
     V3,
     /// What release 0.4 reads.
     V4,
+    /// What release 0.5 reads.
+    V5,
 }
 
 /// Something that not every format can store.
@@ -121,7 +123,7 @@ pub struct FormatTooOld {
 
 impl RecordFormat {
     /// The format of this release.
-    pub const NEWEST: Self = Self::V4;
+    pub const NEWEST: Self = Self::V5;
 
     /// Reads the parameter. During an update, code can be newer than its settings (none: the first format) or older.
     #[must_use]
@@ -130,6 +132,7 @@ impl RecordFormat {
             Ok(0 | 1) | Err(_) => Self::V1,
             Ok(2) => Self::V2,
             Ok(3) => Self::V3,
+            Ok(4) => Self::V4,
             Ok(_) => Self::NEWEST,
         }
     }
@@ -142,6 +145,7 @@ impl RecordFormat {
             Self::V2 => "0.2",
             Self::V3 => "0.3",
             Self::V4 => "0.4",
+            Self::V5 => "0.5",
         }
     }
 
@@ -166,7 +170,7 @@ mod tests {
 
     #[test]
     fn a_missing_parameter_is_the_first_format_and_a_later_one_the_newest() {
-        let read = ["", "x", "1", "2", "3", "4", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
-        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.4"]);
+        let read = ["", "x", "1", "2", "3", "4", "5", "9"].map(RecordFormat::of_parameter).map(RecordFormat::release);
+        assert_eq!(read, ["0.1", "0.1", "0.1", "0.2", "0.3", "0.4", "0.5", "0.5"]);
     }
 }

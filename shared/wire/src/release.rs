@@ -18,8 +18,10 @@ impl Release {
     pub const V0_3: Self = Self(0, 3);
     /// Release 0.4.
     pub const V0_4: Self = Self(0, 4);
+    /// Release 0.5.
+    pub const V0_5: Self = Self(0, 5);
     /// The release of this program.
-    pub const CURRENT: Self = Self::V0_4;
+    pub const CURRENT: Self = Self::V0_5;
 
     /// Reads `0.3`, or a version such as `0.3.1`.
     #[must_use]

@@ -37,7 +37,8 @@ macro_rules! shapes {
 static CURRENT: Shapes = Shapes { release: Release::CURRENT, schemas: LazyLock::new(Schemas::current) };
 
 /// The newest first.
-static FROZEN: [Shapes; 3] = [
+static FROZEN: [Shapes; 4] = [
+    shapes!(Release::V0_4, "$CARGO_MANIFEST_DIR/../../releases/0.4/schemas", "../../../releases/0.4/openapi.json"),
     shapes!(Release::V0_3, "$CARGO_MANIFEST_DIR/../../releases/0.3/schemas", "../../../releases/0.3/openapi.json"),
     shapes!(Release::V0_2, "$CARGO_MANIFEST_DIR/../../releases/0.2/schemas", "../../../releases/0.2/openapi.json"),
     shapes!(Release::V0_1, "$CARGO_MANIFEST_DIR/../../releases/0.1/schemas", "../../../releases/0.1/openapi.json"),

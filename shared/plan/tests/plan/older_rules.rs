@@ -21,6 +21,11 @@ fn rules_3_give_the_bytes_of_release_0_3() {
     compare(Rules::V3, 2, include_str!("rules_3.txt"));
 }
 
+#[test]
+fn rules_4_give_the_bytes_of_release_0_4() {
+    compare(Rules::V4, 2, include_str!("rules_4.txt"));
+}
+
 /// Each line of `digests` has the name of a case of `vectors/`, and the digest that the release computed.
 fn compare(rules: Rules, format: u32, digests: &str) {
     let cases = plangate_test_inputs::files::cases();
