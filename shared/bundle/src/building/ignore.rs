@@ -4,6 +4,7 @@
 //! and the last match decides. So `exports/` leaves out what is in a folder, and `exports` only a file of that name.
 
 use std::collections::BTreeSet;
+use std::io;
 use std::path::Path;
 
 use regex::Regex;
@@ -48,24 +49,29 @@ impl IgnoreFile {
             let is_misread =
                 |line: &str| line.contains('\0') || line.contains('\u{fffd}') && !line.trim().starts_with('#');
             if text.split(['\n', '\r']).any(is_misread) {
-                return Err(BundleError::io("read", path)(std::io::Error::other(
+                return Err(BundleError::io("read", path)(io::Error::other(
                     "its encoding is unknown; save it as UTF-8",
                 )));
             }
-            files.push(Self::read(folder, &text));
+            files.push(Self::read(folder, &text).map_err(BundleError::io("read", &path))?);
         }
         Ok(files)
     }
 
-    /// Reads the text of the ignore file in `folder`.
-    pub(crate) fn read(folder: &str, text: &str) -> Self {
-        let lines = text.trim_start_matches('\u{feff}').split(['\n', '\r']).map(str::trim);
-        let rules = lines.filter(|line| !line.is_empty() && !line.starts_with('#')).filter_map(|line| {
+    /// Reads the text of the ignore file in `folder`. An invalid pattern is an error, because its files would be uploaded.
+    fn read(folder: &str, text: &str) -> io::Result<Self> {
+        let lines = text.trim_start_matches('\u{feff}').lines().flat_map(|line| line.split('\r')).map(str::trim);
+        let mut rules = Vec::new();
+        for (line, number) in lines.zip(1..).filter(|(line, _)| !line.is_empty() && !line.starts_with('#')) {
             let (keeps, pattern) = line.strip_prefix('!').map_or((false, line), |rest| (true, rest));
-            Some(Rule { pattern: Regex::new(&expression(pattern)).ok()?, keeps })
-        });
+            let pattern = Regex::new(&expression(pattern)).map_err(|_| {
+                io::Error::other(format!("line {number} has the invalid pattern {line:?}; close each `[` with `]`, or write `\\[` for a literal bracket"))
+            })?;
+            rules.push(Rule { pattern, keeps });
+        }
+
         let folder = if folder.is_empty() { String::new() } else { format!("{folder}/") };
-        Self { folder, rules: rules.collect() }
+        Ok(Self { folder, rules })
     }
 
     /// Whether the file at `path` is left out.
@@ -111,7 +117,7 @@ mod tests {
     #[test]
     fn patterns_match_as_in_hcp_terraform() {
         let text = "\u{feff}# comment\r\n\r\nexports/\r\n*.log\r\n!keep.log\r\n/top.txt\r\na/**/b.txt\r\nimage-?.png\r\n[ab].csv\r\n";
-        let file = IgnoreFile::read("", text);
+        let file = IgnoreFile::read("", text).unwrap();
         for ignored in [
             "exports/list.txt",
             "sub/exports/deep/list.txt",
@@ -131,6 +137,18 @@ mod tests {
     }
 
     #[test]
+    fn an_invalid_pattern_is_named_with_its_file_and_line() {
+        let top = tempfile::tempdir().unwrap();
+        for line_end in ["\n", "\r\n", "\r"] {
+            std::fs::write(top.path().join(IGNORE_FILE_NAME), ["# [", "", "keys[12.pem"].join(line_end)).unwrap();
+            let error = IgnoreFile::all(top.path(), "", &Limits::default()).unwrap_err().to_string();
+            assert!(error.contains(IGNORE_FILE_NAME), "{error}");
+            assert!(error.contains(r#"line 3 has the invalid pattern "keys[12.pem""#), "{error}");
+        }
+        assert!(IgnoreFile::read("", r"keys\[12.pem").unwrap().ignores("keys[12.pem"));
+    }
+
+    #[test]
     fn a_file_beyond_the_limit_is_refused_by_its_size() {
         let top = tempfile::tempdir().unwrap();
         std::fs::File::create(top.path().join(IGNORE_FILE_NAME)).unwrap().set_len(1 << 30).unwrap();
@@ -140,7 +158,7 @@ mod tests {
 
     #[test]
     fn patterns_belong_to_the_folder_of_their_file() {
-        let file = IgnoreFile::read("environments/test", "/data/\n");
+        let file = IgnoreFile::read("environments/test", "/data/\n").unwrap();
         assert!(file.ignores("environments/test/data/x"));
         assert!(!file.ignores("data/x") && !file.ignores("environments/test2/data/x"));
     }
