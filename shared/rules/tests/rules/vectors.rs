@@ -29,5 +29,5 @@ fn every_vector_passes_with_a_rule_engine() {
         files.run(&engine).unwrap_or_else(|broken| panic!("{}: {broken}", path.display()));
         own += usize::from(path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("own-rules-")));
     }
-    assert_eq!(own, 7);
+    assert_eq!(own, 8);
 }
