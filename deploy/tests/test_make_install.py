@@ -155,8 +155,10 @@ def older(release):
     return edited(release, "workspace.yaml", lambda text: re.sub(r"\n  IsolationPolicy:\n(    .*\n)+", "\n", text))
 
 
-def test_one_command_upgrades_twenty_workspaces_and_continues_after_an_interruption(clone):
-    engine, names = {"name": clone.engine.name, "version": clone.engine.version}, [f"team-{number:02}" for number in range(20)]
+# The installer upgrades eight workspaces at once, so it takes twenty for an interruption to fall between two of them.
+@pytest.mark.parametrize(("count", "interrupted"), [(5, False), pytest.param(20, True, marks=pytest.mark.deep)])
+def test_one_command_upgrades_all_workspaces(clone, count, interrupted):
+    engine, names = {"name": clone.engine.name, "version": clone.engine.version}, [f"team-{number:02}" for number in range(count)]
     path, iam = clone.folder / "deploy.json", clone.stack.client("iam")
     path.write_text(json.dumps({
         "region": REGION, "stack": "plangate", "parameters": {"ConfigurationReview": "ENABLED", "PermissionsBoundaryArn": BOUNDARY},
@@ -167,8 +169,8 @@ def test_one_command_upgrades_twenty_workspaces_and_continues_after_an_interrupt
     assert "Remove the cause" in clone.types(f"make install YES=1 RELEASE={clone.publish('first', older)}", expect=2)
     assert "Not complete yet: Slack." in clone.types("make install YES=1", [("Signing Secret", "")])
     before = clone.stacks()
-    assert [each["PermissionsBoundaryArn"] for each in before.values()] == [BOUNDARY] * 22, "new workspaces inherit it, also that of the sample run"
-    run = clone.proposes("team-05")
+    assert [each["PermissionsBoundaryArn"] for each in before.values()] == [BOUNDARY] * (count + 2), "new workspaces inherit it, also that of the sample run"
+    run = clone.proposes("team-02")
 
     # Meanwhile an administrator has changed a document, a team has written a workspace with a profile, and the settings have changed.
     document = clone.plangate("workspace get team-00")["document"]
@@ -190,18 +192,22 @@ def test_one_command_upgrades_twenty_workspaces_and_continues_after_an_interrupt
     del settings["slack"]
     make_person(clone.stack, "carol")
     settings["people"]["carol"] = {"role": "carol", "actions": ["approve"]}
-    del settings["workspaces"]["team-19"], settings["workspaces"]["team-03"]["plan_expiry_seconds"]
+    del settings["workspaces"][names[-1]], settings["workspaces"]["team-03"]["plan_expiry_seconds"]
     path.write_text(json.dumps({**settings, "profiles": {"standard": {"parameters": {"ArtifactDays": "20"}}}}))
 
     def isolated():
         return ["isolation" in iam.list_role_policies(RoleName=f"{name}-plan")["PolicyNames"] for name in before if name != "plangate"]
 
     upgrade = f"make install RELEASE={clone.publish('second')}"
-    screen = clone.types(upgrade, [AGREES, (" of 23: ", None)], expect=-signal.SIGINT)
-    assert screen.count("IsolationPolicy") == 1 and ", ".join(names) in screen
-    assert any(isolated()) and not all(isolated()) and clone.stacks()["plangate"]["RecordFormat"] == "2"
-    clone.approves(run)
-    screen = clone.types(upgrade, [AGREES, ("Close the way back?", "yes")])
+    if interrupted:
+        first_screen = clone.types(upgrade, [AGREES, (f" of {count + 3}: ", None)], expect=-signal.SIGINT)
+        assert any(isolated()) and not all(isolated()) and clone.stacks()["plangate"]["RecordFormat"] == "2"
+        clone.approves(run)
+        screen = clone.types(upgrade, [AGREES, ("Close the way back?", "yes")])
+    else:
+        first_screen = screen = clone.types(upgrade, [AGREES, ("Close the way back?", "yes")])
+        clone.approves(run)
+    assert first_screen.count("IsolationPolicy") == 1 and ", ".join(names) in first_screen
     assert "the principal `carol`: another administrator has to accept it" in screen and "written again: self-made\n" in screen
     assert "the grant `carol-everywhere`: another administrator" in screen and "Not complete yet: carol." in screen
     after = clone.stacks()

@@ -1,6 +1,6 @@
 """Partial plans, parallelism, interruptions, the removal of a lock and state surgery, with a current OpenTofu and a current Terraform.
 
-The other tests on the stack use whichever engine the machine has.
+The other tests on the stack use whichever engine the machine has, so their stories run here only with the other one.
 """
 
 import os
@@ -8,6 +8,7 @@ import os
 import pytest
 
 from gate import gate_of_its_own
+from local.deploy import describe_engine
 from people import Person
 from test_interruptions import an_engine_that_has_not_begun_applies_nothing, an_interrupted_apply_finishes_its_call
 from test_partial_plans import GRANTS, applies_one_at_a_time, gets_past_an_unknown_for_each, targets_then_applies_the_rest
@@ -16,9 +17,13 @@ from test_unlock import the_lock_of_a_killed_apply_is_removed
 
 ENGINES = {"opentofu": os.environ.get("PLANGATE_ENGINE"), "terraform": os.environ.get("PLANGATE_TERRAFORM")}
 pytestmark = pytest.mark.skipif(not all(ENGINES.values()), reason="PLANGATE_TERRAFORM is not set: use `make test-real`")
+USUAL = describe_engine(os.environ["USUAL_ENGINE"]).name if os.environ.get("USUAL_ENGINE") else None
+# The other engine comes first in both lists, so that pytest starts its sandbox once.
+BOTH = sorted(ENGINES, key=lambda name: name == USUAL)
+only_the_other_engine = pytest.mark.parametrize("world", [name for name in BOTH if name != USUAL], indirect=True)
 
 
-@pytest.fixture(scope="module", params=ENGINES)
+@pytest.fixture(scope="module", params=BOTH)
 def world(request):
     engine, usual = ENGINES[request.param], Person.environment.fget
     with pytest.MonkeyPatch.context() as patch:
@@ -30,6 +35,7 @@ def world(request):
             world.scan_for_secrets()
 
 
+@only_the_other_engine
 def test_a_targeted_apply_changes_only_its_part(world, workspace):
     targets_then_applies_the_rest(world, workspace)
 
@@ -47,6 +53,7 @@ def test_the_engine_applies_one_resource_at_a_time(workspace):
     applies_one_at_a_time(workspace)
 
 
+@only_the_other_engine
 def test_an_interrupted_apply_finishes_its_call(world, workspace, mirror):
     an_interrupted_apply_finishes_its_call(world, workspace, mirror)
 
@@ -55,9 +62,11 @@ def test_an_engine_that_has_not_begun_applies_nothing(world, workspace, mirror):
     an_engine_that_has_not_begun_applies_nothing(world, workspace, mirror)
 
 
+@only_the_other_engine
 def test_the_lock_of_a_killed_apply_is_removed(world, workspace):
     the_lock_of_a_killed_apply_is_removed(world, workspace)
 
 
+@only_the_other_engine
 def test_the_recipes_of_state_surgery(world, tmp_path, mirror):
     the_recipes_keep_every_object(world, tmp_path / "repository", mirror)

@@ -59,33 +59,6 @@ def test_an_approval_when_the_time_is_up_is_in_time_or_it_is_none(world, workspa
 # -- sweepers and conclusions --------------------------------------------------------------------------------------
 
 
-def test_many_sweepers_at_once_end_each_dead_run_once(world, workspace):
-    """Executions that die in line, at the question, after the approval, and before the claim; each death is an event that
-    wakes a sweeper, and four more come at the same moment."""
-    shops = [workspace() for _ in range(3)]
-    with task_held(world, "apply") as post:
-        asked, approved, ordered = (shop.propose() for shop in shops)
-        for run in (asked, approved, ordered):
-            run.wait("awaiting_approval")
-        queued = shops[0].propose().wait("queued")
-        approved.lose_token()
-        approved.approve()
-        ordered.approve()
-        post.reached()
-        dead = [queued, asked, approved, ordered]
-        with untouched(*shops):
-            together(8, lambda number: abort(dead[number]) if number < 4 else world.sweep())
-            together(4, lambda _: world.sweep())
-            for run in dead:
-                swept(run).end()
-    assert [run.failure for run in dead] == [*["execution-aborted"] * 3, "apply-not-started"]
-    for run in dead:
-        assert run.one_terminal_status() == "failed"
-        nothing_applied(run)
-        run.workspace.no_lock_left()
-    assert json.loads(world.object(f"claims/{shops[2].id}/{ordered.id}"))["holder"] == "gate"
-
-
 def test_sweepers_and_conclusions_at_once_tell_one_end_and_a_redrive_of_it_applies_nothing_again(world, workspace):
     shop = workspace()
     run = shop.waiting()

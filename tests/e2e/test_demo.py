@@ -50,6 +50,7 @@ class Telling:
         return found
 
 
+@pytest.mark.deep
 @pytest.mark.stack
 def test_the_story_is_short_and_its_changes_have_their_own_reasons(tmp_path):
     demo = Telling(tmp_path)
@@ -72,9 +73,8 @@ def test_the_demo_is_told_to_its_end_and_leaves_nothing(tmp_path):
 
 
 @pytest.mark.parametrize(("number", "words"), [
-    (signal.SIGINT, "alice$ plangate propose"),
-    pytest.param(signal.SIGINT, "uploading the functions", marks=pytest.mark.deep),
-    pytest.param(signal.SIGTERM, "bob$ plangate approve", marks=pytest.mark.deep)])
+    (signal.SIGINT, "alice$ plangate propose"), (signal.SIGINT, "uploading the functions"), (signal.SIGTERM, "bob$ plangate approve")])
+@pytest.mark.deep
 @pytest.mark.stack
 def test_a_demo_that_is_broken_off_leaves_nothing(tmp_path, number, words):
     demo = Telling(tmp_path).reached(words)

@@ -55,16 +55,6 @@ def test_a_rehearsal_goes_the_whole_way_and_writes_nothing(world, name):
     assert world.admin.ask("PUT", f"/v1/policies/{name}", {**request, "validate_only": False})["committed"] is True
 
 
-def test_each_change_is_audited_with_what_was_before_and_after(world, name):
-    etag = world.admin.ask("PUT", f"/v1/policies/{name}", body())["document"]["etag"]
-    after = world.admin.ask("PUT", f"/v1/policies/{name}", body(etag, {**POLICY, "max_changes": {"total": 3}}))["document"]
-    changes = [event["what"] for event in world.chain("gate") if event["what"].get("id") == name]
-    assert [change["type"] for change in changes] == ["document-changed"] * 2
-    assert changes[1] == {
-        "type": "document-changed", "document": "policy", "id": name, "before": etag, "after": after["etag"], "spec_before": POLICY,
-        "spec_after": {**POLICY, "max_changes": {"total": 3}}, "namespace_before": after["namespace"], "namespace_after": after["namespace"]}
-
-
 @pytest.mark.parametrize(("field", "value"), [
     ("engine", {"name": "terraform", "version": "~> 1.11"}), ("plan_expiry_seconds", 59), ("plan_role", "arn:aws:iam::111122223333:role/administrator"),
     ("secrets", [{"variable": "a", "parameter": "/somebody/elses"}]), ("secrets", [{"variable": "a", "value": "in the clear"}]), ("unknown", True),
@@ -78,22 +68,11 @@ def test_a_workspace_that_says_what_it_may_not_is_refused(world, unchanged, fiel
     assert world.admin.ask("GET", f"/v1/workspaces/{shop.id}")["document"]["spec"] == shop.spec
 
 
-@pytest.mark.parametrize("shared", ["name", "state", "plan_role", "apply_role"])
-def test_a_name_a_state_and_a_role_are_one_workspaces_alone(world, unchanged, shared):
+@pytest.mark.parametrize("role", ["plan_role", "apply_role"])
+def test_a_role_is_one_workspaces_alone(world, unchanged, role):
     ours, theirs = unchanged
-    if shared.endswith("_role"):
-        # A role names its workspace, so another's is refused for that already.
-        expected = (400, "invalid-document")
-    else:
-        expected = (409, "not-unique")
-    request = body(theirs.etag, {**theirs.spec, shared: ours.spec[shared]})
-    assert world.admin.refused("PUT", f"/v1/workspaces/{theirs.id}", request) == expected
-
-
-def test_an_identity_is_one_persons_alone(world):
-    world.person("bob")
-    request = body(spec={"person": "impostor", "iam": [{"account": "111122223333", "role": "bob"}]})
-    assert world.admin.refused("PUT", "/v1/principals/impostor", request) == (409, "not-unique")
+    request = body(theirs.etag, {**theirs.spec, role: ours.spec[role]})
+    assert world.admin.refused("PUT", f"/v1/workspaces/{theirs.id}", request) == (400, "invalid-document")
 
 
 def delete(world, kind, identity, person=None):

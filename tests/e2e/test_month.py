@@ -85,6 +85,7 @@ def approved(run: Any, by: Any, status: str = "applied") -> Any:
     return run
 
 
+@pytest.mark.deep
 def test_the_month(world: Any, workspace: Any, tmp_path: pathlib.Path) -> None:
     groups = {"Engineers": [f"dev{number}@example.com" for number in range(30)], "On Call": ["dev0@example.com"]}
     with identity_store(groups) as store:

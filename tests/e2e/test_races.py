@@ -38,7 +38,8 @@ def has_decided(person, status, answer):
     return status == 200 or (answer["error"]["reason"] == "already-decided" and answer["error"]["details"]["by"] == person)
 
 
-@pytest.mark.parametrize("count", [16, pytest.param(100, marks=pytest.mark.deep)])
+@pytest.mark.deep
+@pytest.mark.parametrize("count", [100])
 def test_of_many_proposals_none_is_lost_from_the_queue(world, workspace, count):
     """The functions and the table as they are, with up to a hundred runs of one workspace, twelve of them proposed at any moment: more are a
     race for the emulator's one process (`races.rs` has two hundred, all at once). Most leave the line again, in any order and while
@@ -93,7 +94,8 @@ def test_of_many_proposals_none_is_lost_from_the_queue(world, workspace, count):
     assert granted == [holder, *(run for run in line if run in granted)]
 
 
-@pytest.mark.parametrize("count", [10, pytest.param(50, marks=pytest.mark.deep)])
+@pytest.mark.deep
+@pytest.mark.parametrize("count", [50])
 def test_of_many_decisions_at_once_one_has_effect_and_the_others_are_recorded(world, workspace, count):
     people = [f"decider-{number}" for number in range(count)]
     for name in people:

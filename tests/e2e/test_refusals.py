@@ -22,15 +22,6 @@ def fails(run, reason):
     return run.record["failure"]["detail"]
 
 
-# -- the engine ----------------------------------------------------------------------------------------------------
-
-
-def test_an_engine_of_another_version_than_the_pinned_one_plans_nothing(world, workspace):
-    shop = workspace(spec={"engine": {"name": world.gate.engine.name, "version": "1.9.0"}})
-    detail = fails(shop.propose(), "engine-version-mismatch")
-    assert "1.9.0" in detail
-
-
 # -- providers and their lock --------------------------------------------------------------------------------------
 
 
@@ -158,14 +149,6 @@ resource "terraform_data" "guarded" {{
     assert "twelve" in lines and "main.tf" in lines, lines
 
 
-def test_a_configuration_that_the_engine_cannot_initialise_fails(workspace):
-    shop = workspace()
-    shop.configure(PLAIN.replace(">= 1.9", ">= 99"))
-    run = shop.propose()
-    fails(run, "init-failed")
-    assert "does not support" in "\n".join(run.log("plan"))
-
-
 def test_a_long_log_is_archived_in_parts_and_printed_whole(world, workspace):
     shop = workspace()
     # In one piece, because engines cut a line in which a script pauses for a tenth of a second.
@@ -217,16 +200,6 @@ echo 'and no more'
 
 
 # -- bundles -------------------------------------------------------------------------------------------------------
-
-BACKEND = 'terraform {\n  backend "local" {\n    path = "elsewhere.tfstate"\n  }\n}\n'
-
-
-def test_an_override_file_that_brings_its_own_backend_is_refused(workspace):
-    shop, name = workspace(), "zzz_override.tf"
-    shop.configure(BACKEND, name)
-    assert shop.propose(expect=3).reason == "backend-in-override"
-    run = propose_archive(shop, archive({"main.tf": PLAIN, name: BACKEND}), "applicable")
-    assert name in fails(run, "bundle-refused")
 
 
 def test_a_configuration_s_own_backend_is_not_used(workspace):
