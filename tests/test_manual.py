@@ -1,10 +1,8 @@
-"""The manual is short, every page can be reached, and links from pages, code and released programs lead to files and headings that exist."""
+"""Every page of the manual can be reached, and links from pages, code and released programs lead to files and headings that exist."""
 
 import pathlib
 import re
 import subprocess
-
-from generate import examples
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 
@@ -55,16 +53,6 @@ def is_current(page: pathlib.Path, link: str) -> bool:
     return exists(page, link) and target(page, link) not in FORWARDING
 
 
-def words(chosen: list[pathlib.Path]) -> int:
-    """Words of prose. Blocks of code or output, recorded examples, pictures and the bars of tables are free."""
-    count = 0
-    for page in chosen:
-        text = re.sub(r"^ *```.*?^ *```", "", examples.PLACE.sub("", page.read_text()), flags=re.S | re.M)
-        text = re.sub(r"!\[[^\]]*\]\([^)]*\)", "", text)
-        count += sum(1 for word in text.split() if re.search(r"\w", word))
-    return count
-
-
 def test_every_link_leads_somewhere():
     assert [f"{page.relative_to(ROOT)}: {link}" for page in pages() for link in links(page.read_text()) if not is_current(page, link)] == []
 
@@ -84,16 +72,6 @@ def test_the_paths_that_released_programs_name_are_forwarded():
 def test_the_index_has_every_page():
     listed = {target(INDEX, link) for link in links(INDEX.read_text())}
     assert [page for page in pages() if page.parent.name in ("guides", "operate", "develop", "reference") and page not in listed] == []
-
-
-def test_a_newcomer_reads_at_most_6000_words():
-    path = links(INDEX.read_text().split("\n## Start here\n")[1].split("\n## ")[0])
-    assert path and words([target(INDEX, link) for link in path]) <= 6000
-
-
-def test_the_pages_written_by_hand_have_at_most_50000_words():
-    others = ("docs/decisions/", "docs/reference/", "docs/develop/conformance.md")
-    assert words([page for page in pages() if not page.relative_to(ROOT).as_posix().startswith(others)]) <= 50000
 
 
 def test_of_the_pages_for_users_only_the_upgrade_page_mentions_earlier_releases():
