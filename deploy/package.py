@@ -19,6 +19,8 @@ from .wheel import version
 
 OUT, TARGET_DIR = WORK / "package", ROOT / "target/packaging"
 HOST = targets.HOST
+# The protocol model would switch on the test keys of other packages.
+RELEASE_SELECTION = ["--workspace", "--exclude", "plangate-model", "--exclude", "plangate-test-support"]
 ARCHITECTURES = {"x86_64": "x86_64", "aarch64": "arm64"}
 
 
@@ -58,12 +60,9 @@ def environment(root, revision, flags=()):
 def build(root, target, target_dir, revision, chosen):
     """Builds the release's programs, all in one call of cargo, which goes on where one that was broken off stopped; gives their folder."""
     targets.require(target)
-    # All packages are selected, so that dependencies have the same features whatever programs are chosen; but not the explored model, for which
-    # other packages contain keys of tests.
     binaries = [argument for name in chosen for argument in ("--bin", name)]
     done = subprocess.run(
-        ["cargo", "build", "--release", "--locked", "--workspace", "--exclude", "plangate-model", "--exclude", "plangate-test-support",
-         "--target", target, "--target-dir", str(target_dir), *binaries],
+        ["cargo", "build", "--release", "--locked", *RELEASE_SELECTION, "--target", target, "--target-dir", str(target_dir), *binaries],
         cwd=root, env=environment(root, revision, targets.static_flags(target, pathlib.Path(target_dir))), check=False)
     if done.returncode:
         raise DeployError(f"cargo failed with exit code {done.returncode}")

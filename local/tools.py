@@ -6,6 +6,7 @@
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
     python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, in target/tools/github
     python3 -m local.tools mdbook       mdBook, as target/tools/mdbook/mdbook
+    python3 -m local.tools shellcheck   ShellCheck, as target/tools/shellcheck/shellcheck
     python3 -m local.tools mermaid      the script that draws the site's diagrams, in target/tools/mermaid
 
 The engine and the providers come from conda-forge if micromamba is installed, and otherwise from their makers. The other programs need
@@ -32,6 +33,7 @@ from collections.abc import Iterator
 FOLDER = pathlib.Path(__file__).resolve().parents[1] / "target/tools"
 ENGINE, MIRROR, TERRAGRUNT = FOLDER / "bin/tofu", FOLDER / "mirror", FOLDER / "terragrunt/terragrunt"
 TERRAFORM = FOLDER / "terraform/terraform"
+SHELLCHECK = FOLDER / "shellcheck/shellcheck"
 MDBOOK, MERMAID = FOLDER / "mdbook/mdbook", FOLDER / "mermaid"
 
 VERSION = "1.11.5"
@@ -52,8 +54,9 @@ PROVIDERS = {
     "time": ("0.14.0", "h520bb56_0", "7109d7bf6bd1d8f0962588dc3b790219e0b3d8fd30e3b647e565b3a01f7175bd"),
     "tls": ("4.3.0", "h520bb56_0", "6cf6b386b319d106f2cd9608628446bef2ecb1146f31108b1a9d4eb23e45ec87"),
 }
-# The same for Terragrunt, Terraform and mdBook.
+# The same for Terragrunt, Terraform, mdBook and ShellCheck.
 MDBOOK_BUILD = ("0.5.2", "hb17b654_0", "524ba84a7efd4b54e59e9fb46758b1ef92494e2ac4f8c8de5ba31188492363bf")
+SHELLCHECK_BUILD = ("0.11.0", "ha770c72_1", "4da528ddb3a4d1b7b24a59d4e16eb2f5fd960f4bd9a3708a15baddbdf1d5a55b")
 TERRAFORM_BUILD = ("1.15.5", "h76a2195_0", "04860f1c428f0e9fd6003ff2d8393532051eaa3e8c5ae89e1000c7df9ca0b320")
 TERRAGRUNT_BUILD = ("1.0.6", "ha8f183a_0", "0cce1ec2f4041c776642fe7aa273541627a949e24465e97de4a7a924d9b8f05d")
 
@@ -129,6 +132,11 @@ def install_terraform() -> None:
 def install_mdbook() -> None:
     """Installs MDBOOK, unless it is there."""
     _install_program(MDBOOK, *MDBOOK_BUILD)
+
+
+def install_shellcheck() -> None:
+    """Installs SHELLCHECK, unless it is there."""
+    _install_program(SHELLCHECK, *SHELLCHECK_BUILD)
 
 
 def _install_program(path: pathlib.Path, version: str, build: str, digest: str) -> None:
@@ -235,6 +243,7 @@ def main() -> None:
         "terraform": (install_terraform, "Install Terraform 1.15 yourself, and set PLANGATE_TERRAFORM to its path"),
         "descriptions": (install_descriptions, "Install npm, and give it a registry that this machine reaches"),
         "mdbook": (install_mdbook, f"Install it yourself (cargo install mdbook --version {MDBOOK_BUILD[0]}), and set PLANGATE_MDBOOK to its path"),
+        "shellcheck": (install_shellcheck, "Install it yourself. Debian and Ubuntu: sudo apt-get install shellcheck"),
         "mermaid": (install_mermaid, "Install npm, and give it a registry that this machine reaches"),
     }
     parser = argparse.ArgumentParser(prog="python3 -m local.tools", description=__doc__.splitlines()[0])

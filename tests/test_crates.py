@@ -1,10 +1,14 @@
-"""The crates of the core keep their order."""
+"""The crates keep their import order, share one build of their dependencies, and switch off only empty test targets."""
 
 import json
 import pathlib
+import re
 import subprocess
 
 import pytest
+
+from local.lint.features import resolve_features
+from local.lint.sources import SEPARATE_PACKAGES
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 # Each may import those before it.
@@ -12,12 +16,17 @@ CORE = ["base", "plan", "guardrails", "records", "overview"]
 
 
 @pytest.fixture(scope="module")
-def imports():
-    """The crates of plangate that each crate imports, also for its tests."""
+def packages():
     listed = subprocess.run(["cargo", "metadata", "--no-deps", "--offline", "--format-version", "1"], cwd=ROOT, capture_output=True, check=True)
+    return json.loads(listed.stdout)["packages"]
+
+
+@pytest.fixture(scope="module")
+def imports(packages):
+    """The crates of plangate that each crate imports, also for its tests."""
     return {
         package["name"].removeprefix("plangate-"): {each["name"].removeprefix("plangate-") for each in package["dependencies"] if "path" in each}
-        for package in json.loads(listed.stdout)["packages"]}
+        for package in packages}
 
 
 @pytest.mark.parametrize("crate", CORE)
@@ -33,3 +42,35 @@ def test_the_guardrails_cannot_import_the_reviewer(imports):
         waiting += new
     assert (ROOT / "shared/records/src/review.rs").is_file()
     assert "plan" in reached and not reached & {"records", "reviewer"}
+
+
+def test_only_crates_that_call_aws_compile_its_sdk(packages):
+    with_aws = {"plangate", "plangate-aws", "plangate-control", "plangate-faults", "plangate-functions", "plangate-runner"}
+    others = [f"--package={package['name']}" for package in packages if package["name"] not in with_aws]
+    assert [crate for crate, _ in resolve_features(ROOT, others, "normal,build,dev") if crate.startswith("aws-")] == []
+
+
+def test_the_tests_of_one_package_reuse_the_dependencies_of_the_workspace(packages):
+    built = resolve_features(ROOT, ["--workspace"], "normal,build,dev")
+    for package in packages:
+        # `make test-fault-switches` compiles this package's dev-dependencies as a release, so it has few.
+        if package["name"] != "plangate-faults" and any(target["test"] for target in package["targets"]):
+            different = resolve_features(ROOT, ["--package", package["name"]], "normal,build,dev") - built
+            assert not different, f"{package['name']} compiles these with other features: see shared/features"
+
+
+def rust_source(directory):
+    return "".join(file.read_text() for file in directory.rglob("*.rs") if "target" not in file.relative_to(directory).parts)
+
+
+def test_cargo_runs_every_unit_test_and_doctest(packages):
+    unit_test = re.compile(r"#\[(tokio::)?test\b")
+    for target in (target for package in packages for target in package["targets"]):
+        path = pathlib.Path(target["src_path"])
+        source = rust_source(path.parent) if target["kind"] == ["lib"] else path.read_text()
+        assert target["test"] or not unit_test.search(source), f"{path} has tests: remove `test = false`"
+        languages = set(re.findall(r"^ *//[/!] *```(\w*)", source, re.MULTILINE)[::2])
+        has_doctests = target["kind"] == ["lib"] and languages & {"", "rust", "no_run", "should_panic", "compile_fail"}
+        assert target["doctest"] or not has_doctests, f"{path} has examples: remove `doctest = false`"
+    for directory in SEPARATE_PACKAGES:
+        assert not unit_test.search(rust_source(ROOT / directory)), f"nothing runs the tests in {directory}"
