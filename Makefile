@@ -4,8 +4,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 PYTHON := .venv/bin/python
 SYSTEM_PYTHON := $(or $(PLANGATE_PYTHON),python3)
-# The programs that run on the laptop stack. The example belongs to the tests: because of it, cargo enables the features that the
-# tests need, and `make test` does not compile a dependency again.
+# The binaries of the local sandbox. The example belongs to the tests: it makes cargo enable the test features of our own crates,
+# so `make test` reuses this build.
 BUILD := cargo build --locked --workspace --bin plangate --bin plangate-runner --bin plangate-functions --example reader
 # What local/tools.py installs. Its engine is for machines without one.
 TOOLS := $(CURDIR)/target/tools
@@ -13,9 +13,16 @@ ifeq ($(shell command -v tofu || command -v terraform),)
 export PATH := $(PATH):$(TOOLS)/bin
 endif
 
+EVERYDAY := demo up down install build test check fmt generate docs
+TARGET_LINES := grep -E '^[a-z -]+:.*\#\# ' Makefile
+AS_HELP := sed -E 's/:[^\#]*\#\# /\t/' | awk -F'\t' '{ printf "  make %-15s", $$1; if (length($$1) > 15) printf "\n%22s", ""; print " " $$2 }'
+
 .PHONY: help
 help: ## list the commands
-	@grep -E '^[a-z -]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | awk -F'\t' '{ printf "  make %-15s", $$1; if (length($$1) > 15) printf "\n%22s", ""; print " " $$2 }'
+	@echo "Everyday targets:"
+	@for target in $(EVERYDAY); do $(TARGET_LINES) | grep "^$$target:"; done | $(AS_HELP)
+	@printf '\nOther targets:\n'
+	@$(TARGET_LINES) | grep -v $(EVERYDAY:%=-e '^%:') | $(AS_HELP)
 
 .PHONY: prerequisites
 prerequisites:
@@ -79,19 +86,25 @@ provider: prerequisites
 # Test processes. With three, two cores are always busy.
 WORKERS ?= 3
 REAL_WORKERS ?= 2
-# These need the real providers or Terragrunt.
-REAL_TESTS := tests/real tests/e2e/test_providers.py tests/e2e/test_terragrunt.py tests/e2e/test_surroundings.py tests/e2e/test_terraform.py tests/e2e/test_moving_units.py \
-	tests/e2e/test_both_engines.py tests/manual/test_terragrunt_guide.py
-RELEASE_TESTS := deploy/tests/test_built_release.py
-PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup local/tests infra/tests deploy/tests tests $(addprefix --ignore ,$(REAL_TESTS) tests/upgrade $(RELEASE_TESTS))
+# Narrows the targets below to some groups of tests/groups.py.
+TEST_GROUPS := all
+# Runs the pytest command $2 on the `local` or `real` tests ($1) of these groups, if they have any.
+for_groups = tests=$$($(PYTHON) -m tests.groups $1 $(TEST_GROUPS)); [ -z "$$tests" ] || $2 $$tests
+PYTEST := $(PYTHON) -m pytest -n $(WORKERS) --dist loadgroup
 
 .PHONY: test-stack
 test-stack: setup build provider descriptions
-	@$(PYTEST) -m "(story or not stack) and not deep"
+	@$(call for_groups,local,$(PYTEST) -m "(story or not stack) and not deep")
 
+# pytest exits with 5 if `make test` has all tests of a group.
 .PHONY: test-rare
-test-rare: setup build provider descriptions ## run the other tests on the stack: permissions, attacks, deployments, races, repairs. Each change has to pass them, too
-	@$(PYTEST) -m "stack and not story and not deep"
+test-rare: setup build provider descriptions ## run the sandbox tests that `make test` leaves out; `.ci/run GROUP` runs those of one feature
+	@$(call for_groups,local,$(PYTEST) -m "stack and not story and not deep") || [ $$? = 5 ]
+
+# Both of these in one run.
+.PHONY: test-local
+test-local: setup build provider descriptions
+	@$(call for_groups,local,$(PYTEST) -m "not deep")
 
 # Where the machine allows it, the tests get a network that has only the loopback interface.
 OFFLINE = $(if $(shell unshare --net ip link set lo up 2>/dev/null && echo yes),unshare --net sh -c 'ip link set lo up && exec "$$@"' sh)
@@ -109,15 +122,24 @@ real-tools: setup
 	@$(if $(PLANGATE_ENGINE),,$(PYTHON) -m local.tools engine)
 	@$(if $(PLANGATE_PROVIDER_MIRROR),,$(PYTHON) -m local.tools providers)
 
+# Empty unless one of the groups $1 is selected.
+selected = $(filter all $1,$(TEST_GROUPS))
+# The engine of the tests without real tools.
+USUAL_ENGINE = $$(command -v "$(PLANGATE_ENGINE)" || command -v tofu || command -v terraform)
+
 .PHONY: test-real
-test-real: setup build real-tools descriptions ## take configurations through the stack with OpenTofu, Terraform, Terragrunt and the real AWS provider, which it installs. Each change has to pass this, too
-	@$(if $(PLANGATE_TERRAGRUNT),,$(PYTHON) -m local.tools terragrunt)
-	@$(if $(PLANGATE_TERRAFORM),,$(PYTHON) -m local.tools terraform)
-	@$(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile $(REAL_TESTS)
+test-real: setup build real-tools descriptions ## run the tests that need OpenTofu, Terraform, Terragrunt or the real AWS provider, which it installs
+	@$(if $(PLANGATE_TERRAGRUNT),,$(if $(call selected,terragrunt),$(PYTHON) -m local.tools terragrunt))
+	@$(if $(PLANGATE_TERRAFORM),,$(if $(call selected,engines),$(PYTHON) -m local.tools terraform))
+	@$(call for_groups,real,USUAL_ENGINE="$(USUAL_ENGINE)" $(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile)
+ifneq ($(call selected,engines),)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))
-	@$(REAL) cargo test --locked --workspace --lib -- --ignored a_replayed_schema
+	@$(REAL) cargo test --locked --workspace --tests -- --ignored a_replayed_schema
 	@PLANGATE_ENGINE="$(REAL_TERRAFORM)" cargo test --locked --workspace --test runner newer_engines
+endif
+ifneq ($(call selected,safety),)
 	@$(if $(filter 0,$(shell id -u)),$(IGNORED_RUNNER_TEST) the_engine_is_another_user,$(call skip,only root can start the engine as another user))
+endif
 
 .PHONY: test-model
 test-model: setup ## ask a small real model through Ollama, which it installs with micromamba
@@ -150,22 +172,28 @@ test-upgrade: published-release setup build provider ## build each published rel
 	@UPGRADE_FROM="$(RELEASE)" $(PYTHON) -m pytest -o pythonpath="tests/e2e deploy/tests" tests/upgrade
 
 .PHONY: test-release
-test-release: setup build provider dist ## build the files of a release, start its programs in an empty root, and install it on the emulator
-	@$(PYTHON) -m pytest $(RELEASE_TESTS)
+test-release: setup build provider dist ## build a release, run the corpus and the vectors on its binaries, start them in an empty root, and install it on the emulator
+	@$(PYTHON) -m pytest deploy/tests/test_built_release.py
+
+.PHONY: test-fault-switches
+test-fault-switches: prerequisites ## prove that a release build ignores the fault switches of the tests
+	@cargo build --locked --workspace --example calls
+	@cargo test --locked --workspace --test faults -- --ignored a_release_has_no_switch
 
 .PHONY: test-deep
-test-deep: setup build provider ## run long random searches: Rust tests, all engines, then the stack
-	@PLANGATE_DEEP=1 cargo test --locked --workspace
-	@cargo test --locked --workspace --test model -- --ignored --test-threads 1 changes_of_all_kinds_together one_run_and_more two_runs_and_more
-	@cargo test --locked --workspace --test faults -- --ignored a_release_has_no_switch
-	@PLANGATE_DEEP=1 $(PYTHON) -m pytest tests/api
-	@$(PYTHON) -m tests.engines
-	@$(MAKE) --no-print-directory test-deep-stack
+test-deep: setup build provider ## run long random searches: Rust tests, all engines, then the sandbox; continues after a failure
+	@$(PYTHON) -m tests.every_part --sequential \
+		"env PLANGATE_DEEP=1 cargo test --locked --workspace --no-fail-fast" \
+		"cargo test --locked --workspace --test model -- --ignored --test-threads 1 changes_of_all_kinds_together one_run_and_more two_runs_and_more" \
+		"make --no-print-directory test-fault-switches" \
+		"env PLANGATE_DEEP=1 $(PYTHON) -m pytest tests/api" \
+		"$(PYTHON) -m tests.engines" \
+		"make --no-print-directory test-deep-stack"
 
 # DEEP_SEED left out: another each time, and printed.
 .PHONY: test-deep-stack
 test-deep-stack: setup build provider ## run long searches on the stack, in an order drawn from DEEP_SEED; none begins after DEEP_MINUTES
-	@$(if $(DEEP_SEED),DEEP_SEED=$(DEEP_SEED)) $(if $(DEEP_MINUTES),DEEP_MINUTES=$(DEEP_MINUTES)) $(PYTEST) -m deep
+	@$(call for_groups,local,$(if $(DEEP_SEED),DEEP_SEED=$(DEEP_SEED)) $(if $(DEEP_MINUTES),DEEP_MINUTES=$(DEEP_MINUTES)) $(PYTEST) -m deep)
 
 # CHAOS_SEED left out: another each time, and printed.
 .PHONY: chaos
@@ -176,7 +204,7 @@ chaos: setup build ## play random schedules of actions, faults and attacks, CHAO
 check: setup command-line ## check the format and the generated files, and run the linters of code, templates, state machine and dependencies
 	@cargo fmt --all --check
 	@$(PYTHON) -m generate --check
-	@cargo clippy --locked --workspace --all-targets -- -D warnings
+	@$(PYTHON) -m local.lint.features
 	@.venv/bin/ruff check --quiet
 	@.venv/bin/mypy --no-error-summary $$(.venv/bin/ruff check --show-files | grep '\.py$$')
 	@.venv/bin/cfn-lint infra/*.yaml
@@ -191,7 +219,7 @@ command-line: prerequisites
 generate: setup command-line ## write the schemas, openapi.json, docs/reference and infra/gate.yaml from their sources
 	@$(PYTHON) -m generate
 
-EXAMPLE_TESTS ?= tests/manual tests/e2e/test_moving_in_guide.py deploy/tests/test_tutorial_installation.py
+EXAMPLE_TESTS ?= tests/manual tests/e2e/repositories/test_moving_in_guide.py deploy/tests/test_tutorial_installation.py
 
 .PHONY: examples
 examples: setup build real-tools ## record the output that the manual shows again, and insert it; EXAMPLE_TESTS selects tests
@@ -216,7 +244,7 @@ docs: ## build the manual as a site with search in target/site, and check its li
 	@$(SYSTEM_PYTHON) -m website
 
 .PHONY: test-docs
-test-docs: setup docs ## build the site, and try its search, diagrams and forwarding in Chromium. Each change has to pass this, too
+test-docs: setup docs ## build the site, and try its search, diagrams and forwarding in Chromium
 	@$(PYTHON) -m pytest website/tests
 
 .PHONY: fmt

@@ -16,8 +16,8 @@ from .every_part import main as run_all
 WANTED = ("terraform", "opentofu 1.11", "opentofu 1.12")
 SUITES = (
     "cargo test --locked --workspace --test runner",
-    ".venv/bin/python -m pytest -n 2 --dist loadgroup tests/e2e/test_story.py tests/e2e/test_refusals.py tests/e2e/test_break_glass.py"
-    " tests/e2e/test_providers.py deploy/tests/test_engine_check.py",
+    ".venv/bin/python -m pytest -n 2 --dist loadgroup tests/e2e/runs/test_story.py tests/e2e/runs/test_refusals.py"
+    " tests/e2e/recovery/test_break_glass.py tests/e2e/engines/test_providers.py deploy/tests/test_engine_check.py",
 )
 
 

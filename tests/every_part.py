@@ -3,6 +3,8 @@
 The tests of the stack often wait, and other tests use that time. The output of the last command is shown as it comes.
 
     python -m tests.every_part "make test-rust" "make test-stack"
+
+With --sequential, they run one after the other, also after a failure.
 """
 
 import dataclasses
@@ -103,4 +105,4 @@ def main(commands: list[str], together: bool = True) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main([argument for argument in sys.argv[1:] if argument != "--sequential"], together="--sequential" not in sys.argv))

@@ -1,6 +1,6 @@
 """The plugin of pytest that sorts tests into suites by their cost, and that lets no skipped test pass unseen.
 
-A test that needs a laptop stack has the mark `stack`. `make test` runs those of them that are a `story`, and `make test-rare` the rest.
+A test that needs a laptop stack has the mark `stack`. `make test` runs those of them that are a `story`, and the groups of groups.py the rest.
 """
 
 import contextlib

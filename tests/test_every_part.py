@@ -84,3 +84,8 @@ def test_the_time_of_a_process_counts_once_whether_or_not_a_sample_has_seen_it()
 @pytest.mark.parametrize("parts", [[], [""], ["echo begun", "no-such-program"]])
 def test_nothing_runs_unless_each_part_names_a_program(parts):
     assert run(*parts) == (1, "")
+
+
+def test_sequential_parts_keep_their_order_and_continue_after_a_failure(tmp_path):
+    code, output = run("--sequential", f"sh -c 'sleep 0.2; touch {tmp_path}/first; exit 3'", f"rm {tmp_path}/first")
+    assert code == 1 and "FAILED with exit code 3" in output and f"rm {tmp_path}/first: passed" in output

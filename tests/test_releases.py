@@ -1,4 +1,4 @@
-"""The documents of earlier releases open in this one. `tests/e2e/test_old_clients.py` tests the other direction."""
+"""The documents of earlier releases open in this one. `tests/e2e/api/test_old_clients.py` tests the other direction."""
 
 import json
 import pathlib

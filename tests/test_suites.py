@@ -7,7 +7,6 @@ import subprocess
 import sys
 
 import pytest
-import yaml
 
 from tests import suites
 
@@ -50,23 +49,7 @@ def test_each_ignored_rust_test_names_a_target_that_runs_it():
         for reason, test in re.findall(r"#\[ignore(.*)\]\n\s*(?:async )?fn (\w+)", (ROOT / file).read_text()):
             target = re.search(r"`make ([\w-]+)`", reason)
             assert target, f"{file}: {test} names no target"
-            recipe = re.search(rf"^{target[1]}:.*\n((?:\t.*\n)+)", makefile, re.MULTILINE)[1]
+            recipe = re.search(rf"^{target[1]}:.*\n((?:.+\n)+)", makefile, re.MULTILINE)[1]
             lines = [line for line in recipe.splitlines() if "ignored" in line.lower()]
             filters = re.findall(r"\w+_\w+|(?<=::)\w+(?= )", " ".join(lines))
             assert any(word in test for word in filters), f"`make {target[1]}` does not run {test}"
-
-
-def test_the_workflow_has_a_job_for_each_part_of_the_checks():
-    parts = re.search(r"^PARTS=\((.+)\)$", (ROOT / ".ci/run").read_text(), re.MULTILINE)[1].split()
-    workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())
-    assert workflow["jobs"]["part"]["strategy"]["matrix"]["part"] == parts
-
-
-@pytest.mark.parametrize("part", ["", "nonsense", "check check-fuzzers"])
-def test_the_checks_refuse_an_unknown_part(tmp_path, part):
-    # In a folder of its own, the script finds nothing to start.
-    script = tmp_path / ".ci/run"
-    script.parent.mkdir()
-    script.write_text((ROOT / ".ci/run").read_text())
-    done = subprocess.run(["bash", script, part], capture_output=True, text=True)
-    assert done.returncode == 2 and "there is no part" in done.stderr

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [check, check-fuzzers, test, test-docs, test-real, test-rare]
+        part: [check, test, safety]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     env:
@@ -42,16 +42,9 @@ jobs:
           path: |
             ~/.cargo/registry
             .venv
-            fuzz/target
             local/lint/.checkov
             target
           key: ${{ matrix.part }}-${{ steps.compiler.outputs.version }}-${{ hashFiles('**/Cargo.lock', 'Cargo.toml', 'local/**/*.txt', 'local/tools.py') }}
-      - name: Install Terragrunt and a current Terraform # this machine has conda, and no micromamba
-        if: matrix.part == 'test-real'
-        run: |
-          conda create --yes --quiet --override-channels --channel conda-forge --no-deps --prefix "$RUNNER_TEMP/terragrunt" terragrunt=1.0.6 terraform=1.15.5
-          echo "PLANGATE_TERRAFORM=$RUNNER_TEMP/terragrunt/bin/terraform" >>"$GITHUB_ENV"
-          echo "PLANGATE_TERRAGRUNT=$RUNNER_TEMP/terragrunt/bin/terragrunt" >>"$GITHUB_ENV"
       - name: Run the part as root, for the tests of isolation
         run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run "$PART"
       - name: Let the cache read what root has written

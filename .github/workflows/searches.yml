@@ -9,6 +9,20 @@ permissions:
   contents: read
 
 jobs:
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - name: Choose the compiler
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          rustup toolchain install "$version" --profile minimal --component rustfmt,clippy
+          rustup default "$version"
+      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" .ci/run all
+
   searches:
     runs-on: ubuntu-24.04
     timeout-minutes: 120

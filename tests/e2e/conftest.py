@@ -10,7 +10,9 @@ import sys
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT), str(pathlib.Path(__file__).parent)]
+HERE = pathlib.Path(__file__).parent
+# Tests reuse the stories of other feature groups.
+sys.path[:0] = map(str, [ROOT, HERE, *sorted({test.parent for test in HERE.glob("*/test_*.py")})])
 from faults import Faults  # noqa: E402
 from gate import World  # noqa: E402
 from local.deploy import deploy_gate, quick_engine  # noqa: E402

@@ -2,8 +2,6 @@
 
 import json
 
-import pytest
-
 from deploy import stack_parameters
 from local import play
 from local.stack import ACCOUNT, ROOT, SECOND_ACCOUNT

@@ -1,4 +1,4 @@
-//! `repo init`: the workspaces and settings that it works out for a repository. `tests/e2e/test_moving_in.py` installs and adopts them.
+//! `repo init`: the workspaces and settings that it works out for a repository. `tests/e2e/repositories/test_moving_in.py` installs and adopts them.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! The console over stores in memory. `tests/e2e/test_console.py` has the browser and a real provider.
+//! The console over stores in memory. `tests/e2e/console/test_console.py` has the browser and a real provider.
 
 mod decisions;
 mod growth;

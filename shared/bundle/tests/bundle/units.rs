@@ -1,4 +1,4 @@
-//! What the files of a Terragrunt unit tell without Terragrunt. tests/e2e/test_terragrunt.py has the rendering.
+//! What the files of a Terragrunt unit tell without Terragrunt. tests/e2e/terragrunt/test_terragrunt.py has the rendering.
 
 use std::path::Path;
 use std::process::Command;

@@ -23,7 +23,7 @@ fn target() -> PathBuf {
 }
 
 #[test]
-#[ignore = "compiles a release, which takes minutes: `make test-deep` does"]
+#[ignore = "compiles a release, which takes minutes: `make test-fault-switches` does"]
 fn a_release_has_no_switch() {
     let made = Command::new(env!("CARGO"))
         .args(["build", "--locked", "--quiet", "--release", "--package", "plangate-faults", "--example", "calls"])
