@@ -17,8 +17,10 @@ import served
 from clone import Clone
 from deploy import dist, image, package
 from deploy.release import ROOT, Release
+from local.deploy import binary
 from local.slack import Slack
 from local.stack import ACCOUNT, REGION, Stack
+from tests.corpus import table
 
 ADDRESS = f"https://aws.{empty_root.DOMAIN}"
 CREDENTIALS = {"AWS_REGION": REGION, "AWS_ACCESS_KEY_ID": "ASIAEXAMPLE", "AWS_SECRET_ACCESS_KEY": "none", "AWS_SESSION_TOKEN": "none"}
@@ -61,6 +63,28 @@ def test_the_manual_is_among_the_files_and_in_the_command_line(release):
     program = release.folder / "plangate"
     assert subprocess.check_output([program, "docs", "slack"], text=True).startswith("# Slack")
     assert f"{ROOT}/cli".encode() not in program.read_bytes(), "the program would read its pages from this checkout"
+
+
+def test_the_released_binary_passes_the_vectors(release):
+    result = subprocess.run([release.folder / "plangate", "conformance"], capture_output=True, text=True)
+    assert result.returncode == 0, result.stdout + result.stderr
+    assert str(len(list(ROOT.glob("vectors/*/*/case.json")))) in result.stdout
+
+
+def test_the_released_binary_reaches_the_goals_of_the_corpus(release, monkeypatch):
+    monkeypatch.setenv("PLANGATE_PROGRAMS", str(release.folder))
+    assert table.main() == 0
+
+
+def test_no_released_binary_contains_the_fault_switch(release):
+    switch = b"PLANGATE_TEST_FAULTS"
+    assert switch in binary("plangate-runner", "dev").read_bytes()
+    binaries = {name: (release.folder / name).read_bytes() for name in ("plangate", "plangate-runner")}
+    for path in release.folder.glob("*.zip"):
+        with zipfile.ZipFile(path) as archive:
+            binaries[path.name] = archive.read("bootstrap")
+    assert len(binaries) == len(package.programs())
+    assert [name for name, content in binaries.items() if switch in content] == []
 
 
 def test_every_program_is_static(release):
