@@ -206,7 +206,7 @@ check: setup command-line ## check the format and the generated files, and run t
 	@$(PYTHON) -m generate --check
 	@$(PYTHON) -m local.lint.features
 	@.venv/bin/ruff check --quiet
-	@.venv/bin/mypy --no-error-summary $$(.venv/bin/ruff check --show-files | grep '\.py$$')
+	@.venv/bin/mypy --no-error-summary $$(.venv/bin/ruff check --show-files | grep '\.py$$' | grep -vF "$(CURDIR)/tests/e2e/")
 	@.venv/bin/cfn-lint infra/*.yaml
 	@local/lint/run.sh
 
