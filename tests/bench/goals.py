@@ -28,7 +28,7 @@ class Ratio:
 
 def speeds(printed: str, goals: dict[str, float]) -> list[Ratio]:
     """The projection of many instances with secrets, from the table of the benchmark `core`. That has the medians and their bounds."""
-    found = {output: (float(speed), float(least)) for output, speed, least in re.findall(r"^fleet +(format 2|text) .* (\S+)x +(\S+)x ", printed, re.M)}
+    found = {output: (float(speed), float(least)) for output, speed, least in re.findall(r"^fleet +(format 2|text) .*? (\S+)x +(\S+)x ", printed, re.M)}
     return [Ratio(f"speed of the projection against `jq`, {output}", [found[output][0]], goal, found[output][1], True) for output, goal in goals.items()]
 
 

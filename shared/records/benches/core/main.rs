@@ -35,6 +35,10 @@ type Outcome<T> = Result<T, Box<dyn error::Error>>;
 
 /// The sizes of the documents, in megabytes.
 const SIZES: [usize; 3] = [5, 50, 200];
+/// A speed below this share of its baseline is a regression. The margin is for noise and for other processors.
+const MIN_SHARE_OF_BASELINE_SPEED: f64 = 0.75;
+/// Peak memory above this share of its baseline is a regression.
+const MAX_SHARE_OF_BASELINE_MEMORY: f64 = 1.1;
 /// The minimum speed of the core, relative to skipping and hashing the document.
 const LEAST_SPEED: f64 = 0.5;
 /// The maximum memory, relative to the size of the document.

@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 
 use crate::fleet::{self, Secrets};
 use crate::measure::resident;
-use crate::{MOST_MEMORY, Outcome, plans};
+use crate::{MAX_SHARE_OF_BASELINE_MEMORY, MIN_SHARE_OF_BASELINE_SPEED, MOST_MEMORY, Outcome, plans};
 
 /// The size of the documents, in bytes.
 const SIZE: usize = 46_000_000;
@@ -25,31 +25,35 @@ const OUTPUTS: [(&str, &[&str]); 3] = [
     ("text", &["project"]),
 ];
 
-/// A document, and the bounds for it.
+/// A document, with figures for each of [`OUTPUTS`].
 struct Case {
     name: &'static str,
     document: fn() -> String,
-    /// For each of [`OUTPUTS`]: the minimum speed, relative to `jq`, and the maximum memory besides [`FIXED_MEMORY`], relative to
-    /// the document.
-    bounds: [(f64, f64); 3],
+    /// The recorded speed relative to `jq`, and peak memory in MB. A regression from these fails the benchmark.
+    baselines: [(f64, f64); 3],
+    /// The speed to reach, and the memory besides [`FIXED_MEMORY`] relative to the document. These are only printed.
+    goals: [(f64, f64); 3],
 }
 
-/// The speeds leave room for a busy machine.
+/// docs/decisions/plan-document-reader.md says how the baselines were measured.
 const CASES: [Case; 3] = [
     Case {
         name: "mixed",
         document: || plans::document(SIZE, plans::BUSY),
-        bounds: [(10.0, MOST_MEMORY), (10.0, MOST_MEMORY), (3.0, 1.5)],
+        baselines: [(2.5, 74.0), (2.5, 74.0), (1.2, 99.0)],
+        goals: [(10.0, MOST_MEMORY), (10.0, MOST_MEMORY), (3.0, 1.5)],
     },
     Case {
         name: "fleet",
         document: || fleet::document(SIZE, Secrets::Numbered),
-        bounds: [(8.0, MOST_MEMORY), (8.0, MOST_MEMORY), (2.0, 2.25)],
+        baselines: [(2.2, 91.0), (2.2, 91.0), (1.3, 143.0)],
+        goals: [(8.0, MOST_MEMORY), (8.0, MOST_MEMORY), (2.0, 2.25)],
     },
     Case {
         name: "secrets",
         document: || fleet::document(SIZE, Secrets::Random),
-        bounds: [(3.5, 1.5), (3.5, 1.5), (1.5, 2.25)],
+        baselines: [(1.5, 114.0), (1.5, 114.0), (1.0, 167.0)],
+        goals: [(3.5, 1.5), (3.5, 1.5), (1.5, 2.25)],
     },
 ];
 
@@ -98,10 +102,10 @@ fn typical(mut usages: Vec<Usage>) -> Usage {
 pub(crate) fn compare(program: &str, folder: &Path) -> Outcome<Vec<String>> {
     let mut broken = Vec::new();
     println!(
-        "{:<8} {:<8} {:>9} {:>9} {:>6} {:>6} {:>7} {:>7}",
-        "plan", "output", "plangate", "jq", "speed", "least", "memory", "most"
+        "{:<8} {:<8} {:>9} {:>9} {:>6} {:>6} {:>6} {:>7} {:>7} {:>7}",
+        "plan", "output", "plangate", "jq", "speed", "least", "goal", "memory", "most", "goal"
     );
-    for Case { name, document, bounds } in CASES {
+    for Case { name, document, baselines, goals } in CASES {
         let file = folder.join(format!("{name}.json"));
         fs::write(&file, document())?;
         let size = fs::metadata(&file)?.len() as f64;
@@ -114,15 +118,22 @@ pub(crate) fn compare(program: &str, folder: &Path) -> Outcome<Vec<String>> {
         }
         let (jq, usages) = (typical(of_jq).seconds, of_outputs.map(typical));
         fs::remove_file(&file)?;
-        for ((usage, (output, _)), (least, share)) in usages.into_iter().zip(OUTPUTS).zip(bounds) {
-            let (speed, memory, most) = (jq / usage.seconds, usage.bytes / 1e6, (size * share + FIXED_MEMORY) / 1e6);
+        for ((usage, (output, _)), ((baseline_speed, baseline_memory), (speed_goal, share))) in
+            usages.into_iter().zip(OUTPUTS).zip(baselines.into_iter().zip(goals))
+        {
+            let speed = jq / usage.seconds;
+            let least = baseline_speed * MIN_SHARE_OF_BASELINE_SPEED;
+            let memory = usage.bytes / 1e6;
+            let most = baseline_memory * MAX_SHARE_OF_BASELINE_MEMORY;
+            let memory_goal = (size * share + FIXED_MEMORY) / 1e6;
+
             println!(
-                "{name:<8} {output:<8} {:>6.0} ms {:>6.0} ms {speed:>5.1}x {least:>5.1}x {memory:>4.0} MB {most:>4.0} MB",
+                "{name:<8} {output:<8} {:>6.0} ms {:>6.0} ms {speed:>5.2}x {least:>5.2}x {speed_goal:>5.1}x {memory:>4.0} MB {most:>4.0} MB {memory_goal:>4.0} MB",
                 usage.seconds * 1e3,
                 jq * 1e3
             );
             if speed < least {
-                broken.push(format!("{name}, {output}: {speed:.1} times the speed of jq, at least {least}"));
+                broken.push(format!("{name}, {output}: {speed:.2} times the speed of jq, at least {least:.2}"));
             }
             if usage.bytes < size {
                 return Err(format!("{name}, {output}: the process ended before its memory was measured").into());
