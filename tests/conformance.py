@@ -17,7 +17,7 @@ INTRODUCTION = """\
 
 <!-- `.venv/bin/python -m tests.conformance` writes this page from requirements.md and tests/requirements.json. -->
 
-This page lists the code and the tests of each [requirement](requirements.md). `make test` and `make test-rare` run these tests.
+This page lists the code and the tests of each [requirement](requirements.md). `.ci/run all` runs these tests.
 
 Another implementation can run the cases in [vectors](../../vectors/README.md).
 """
