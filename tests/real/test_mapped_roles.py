@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from deploy import stack_parameters
 from local import play
 from local.stack import ACCOUNT, ROOT, SECOND_ACCOUNT
@@ -16,22 +18,13 @@ variable "project" {
   default = "shop"
 }
 provider "aws" {
-  alias   = "dev"
   region  = "eu-central-1"
   profile = "${var.project}-dev"
 }
 provider "aws" {
-  alias   = "prod"
+  alias   = "there"
   region  = "eu-central-1"
   profile = "${var.project}-prod"
-}
-resource "aws_cloudwatch_log_group" "dev" {
-  provider = aws.dev
-  name     = "mapped-dev"
-}
-resource "aws_cloudwatch_log_group" "prod" {
-  provider = aws.prod
-  name     = "mapped-prod"
 }
 """
 ROLES = """
@@ -60,7 +53,7 @@ provider "aws" {
 """
 RESOURCES = """
 resource "aws_cloudwatch_log_group" "here" {
-  name = "mapped-here"
+  name = "NAME-here"
 }
 resource "terraform_data" "slow" {
   provisioner "local-exec" {
@@ -69,7 +62,7 @@ resource "terraform_data" "slow" {
 }
 resource "aws_cloudwatch_log_group" "there" {
   provider   = aws.there
-  name       = "mapped-there"
+  name       = "NAME-there"
   depends_on = [terraform_data.slow]
 }
 """
@@ -80,9 +73,9 @@ IN_JSON = {
     "output": {"caller": {"value": "${split(\"/\", data.aws_caller_identity.json.arn)[1]}"}},
 }
 WRITE = """
-data "aws_kms_ciphertext" "%(alias)s" {
-  provider  = aws.%(alias)s
-  key_id    = "%(key)s"
+data "aws_kms_ciphertext" "write" {
+  provider  = aws.there
+  key_id    = "%s"
   plaintext = "text"
 }
 """
@@ -102,28 +95,29 @@ def with_roles(newcomer, folder, entries):
     return f"{document['id']}-apply"
 
 
-def test_a_configuration_is_applied_in_two_accounts_and_its_plans_cannot_write(newcomer, tmp_path):
-    folder, there = tmp_path / "mapped", newcomer.stack.second_account()
+@pytest.mark.parametrize(("name", "providers", "entries", "seconds"), [
+    ("profiles", PROFILES, lambda roles: [{"profile": "shop-dev"}, {"profile": "shop-prod", **roles}], 0),
+    # This apply takes longer than its first session.
+    ("roles", ROLES, lambda roles: [{"role": f"arn:aws:iam::{ACCOUNT}:role/by-hand"}, {"role": NAMED, **roles}], SESSION_SECONDS),
+], ids=["profiles", "roles"])
+def test_a_configuration_is_applied_in_two_accounts_and_its_plans_cannot_write(newcomer, tmp_path, name, providers, entries, seconds):
+    folder, there = tmp_path / name, newcomer.stack.second_account()
     folder.mkdir()
-    # The apply takes longer than its first session.
-    (folder / "main.tf").write_text(PROFILES + ROLES + RESOURCES.replace("SECONDS", str(SESSION_SECONDS)))
-    apply_role = with_roles(newcomer, folder, lambda roles: [
-        {"profile": "shop-dev"}, {"profile": "shop-prod", **roles}, {"role": f"arn:aws:iam::{ACCOUNT}:role/by-hand"}, {"role": NAMED, **roles}])
-    plan_role = f"{apply_role.removesuffix('apply')}plan"
-    (folder / "more.tf.json").write_text(json.dumps(IN_JSON))
-    there.client("iam").tag_role(RoleName=apply_role, Tags=[{"Key": "local-session-seconds", "Value": str(SESSION_SECONDS)}])
+    (folder / "main.tf").write_text(providers + RESOURCES.replace("NAME", name).replace("SECONDS", str(seconds)))
+    apply_role = with_roles(newcomer, folder, entries)
+    if seconds:
+        (folder / "more.tf.json").write_text(json.dumps(IN_JSON))
+        there.client("iam").tag_role(RoleName=apply_role, Tags=[{"Key": "local-session-seconds", "Value": str(seconds)}])
     run = newcomer.propose(folder)
     shown = newcomer.plangate("bob", "show", run)
-    for expected in ("an unknown role", f"{SECOND_ACCOUNT} as role/plangate/estate/apply/{apply_role}", f'caller = "{plan_role}"'):
-        assert expected in shown, shown
+    assert ("an unknown role" if seconds else f"{SECOND_ACCOUNT} as role/plangate/estate/apply/{apply_role}") in shown, shown
+    assert not seconds or f'caller = "{apply_role.removesuffix("apply")}plan"' in shown, shown
     newcomer.approve(run)
-    (folder / "more.tf.json").unlink()
-    for account, expected in ((newcomer.stack, {"mapped-here", "mapped-dev"}), (there, {"mapped-there", "mapped-prod"})):
-        assert {group["logGroupName"] for group in account.client("logs").describe_log_groups(logGroupNamePrefix="mapped")["logGroups"]} == expected
+    (folder / "more.tf.json").unlink(missing_ok=True)
+    for account, expected in ((newcomer.stack, "here"), (there, "there")):
+        assert [group["logGroupName"] for group in account.client("logs").describe_log_groups(logGroupNamePrefix=name)["logGroups"]] == [f"{name}-{expected}"]
 
-    keys = {alias: there.client("kms").create_key()["KeyMetadata"]["Arn"] for alias in ("there", "prod")}
-    (folder / "write.tf").write_text("".join(WRITE % {"alias": alias, "key": key} for alias, key in keys.items()))
+    (folder / "write.tf").write_text(WRITE % there.client("kms").create_key()["KeyMetadata"]["Arn"])
     run = newcomer.propose(folder, expect=FAILED)
     assert "AWS denied kms:Encrypt" in newcomer.record(run)["failure"]["detail"]
-    denials = [line for line in newcomer.plangate("alice", "log", run).splitlines() if f"assumed-role/{plan_role}/{run} is not authorized" in line]
-    assert all(key in str(denials) for key in keys.values()), denials
+    assert f"assumed-role/{apply_role.removesuffix('apply')}plan/{run} is not authorized" in newcomer.plangate("alice", "log", run)
