@@ -13,8 +13,8 @@ use crate::{MAX_SHARE_OF_BASELINE_MEMORY, MIN_SHARE_OF_BASELINE_SPEED, MOST_MEMO
 
 /// The size of the documents, in bytes.
 const SIZE: usize = 46_000_000;
-/// How often each command runs. They alternate, and the median time counts.
-const ROUNDS: usize = 3;
+/// How often each command runs. They alternate, and the shortest time counts, because noise only adds time.
+const ROUNDS: usize = 5;
 /// The memory that is allowed besides the share of the document, in bytes.
 const FIXED_MEMORY: f64 = 30e6;
 
@@ -91,11 +91,10 @@ fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
     Ok(Usage { seconds: seconds_of_children()? - before, bytes })
 }
 
-/// The median time, and the most memory.
-fn typical(mut usages: Vec<Usage>) -> Usage {
-    usages.sort_by(|one, other| one.seconds.total_cmp(&other.seconds));
-    let seconds = usages.get(usages.len() / 2).map_or(f64::NAN, |median| median.seconds);
-    Usage { seconds, bytes: usages.iter().map(|usage| usage.bytes).fold(0.0, f64::max) }
+/// The shortest time, and the most memory.
+fn typical(usages: Vec<Usage>) -> Usage {
+    let seconds = usages.iter().map(|usage| usage.seconds).fold(f64::NAN, f64::min);
+    Usage { seconds, bytes: usages.into_iter().map(|usage| usage.bytes).fold(0.0, f64::max) }
 }
 
 /// Measures `program` and prints a table. Returns the bounds that it breaks.
