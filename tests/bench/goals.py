@@ -27,14 +27,14 @@ class Ratio:
 
 
 def speeds(printed: str, goals: dict[str, float]) -> list[Ratio]:
-    """The projection of many instances with secrets, from the table of the benchmark `core`. That has the medians and their bounds."""
+    """The projection of many instances with secrets, from the table of the benchmark `core`. That has the fastest runs and their bounds."""
     found = {output: (float(speed), float(least)) for output, speed, least in re.findall(r"^fleet +(format 2|text) .*? (\S+)x +(\S+)x ", printed, re.M)}
     return [Ratio(f"speed of the projection against `jq`, {output}", [found[output][0]], goal, found[output][1], True) for output, goal in goals.items()]
 
 
 def table(ratios: Iterable[Ratio]) -> str:
     """A line for each."""
-    lines = [f"{'ratios of one run, the median of three':75}{'measured':>10}{'goal':>8}{'bound':>8}"]
+    lines = [f"{'ratios of one run: median of three; for projections, fastest of five':75}{'measured':>10}{'goal':>8}{'bound':>8}"]
     for ratio in ratios:
         remark = "" if ratio.meets(ratio.goal) else "  goal missed"
         each = f"  ({', '.join(f'{one:.2f}' for one in ratio.runs)})" if len(ratio.runs) > 1 else ""

@@ -147,7 +147,7 @@ fn compare_core(folder: &Path) -> Outcome<Vec<String>> {
             broken.push(format!("{size} MB: {memory:.2} times the document in memory, at most {MOST_MEMORY}"));
         }
     }
-    println!("the goal for speed is {SPEED_GOAL}; DOM below {min_speed:.2}x is a regression");
+    println!("goal: {SPEED_GOAL} times the speed of skip+sha. Fails below {min_speed:.2} times that of a DOM parser");
     println!("without bounds, a plan in which everything changes:");
     figures(folder, SIZES[1], plans::EVERYTHING)?;
     let growth = speeds.first().zip(speeds.last()).map_or(1.0, |(smallest, largest)| smallest / largest);

@@ -92,7 +92,7 @@ fn run(program: &str, arguments: &[&str], file: &Path) -> Outcome<Usage> {
 }
 
 /// The shortest time, and the most memory.
-fn typical(usages: Vec<Usage>) -> Usage {
+fn summarize(usages: Vec<Usage>) -> Usage {
     let seconds = usages.iter().map(|usage| usage.seconds).fold(f64::NAN, f64::min);
     Usage { seconds, bytes: usages.into_iter().map(|usage| usage.bytes).fold(0.0, f64::max) }
 }
@@ -115,7 +115,7 @@ pub(crate) fn compare(program: &str, folder: &Path) -> Outcome<Vec<String>> {
                 usages.push(run(program, arguments, &file)?);
             }
         }
-        let (jq, usages) = (typical(of_jq).seconds, of_outputs.map(typical));
+        let (jq, usages) = (summarize(of_jq).seconds, of_outputs.map(summarize));
         fs::remove_file(&file)?;
         for ((usage, (output, _)), ((baseline_speed, baseline_memory), (speed_goal, share))) in
             usages.into_iter().zip(OUTPUTS).zip(baselines.into_iter().zip(goals))
