@@ -1,7 +1,5 @@
 //! What the tests of several functions share.
 
-mod fixture;
-
 use async_trait::async_trait;
 use plangate_approval::test_keys::TestKey;
 use plangate_approval::{ApproverKey, ApproversSummary};
@@ -20,7 +18,7 @@ use plangate_records::run::{PlanRecord, Run};
 use plangate_wire::ChangeView;
 use serde_json::json;
 
-pub(crate) use fixture::*;
+pub(crate) use plangate_control::memory::fixture::*;
 
 /// A key that anybody could compute.
 pub(crate) struct Keys;

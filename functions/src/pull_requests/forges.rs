@@ -9,6 +9,7 @@ use plangate_base::purpose::RepositoryName;
 use plangate_control::aws::KmsAppKey;
 use plangate_control::ports::parameters::Parameters as _;
 use plangate_forge::{AppSigner, CallError, ClientError, Forge, GitHub, GitHubApp, GitLab, GitLabServer, Token};
+use plangate_reconciler::Forges;
 
 use crate::runtime::{Cached, Clients, Pause, optional_env};
 
@@ -17,16 +18,6 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How long GitLab's token is cached.
 const CACHED: Duration = Duration::from_secs(300);
-
-/// Where repositories are.
-#[async_trait]
-pub(crate) trait Forges: Send + Sync {
-    /// The client of a repository. `None` if this installation is not connected to its forge.
-    async fn of(&self, repository: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError>;
-
-    /// The pause that the forge of a repository has asked for.
-    fn pause(&self, repository: &RepositoryName) -> &Pause;
-}
 
 /// The private key of the GitHub App, which never leaves KMS.
 struct AppKey(KmsAppKey);
@@ -111,7 +102,7 @@ fn unusable(error: ClientError) -> CallError {
 
 #[async_trait]
 impl Forges for ConfiguredForges {
-    async fn of(&self, repository: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
+    async fn client(&self, repository: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
         if let Some(app) = &self.github
             && self.is_on_github(repository)
         {

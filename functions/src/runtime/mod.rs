@@ -1,12 +1,10 @@
 //! What all functions share: starting with [`run_step`] or [`run_on_events`], clients, environment variables, logs, and the names
 //! of errors.
 
-mod cached;
 mod clients;
 mod emf;
 mod env;
 mod log;
-mod pause;
 
 use std::future::Future;
 use std::process::ExitCode;
@@ -26,10 +24,9 @@ use serde::{Deserialize, Serialize};
 use tracing::field::Empty;
 use tracing::{Instrument as _, Span};
 
-pub use cached::Cached;
 pub use clients::{Clients, WorkspaceClients, random};
 pub use env::{InvalidEnv, optional_env};
-pub use pause::Pause;
+pub use plangate_control::{Cached, Pause};
 
 /// Runs a function that evaluates Rego rules: a second process of the same program does that.
 ///

@@ -13,11 +13,13 @@ pub mod steps;
 // The parts that these share.
 pub mod access;
 pub mod approvals;
+mod cached;
 pub mod configuration;
 mod context;
 pub mod documents;
 mod error;
 mod limits;
+mod pause;
 pub mod pull_requests;
 pub mod refused_callers;
 pub mod runs;
@@ -35,5 +37,7 @@ pub mod table;
 #[cfg(test)]
 mod tests;
 
+pub use cached::Cached;
 pub use context::StepContext;
 pub use error::{Error, Refusal};
+pub use pause::Pause;

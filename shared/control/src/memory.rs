@@ -1,6 +1,7 @@
 //! The interfaces to AWS in memory, with the same conditions, for tests.
 
 pub mod counted;
+pub mod fixture;
 pub mod large_gate;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,0 +1,385 @@
+//! What becomes of a command: the actions that it leads to, or the reason why there are none. It only computes.
+
+use std::collections::BTreeMap;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::CommitId;
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_control::access::Caller;
+use plangate_forge::Account;
+use plangate_records::config::grant::Action as Permission;
+use plangate_records::pull_request::accepted::{Action, Source};
+use plangate_records::pull_request::command::{Command, Named, Verb, listed};
+use plangate_records::pull_request::requirements::wrong_time;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::ReportedResult;
+use serde_json::json;
+
+use crate::situation::{Situation, is_open};
+
+/// An older command has no effect, because its author may not expect it any more.
+const LATEST_SECONDS: u32 = 15 * 60;
+
+/// Why pull requests from forks are not planned.
+pub(crate) const FORK: &str = "Pull requests from forks get no plan, because a plan runs their code with access to the infrastructure. \
+                               Somebody who may write to this repository can push the branch here and open a pull request from it.";
+
+const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the newest commit, and `/plangate cancel` \
+                    cancels that. `/plangate apply --urgent REASON` comes first in the queue, and `/plangate renew` plans an expired \
+                    apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
+                    `/plangate unlock` frees workspaces that are reserved for this pull request. \
+                    `plan` and `apply` take `--target ADDRESS` or `--exclude ADDRESS` for a part of one workspace. \
+                    Each of them takes names of workspaces, and means all affected ones without a name.";
+
+/// A comment or a pressed button that is a command.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Message {
+    pub(crate) source: Source,
+    pub(crate) author: Account,
+    /// The command, as `command_line` returns it.
+    pub(crate) line: String,
+    pub(crate) at: Timestamp,
+    pub(crate) is_edited: bool,
+    /// The commit whose button was pressed.
+    pub(crate) commit: Option<CommitId>,
+}
+
+impl Message {
+    /// Whether the command may need to know reviews and checks.
+    pub(crate) fn is_apply(&self) -> bool {
+        Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Apply | Verb::Accept | Verb::Renew))
+    }
+}
+
+/// What becomes of a command.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Response {
+    /// There is nothing to do.
+    Answer {
+        /// Whether its author has what they want.
+        done: bool,
+        text: String,
+    },
+    /// Something has to be done.
+    Accept {
+        actions: BTreeMap<WorkspaceId, Action>,
+        /// The reasons why nothing is done in other workspaces, with their names.
+        refused: BTreeMap<String, Vec<String>>,
+    },
+}
+
+impl Response {
+    fn refuse(text: impl Into<String>) -> Self {
+        Self::Answer { done: false, text: text.into() }
+    }
+}
+
+/// Why a command does nothing in a workspace.
+struct Obstacle {
+    text: String,
+    /// Whether nothing is left to do there.
+    is_done: bool,
+}
+
+impl From<String> for Obstacle {
+    fn from(text: String) -> Self {
+        Self { text, is_done: false }
+    }
+}
+
+impl From<&str> for Obstacle {
+    fn from(text: &str) -> Self {
+        text.to_owned().into()
+    }
+}
+
+fn nothing_to_do(text: &str) -> Obstacle {
+    Obstacle { text: text.to_owned(), is_done: true }
+}
+
+/// What a command is judged by.
+pub(crate) struct Judge<'a> {
+    pub(crate) situation: &'a Situation,
+    /// The host of the forge.
+    pub(crate) host: &'a str,
+    /// The author, if their account has a principal.
+    pub(crate) caller: Option<&'a Caller>,
+    /// The newest format of records that all functions can read.
+    pub(crate) format: RecordFormat,
+    /// Whether this installation lets people approve in pull requests.
+    pub(crate) has_decisions: bool,
+}
+
+impl Judge<'_> {
+    pub(crate) fn respond(&self, message: &Message) -> Response {
+        let Some(caller) = self.caller else { return Response::refuse(unknown(self.host, &message.author)) };
+        match self.judge(caller, message) {
+            Ok(response) => response,
+            Err(text) => Response::refuse(text),
+        }
+    }
+
+    fn judge(&self, caller: &Caller, message: &Message) -> Result<Response, String> {
+        let newest = self.situation.facts.newest_commit();
+        if message.is_edited {
+            return Err(
+                "The comment was edited, and other people can do that. Write the command in a new one.".to_owned()
+            );
+        }
+        if message.at.seconds_until(self.situation.now) > LATEST_SECONDS {
+            return Err("plangate has read this command only after more than 15 minutes. Repeat it.".to_owned());
+        }
+        // After the merge, the buttons are still those of the last commit before it.
+        let is_current = |commit: &CommitId| commit == newest || *commit == self.situation.facts.head;
+        if !message.commit.as_ref().is_none_or(is_current) {
+            return Err(format!("This button belongs to an older commit. The newest one is `{}`.", newest.short()));
+        }
+        let command = Command::parse(&message.line)?;
+        if command.verb == Verb::Help {
+            return Ok(Response::Answer { done: true, text: HELP.to_owned() });
+        }
+        self.format.require(Feature::PullRequestCommands).map_err(|error| sentence(&error.to_string()))?;
+        if self.situation.is_from_fork() {
+            return Err(FORK.to_owned());
+        }
+        if command.verb == Verb::Accept {
+            self.format.require(Feature::Provenance).map_err(|error| sentence(&error.to_string()))?;
+        }
+        if command.verb == Verb::Renew || command.urgency.is_some() {
+            self.format.require(Feature::WaysOut).map_err(|error| sentence(&error.to_string()))?;
+        }
+        if command.options.is_partial() {
+            self.format.require(Feature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
+        }
+        let known = self.known();
+        let one = |workspace: &Named<'_>, action: Action| Response::Accept {
+            actions: BTreeMap::from([(workspace.id.clone(), action)]),
+            refused: BTreeMap::new(),
+        };
+        match command.verb {
+            Verb::Approve => {
+                let (workspace, projection) = command.approval(&known)?;
+                let run = self.decidable(workspace.id)?.id.clone();
+                Ok(one(&workspace, Action::Approve { run, projection }))
+            }
+            Verb::Reject => {
+                let (workspace, reason) = command.rejection(&known)?;
+                let run = self.decidable(workspace.id)?;
+                let projection = run.projection.as_ref().map(|projection| projection.object.digest);
+                let projection = projection.ok_or("Its run has no plan to reject yet.")?;
+                Ok(one(&workspace, Action::Reject { run: run.id.clone(), projection, reason }))
+            }
+            _ => {
+                let named = command.workspaces(&known)?;
+                Ok(self.in_each(caller, &command, &named, &known))
+            }
+        }
+    }
+
+    fn known(&self) -> Vec<Named<'_>> {
+        self.situation.workspaces.iter().map(|(id, spec)| Named { id, name: &spec.name }).collect()
+    }
+
+    /// Judges a command in the workspaces that it names, or in all that the commit affects.
+    fn in_each(&self, caller: &Caller, command: &Command, named: &[Named<'_>], known: &[Named<'_>]) -> Response {
+        let is_affected = |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id);
+        let meant: Vec<&Named<'_>> =
+            if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
+        if command.options.is_partial() && meant.len() > 1 {
+            return Response::refuse("Addresses belong to one workspace. Name it before the options.");
+        }
+        let mut actions = BTreeMap::new();
+        let (mut refused, mut done) = (BTreeMap::<String, Vec<String>>::new(), BTreeMap::new());
+        for workspace in meant {
+            match self.in_workspace(caller, command, workspace.id) {
+                Ok(action) => {
+                    actions.insert(workspace.id.clone(), action);
+                }
+                Err(Obstacle { text, is_done }) => {
+                    let list = if is_done { &mut done } else { &mut refused };
+                    list.entry(text).or_default().push(workspace.name.to_owned());
+                }
+            }
+        }
+        if actions.is_empty() && refused.is_empty() {
+            let text = if done.is_empty() { self.nothing_affected() } else { with_names(&done) };
+            return Response::Answer { done: !done.is_empty(), text };
+        }
+        // Who means all workspaces does not want to hear of those with nothing to do.
+        if !named.is_empty() {
+            refused.extend(done);
+        }
+        if actions.is_empty() { Response::refuse(with_names(&refused)) } else { Response::Accept { actions, refused } }
+    }
+
+    fn nothing_affected(&self) -> String {
+        let commit = self.situation.facts.newest_commit().short();
+        format!("The newest commit `{commit}` affects no workspace.")
+    }
+
+    fn in_workspace(&self, caller: &Caller, command: &Command, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
+        let verb = command.verb;
+        let newest = self.situation.newest_run(workspace);
+        let open_apply = newest.filter(|run| run.kind == Kind::Applicable && is_open(run));
+        if verb == Verb::Cancel {
+            // `cancel` knows who may do it.
+            let run = open_apply.ok_or_else(|| nothing_to_do("There is no apply to cancel."))?;
+            return Ok(Action::Cancel { run: run.id.clone() });
+        }
+        if verb == Verb::Renew {
+            return self.renewal(workspace);
+        }
+        if !caller.may(Permission::Propose, Some(workspace)) {
+            let text = format!("`{}` may not propose runs. An administrator can grant it.", caller.person());
+            return Err(text.into());
+        }
+        let rules = self.situation.rules(workspace).ok_or("Its document does not name this repository any more.")?;
+        if verb == Verb::Unlock {
+            return match self.situation.holder(workspace) {
+                Some(_) if self.situation.holds(workspace) => Ok(Action::Unlock {}),
+                Some(holder) => Err(format!("It is reserved for #{}. Write the command there.", holder.number).into()),
+                None => Err(nothing_to_do("It is not reserved. `/plangate cancel` cancels an apply.")),
+            };
+        }
+        if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
+            return Err(nothing_to_do(&format!("It was reverted by {by}.")));
+        }
+        if let Some(other) = self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan) {
+            return Err(nothing_to_do(&format!(
+                "It was applied with {}, and this older commit would undo that.",
+                other.short_name()
+            )));
+        }
+        if verb != Verb::Plan
+            && let Some(text) = wrong_time(rules.apply, self.situation.stage())
+        {
+            return Err(text.into());
+        }
+        if open_apply.is_some() {
+            return Err(
+                "Its apply is proposed already. `/plangate cancel` cancels it, as long as nothing has changed.".into(),
+            );
+        }
+        let planned = self.planned(workspace)?;
+        let newest = newest.unwrap_or(planned);
+        if newest.kind == Kind::PlanOnly && is_open(newest) {
+            return Err("Its plan is still being made. Wait for it.".into());
+        }
+        if verb == Verb::Plan {
+            return Ok(Action::Plan { bundle_of: planned.id.clone() });
+        }
+        let bundle_of = match (newest.kind, newest.status) {
+            _ if command.options.is_partial() => &planned.id,
+            // In other programs, `apply` applies the last plan. So its author may not mean the whole change.
+            (Kind::PlanOnly, _) if newest.options.is_partial() => {
+                return Err("Its newest plan is partial. Repeat the options of that plan, or make a full one with `/plangate plan`.".into());
+            }
+            _ if verb == Verb::Apply && newest.options.is_partial() => match planned.status {
+                Status::Planned | Status::NoChanges => &planned.id,
+                _ => return Err("It has no successful full plan. `/plangate plan` makes a new one.".into()),
+            },
+            (Kind::PlanOnly, Status::NoChanges) if verb == Verb::Accept => &newest.id,
+            _ if verb == Verb::Accept => {
+                return Err("Only a plan without changes can be accepted. `/plangate plan` makes a new one.".into());
+            }
+            (Kind::PlanOnly, Status::NoChanges) if self.situation.is_unapplied(workspace) => &newest.id,
+            (_, Status::NoChanges) => return Err(nothing_to_do("Its plan has no changes.")),
+            (_, Status::Applied) if !self.situation.is_unapplied(workspace) => {
+                return Err(nothing_to_do("It is applied already."));
+            }
+            _ if newest.lacks_outputs() && self.situation.is_unapplied(workspace) => &newest.id,
+            (Kind::PlanOnly, Status::Planned) => &newest.id,
+            (Kind::PlanOnly, _) => return Err("It has no successful plan. `/plangate plan` makes a new one.".into()),
+            // An earlier apply has failed, for example.
+            (Kind::Applicable, _) if newest.bundle.digest != planned.bundle.digest => &planned.id,
+            (Kind::Applicable, _) => newest.derived_from.as_ref().unwrap_or(&planned.id),
+        };
+        let obstacles = self.situation.obstacles(workspace);
+        if !obstacles.is_empty() {
+            return Err(obstacles.join(" ").into());
+        }
+        Ok(Action::Apply { bundle_of: bundle_of.clone() })
+    }
+
+    /// `renew` checks the caller's rights and the run's status.
+    fn renewal(&self, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
+        let has_ended_badly = |run: &&Run| run.kind == Kind::Applicable && self.situation.is_unapplied(&run.workspace);
+        let run = self.situation.newest_run(workspace).filter(has_ended_badly);
+        let run = run.ok_or_else(|| nothing_to_do("It has no expired apply."))?;
+        let obstacles = self.situation.obstacles(workspace);
+        if obstacles.is_empty() { Ok(Action::Renew { run: run.id.clone() }) } else { Err(obstacles.join(" ").into()) }
+    }
+
+    /// The run that the pipeline has proposed for the newest commit.
+    fn planned(&self, workspace: &WorkspaceId) -> Result<&Run, Obstacle> {
+        if let Some(mismatch) = &self.situation.survey.mismatch {
+            return Err(mismatch.explain(&self.situation.facts).into());
+        }
+        let commit = self.situation.facts.newest_commit().short();
+        match self.situation.reported(workspace).map(|one| &one.result) {
+            Some(ReportedResult::Planned { run }) => {
+                self.situation.runs.get(run).ok_or_else(|| "Its plan is missing. Run the pipeline again.".into())
+            }
+            Some(ReportedResult::Unaffected {}) => {
+                Err(nothing_to_do(&format!("The newest commit `{commit}` does not affect it.")))
+            }
+            // The merge has proposed its apply without a plan-only run. Each later run has that bundle.
+            Some(ReportedResult::Uploaded { bundle, .. })
+                if let Some(run) = self.situation.newest_run(workspace).filter(|run| run.bundle.digest == *bundle) =>
+            {
+                Ok(run)
+            }
+            Some(ReportedResult::Waiting {} | ReportedResult::Uploaded { .. }) => {
+                Err(format!("The pipeline has not planned the newest commit `{commit}` yet. Wait for it.").into())
+            }
+            Some(ReportedResult::Failed { .. }) => {
+                Err("The pipeline could not plan it. Correct what its section reports, and push again.".into())
+            }
+            None if self.situation.report.is_some() => Err("`plangate.yaml` gives it no folder.".into()),
+            None => Err(format!(
+                "The pipeline has not reported the newest commit `{commit}` yet. Wait for it, or check that it runs `plangate repo plan`."
+            )
+            .into()),
+        }
+    }
+
+    /// The run of a workspace that waits for a decision, if people may decide in pull requests.
+    fn decidable(&self, workspace: &WorkspaceId) -> Result<&Run, String> {
+        let newest = self.situation.newest_run(workspace).filter(|run| run.status == Status::AwaitingApproval);
+        if !(self.has_decisions && self.situation.rules(workspace).is_some_and(|rules| rules.decide)) {
+            let id = newest.map_or_else(|| "RUN".to_owned(), |run| run.id.to_string());
+            let is_signed = newest.is_some_and(|run| run.approvers().is_some());
+            let slack = if is_signed { "" } else { ", or a button in Slack" };
+            return Err(format!(
+                "Nobody decides about this workspace in pull requests. `plangate approve {id}` does{slack}."
+            ));
+        }
+        newest.ok_or_else(|| "No run of this workspace waits for approval.".to_owned())
+    }
+}
+
+/// The answer to somebody without a principal. It reveals nothing.
+fn unknown(host: &str, account: &Account) -> String {
+    let (login, entry) = (listed(&[&account.login]), json!({ "host": host, "user": account.id }));
+    format!(
+        "plangate does not know {login}. An administrator can add the account to `forge` of a principal: `{entry}`."
+    )
+}
+
+/// The message of a refusal as a sentence.
+pub(crate) fn sentence(message: &str) -> String {
+    let mut letters = message.chars();
+    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
+    format!("{first}{}.", letters.as_str().trim_end_matches('.'))
+}
+
+/// Texts with the names of the workspaces that each is about.
+pub(crate) fn with_names(texts: &BTreeMap<String, Vec<String>>) -> String {
+    let sentence = |(text, names): (&String, &Vec<String>)| {
+        format!("{}: {text}", listed(&names.iter().map(String::as_str).collect::<Vec<_>>()))
+    };
+    texts.iter().map(sentence).collect::<Vec<_>>().join(" ")
+}

@@ -1,0 +1,256 @@
+//! What a pull request shows: a status for each workspace, one for all together, and the content of the comment. It only computes.
+
+use plangate_base::digest::Digest;
+use plangate_base::purpose::CommitId;
+use plangate_base::types::Kind;
+use plangate_control::pull_requests::records::PullRequestRecord;
+use plangate_forge as forge;
+use plangate_records::advice::NextStep;
+use plangate_records::config::pull_requests::Requirement;
+use plangate_records::pull_request::CommandAnswer;
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::{Outcome, Summary, of_all, of_workspace};
+use plangate_records::run::Run;
+use plangate_records::run::wording::State;
+use serde_json::{Value, json};
+
+use crate::commands::FORK;
+use crate::situation::Situation;
+
+/// How long the pipeline has for its first report, in seconds. Then the pull request says what is missing.
+pub(crate) const REPORT_SECONDS: u32 = 15 * 60;
+
+/// The status for all workspaces together, and what those of the workspaces begin with.
+const OVERALL: &str = "plangate";
+
+const UNREPORTED: &str = "The pipeline has not reported this commit. It has to run `plangate repo plan`";
+
+/// A workspace in the pull request.
+#[derive(Debug)]
+pub(crate) struct Row<'a> {
+    pub(crate) name: &'a str,
+    pub(crate) folder: &'a str,
+    pub(crate) outcome: Outcome<'a>,
+    pub(crate) summary: Summary,
+    /// The command that proposes the change, if that is possible now.
+    pub(crate) next: Option<NextStep>,
+    /// Whether people can decide about a run in a comment.
+    pub(crate) can_decide: bool,
+    /// What an apply needs, in words.
+    pub(crate) missing: Vec<String>,
+    /// Whether it has a status even if it is not affected. Each status counts towards the limits of the forge.
+    always_status: bool,
+}
+
+impl Row<'_> {
+    pub(crate) const fn is_affected(&self) -> bool {
+        !matches!(self.outcome, Outcome::Unaffected | Outcome::Unassigned)
+    }
+
+    pub(crate) const fn run(&self) -> Option<&Run> {
+        match self.outcome {
+            Outcome::Run(run) => Some(run),
+            _ => None,
+        }
+    }
+}
+
+/// What a pull request shows.
+#[derive(Debug)]
+pub(crate) struct Display<'a> {
+    pub(crate) commit: &'a CommitId,
+    pub(crate) stage: Stage,
+    /// The workspaces, by name.
+    pub(crate) rows: Vec<Row<'a>>,
+    overall: Summary,
+    /// What holds for the whole pull request.
+    pub(crate) notice: Option<String>,
+    pub(crate) answers: &'a [CommandAnswer],
+    /// Whether people can command anything here now.
+    pub(crate) takes_commands: bool,
+    /// Whether each workspace has a status. Otherwise there is only the one for all.
+    has_rows: bool,
+    /// Whether the statuses of workspaces may still show plans that no longer count.
+    corrects_rows: bool,
+    is_from_fork: bool,
+    /// Whether the pipeline had enough time.
+    has_waited: bool,
+}
+
+/// A status with the run whose page it leads to.
+pub(crate) struct WantedStatus<'a> {
+    pub(crate) status: forge::Status,
+    pub(crate) run: Option<&'a Run>,
+    /// Whether it is only set to correct one that is there.
+    pub(crate) is_optional: bool,
+}
+
+/// What the installation lets people do in pull requests.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Allowed {
+    pub(crate) commands: bool,
+    pub(crate) decisions: bool,
+}
+
+impl<'a> Display<'a> {
+    pub(crate) fn of(situation: &'a Situation, record: &'a PullRequestRecord, allowed: Allowed) -> Self {
+        let (stage, is_from_fork) = (situation.stage(), situation.is_from_fork());
+        let mut steps = situation.next_steps(&record.id);
+        let mut rows: Vec<Row<'_>> = situation
+            .workspaces
+            .iter()
+            .filter_map(|(id, spec)| {
+                let rules = spec.pull_requests.as_ref()?;
+                let outcome = if is_from_fork { Outcome::Unaffected } else { situation.outcome(id) };
+                let mut summary = of_workspace(outcome, rules.apply, stage);
+                let is_ready = situation.is_unapplied(id) && situation.obstacles(id).is_empty();
+                if stage == Stage::Open && summary.state == State::Passed && situation.is_unapplied(id) && !is_ready {
+                    summary =
+                        Summary::new(State::Passed, format!("{}. Do not merge yet: see the comment", summary.text));
+                }
+                if situation.survey.overtaken.contains(id) && situation.is_unapplied(id) {
+                    summary =
+                        Summary::new(State::Waiting, "An earlier merge was applied after this plan. Not applied yet");
+                }
+                if let (Some(mismatch), Outcome::Expected) = (&situation.survey.mismatch, outcome) {
+                    summary = Summary::new(State::Waiting, mismatch.summary());
+                }
+                Some(Row {
+                    name: &spec.name,
+                    folder: situation.reported(id).map_or("", |one| one.folder.as_str()),
+                    summary,
+                    outcome,
+                    next: steps.remove(id),
+                    can_decide: rules.decide && allowed.decisions,
+                    missing: situation.advice(id),
+                    always_status: rules.always_status.unwrap_or(!situation.is_new(id)),
+                })
+            })
+            .collect();
+        rows.sort_by_key(|row| row.name);
+        let since = record.newest.as_ref().map_or(situation.now, |newest| newest.since);
+        let has_waited = since.seconds_until(situation.now) >= REPORT_SECONDS;
+        let is_reported = situation.report.is_some();
+        let unknown: Vec<&str> =
+            situation.report.iter().flat_map(|report| &report.unknown_folders).map(|one| one.as_str()).collect();
+        let mismatch = situation.survey.mismatch.as_ref();
+        let notice = match stage {
+            _ if is_from_fork => Some(FORK.to_owned()),
+            Stage::Closed => {
+                Some("The pull request was closed without a merge, so its waiting runs have ended.".to_owned())
+            }
+            _ if !unknown.is_empty() => Some(format!(
+                "No workspace exists for {}. Create it, or give a renamed folder its old workspace in `plangate.yaml`.",
+                listed(&unknown)
+            )),
+            Stage::Open | Stage::Merged if !is_reported && has_waited && mismatch.is_none() => {
+                Some(format!("{UNREPORTED}."))
+            }
+            Stage::Open | Stage::Merged => mismatch.map(|mismatch| mismatch.explain(&situation.facts)),
+        };
+        let overall = if is_from_fork && situation.unmet(&[Requirement::ApprovedReview]).is_empty() {
+            Summary::new(State::Passed, "A reviewed pull request from a fork: it is planned after the merge")
+        } else if is_from_fork {
+            Summary::new(State::Waiting, "Pull requests from forks get no plan, and pass with a review")
+        } else if !unknown.is_empty() {
+            Summary::new(State::Failed, format!("No workspace: {}", unknown.join(", ")))
+        } else if let Some(mismatch) = mismatch {
+            Summary::new(State::Waiting, mismatch.summary())
+        } else if is_reported {
+            of_all(rows.iter().map(|row| (row.name, row.summary.state)))
+        } else if has_waited {
+            Summary::new(State::Waiting, UNREPORTED)
+        } else {
+            Summary::new(State::Running, "Waits for the pipeline")
+        };
+        let (commit, answers) = (situation.facts.newest_commit(), record.answers.as_slice());
+        let takes_commands = allowed.commands && !is_from_fork && stage != Stage::Closed;
+        let has_rows = !is_from_fork && is_reported;
+        let corrects_rows = mismatch.is_some();
+        Self {
+            commit,
+            stage,
+            rows,
+            overall,
+            notice,
+            answers,
+            takes_commands,
+            has_rows,
+            corrects_rows,
+            is_from_fork,
+            has_waited,
+        }
+    }
+
+    /// The statuses of the pull request. Those that people wait for come first, because a forge may not take all of them at once.
+    pub(crate) fn statuses(&self) -> Vec<WantedStatus<'_>> {
+        let wanted = |name: String, summary: &Summary, has_actions: bool, run| {
+            let (state, summary) = (summary.state, summary.text.clone());
+            let status = forge::Status { name, state, summary, page: None, has_actions };
+            WantedStatus { status, run, is_optional: false }
+        };
+        let mut rows: Vec<&Row<'_>> = self
+            .rows
+            .iter()
+            .filter(|row| {
+                self.has_rows
+                    || self.corrects_rows
+                    || row.run().is_some()
+                    || matches!(row.outcome, Outcome::AppliedWith(_) | Outcome::Undone(_) | Outcome::Reverted(_))
+            })
+            .collect();
+        rows.sort_by_key(|row| !row.is_affected());
+        let of_rows = rows.into_iter().map(|row| WantedStatus {
+            is_optional: !row.is_affected() && !row.always_status || self.corrects_rows && row.run().is_none(),
+            ..wanted(format!("{OVERALL}/{}", row.name), &row.summary, row.is_affected(), row.run())
+        });
+        std::iter::once(wanted(OVERALL.to_owned(), &self.overall, self.has_rows, None)).chain(of_rows).collect()
+    }
+
+    /// Whether a merge queue can have taken the pull request.
+    pub(crate) fn may_merge(&self) -> bool {
+        self.stage == Stage::Open && self.overall.state == State::Passed
+    }
+
+    /// Whether the pipeline may still begin.
+    pub(crate) const fn expects_pipeline(&self) -> bool {
+        !self.has_rows && !self.has_waited && !self.is_from_fork
+    }
+
+    /// Whether people look at the newest commit. Nobody follows an old pull request that plangate has never shown anything in.
+    pub(crate) fn is_followed(&self, has_comment: bool) -> bool {
+        match self.stage {
+            Stage::Open => true,
+            Stage::Merged => has_comment || self.has_rows,
+            Stage::Closed => self.rows.iter().any(|row| matches!(row.outcome, Outcome::Undone(_))),
+        }
+    }
+
+    /// Whether the comment has something to tell. People are notified of a new comment and not of its changes, so the first one waits for
+    /// the plans.
+    pub(crate) fn begins_comment(&self) -> bool {
+        let is_settled = self.rows.iter().all(|row| row.summary.state != State::Running);
+        let has_plans = self.has_rows
+            && (self.rows.iter().any(Row::is_affected) || self.overall.state == State::Failed)
+            && (is_settled || self.has_waited);
+        has_plans || (self.is_from_fork && self.stage == Stage::Open) || !self.answers.is_empty()
+    }
+
+    /// A digest of everything that people can see. On GitLab, another pipeline needs the statuses again.
+    pub(crate) fn digest(&self, pipeline: Option<u64>) -> Digest {
+        let row = |row: &Row<'_>| {
+            let run = row.run();
+            if row.summary.state == State::Running && run.is_none_or(|run| run.kind == Kind::PlanOnly) {
+                // A plan has several states until its result. None of them is worth a call of the forge.
+                return json!([row.name, row.folder, row.missing]);
+            }
+            let changed = run.filter(|_| row.summary.state != State::Running).map(|run| run.updated_at);
+            json!([row.name, row.folder, row.summary.text, row.missing, row.next, run.map(|run| &run.id), changed])
+        };
+        let rows: Vec<Value> = self.rows.iter().map(row).collect();
+        let seen =
+            json!([self.commit, pipeline, self.overall.text, self.notice, self.answers, rows, self.begins_comment()]);
+        Digest::of(seen.to_string().as_bytes())
+    }
+}

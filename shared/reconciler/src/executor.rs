@@ -1,0 +1,309 @@
+//! Carrying out an accepted command. Each of its actions can be repeated: a crash leads to no second run and no second decision.
+
+use std::collections::BTreeMap;
+
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RequestId, RunId, WorkspaceId};
+use plangate_base::purpose::Purpose;
+use plangate_base::types::{Kind, PlanOptions};
+use plangate_control::access::{Caller, identify_forge};
+use plangate_control::actions::cancel::cancel;
+use plangate_control::actions::decide::decide;
+use plangate_control::pull_requests::proposals::{ApplyRequest, Basis, apply, end_reservation, plan_again};
+use plangate_control::renewals::renew;
+use plangate_control::table::metered::emit;
+use plangate_control::table::rows::RunRow;
+use plangate_control::{Error, Refusal, StepContext};
+use plangate_records::audit::measure::Measurement;
+use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
+use plangate_records::pull_request::command::{Command, Verb, listed};
+use plangate_records::pull_request::{CommandAnswer, PullRequestId};
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
+use plangate_records::run::{Choice, Run, Surface};
+use plangate_wire::{CancelRequest, DecisionRequest, Reason, ReportedResult};
+
+use crate::commands::{sentence, with_names};
+use crate::situation::{Situation, reported_runs};
+use crate::survey::Contents;
+
+/// What commands are carried out with.
+pub(crate) struct CommandExecutor<'a> {
+    pub(crate) context: StepContext<'a>,
+    /// The name of the exchange bucket.
+    pub(crate) bucket: &'a str,
+    pub(crate) id: &'a PullRequestId,
+    /// What each apply of the command brings.
+    pub(crate) contents: &'a BTreeMap<WorkspaceId, Contents>,
+}
+
+/// An apply that a command asks for.
+struct Wanted<'a> {
+    basis: Basis,
+    /// Whether a plan has found no changes in it.
+    has_no_changes: bool,
+    /// The workspaces that come before it.
+    earlier: &'a [WorkspaceId],
+    request: RequestId,
+}
+
+impl CommandExecutor<'_> {
+    /// Does what the command wants, and returns the answer to it. The runs that it proposes become the newest ones.
+    ///
+    /// # Errors
+    /// AWS does not answer. The same command has to be carried out again.
+    pub(crate) async fn execute(
+        &self,
+        command: &AcceptedCommand,
+        situation: &mut Situation,
+    ) -> Result<CommandAnswer, Error> {
+        let mut done: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        let mut refused = command.refused.clone();
+        let host = self.id.repository.host();
+        let caller = match identify_forge(self.context.store, host, command.user, self.context.now).await {
+            Ok(caller) => Ok(caller),
+            Err(Error::Refused(refusal)) => Err(refusal),
+            Err(error) => return Err(error),
+        };
+        let applies =
+            command.actions.values().any(|action| action.is_apply() || matches!(action, Action::Renew { .. }));
+        let unordered = || command.actions.keys().map(|workspace| (workspace.clone(), Vec::new())).collect();
+        let order = if applies { situation.order(command.actions.keys()) } else { Ok(unordered()) };
+        let order = order.unwrap_or_else(|cycle| {
+            refused.insert(sentence(&cycle), command.actions.keys().map(|id| situation.name(id).to_owned()).collect());
+            Vec::new()
+        });
+        for (workspace, earlier) in &order {
+            let Some(action) = command.actions.get(workspace) else { continue };
+            let name = situation.name(workspace).to_owned();
+            if let Some(missing) = earlier.iter().find(|earlier| situation.awaitable(earlier).is_none()) {
+                let text =
+                    format!("It comes after {}, which has to be applied first.", listed(&[situation.name(missing)]));
+                refused.entry(text).or_default().push(name);
+                continue;
+            }
+            let result = match &caller {
+                Ok(caller) => Box::pin(self.act(caller, command, (workspace, earlier), action, situation)).await,
+                Err(refusal) => Err(refusal.clone().into()),
+            };
+            match result {
+                Ok(run) => {
+                    done.entry(text(action).to_owned()).or_default().push(name);
+                    match run {
+                        Some(run) => situation.add(run),
+                        None => situation.release(workspace, self.id),
+                    }
+                }
+                // The approval is recorded, and other people must approve, too.
+                Err(Error::Refused(refusal)) if refusal.reason == Reason::ApprovalsMissing => {
+                    done.entry(refusal_text(&refusal)).or_default().push(name);
+                }
+                Err(Error::Refused(refusal)) => {
+                    tracing::info!(%workspace, reason = %refusal.reason, "an action of a command was refused");
+                    emit(&Measurement::refusal(refusal.reason.code()));
+                    refused.entry(refusal_text(&refusal)).or_default().push(name);
+                }
+                Err(error) if error.name() == "Unavailable" => return Err(error),
+                // A corrupt record must not keep the pull request from everything else.
+                Err(error) => {
+                    tracing::error!(%workspace, %error, "an action of a command has failed");
+                    refused
+                        .entry("It failed. An administrator finds the reason in the log.".to_owned())
+                        .or_default()
+                        .push(name);
+                }
+            }
+        }
+        let is_done = refused.is_empty();
+        let texts = [with_names(&done), with_names(&refused)];
+        let text = texts.into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>().join(" ");
+        Ok(CommandAnswer {
+            by: command.by.clone(),
+            command: command.command.clone(),
+            at: command.at,
+            done: is_done,
+            text,
+        })
+    }
+
+    async fn act(
+        &self,
+        caller: &Caller,
+        command: &AcceptedCommand,
+        (workspace, earlier): (&WorkspaceId, &[WorkspaceId]),
+        action: &Action,
+        situation: &Situation,
+    ) -> Result<Option<Run>, Error> {
+        let Self { context, bucket, .. } = self;
+        let request = self.request_id(command, workspace)?;
+        let run = match action {
+            Action::Unlock {} => {
+                return end_reservation(context, workspace, self.id, Some(caller)).await.map(|()| None);
+            }
+            Action::Plan { bundle_of } => {
+                let plan = self.plan(bundle_of, command, situation).await?;
+                plan_again(context, bucket, caller, &plan, &request).await
+            }
+            Action::Apply { bundle_of } => {
+                let plan = self.plan(bundle_of, command, situation).await?;
+                let wanted = Wanted {
+                    basis: Basis::to_apply(&plan)?,
+                    has_no_changes: plan.status == Status::NoChanges,
+                    earlier,
+                    request,
+                };
+                apply(context, bucket, caller, &self.apply_request(wanted, command, situation)?).await
+            }
+            Action::ApplyUpload { bundle } => {
+                let wanted =
+                    Wanted { basis: uploaded(situation, workspace, *bundle), has_no_changes: false, earlier, request };
+                apply(context, bucket, caller, &self.apply_request(wanted, command, situation)?).await
+            }
+            Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
+            Action::Cancel { run } => {
+                let reason = Some(format!("canceled in the pull request {}", self.id));
+                cancel(context, caller, run, &CancelRequest { reason }).await
+            }
+            Action::Approve { run, projection } => {
+                let request =
+                    DecisionRequest { decision: Choice::Approve, projection: *projection, reason: None, signed: None };
+                self.decide(caller, command, run, &request).await
+            }
+            Action::Reject { run, projection, reason } => {
+                let reason = Some(reason.clone());
+                let request =
+                    DecisionRequest { decision: Choice::Reject, projection: *projection, reason, signed: None };
+                self.decide(caller, command, run, &request).await
+            }
+        };
+        run.map(Some)
+    }
+
+    /// Adds to an apply where it comes from, and who is behind it.
+    fn apply_request(
+        &self,
+        wanted: Wanted<'_>,
+        command: &AcceptedCommand,
+        situation: &Situation,
+    ) -> Result<ApplyRequest, Error> {
+        let Wanted { basis, has_no_changes, earlier, request } = wanted;
+        let workspace = &basis.workspace;
+        let commit = basis.purpose.as_ref().and_then(|purpose| purpose.commit.as_ref());
+        let Contents { people, includes, rejected, .. } = self.contents.get(workspace).ok_or(Error::Contended)?;
+        let is_repeated = |run: &&Run| run.kind == Kind::Applicable && run.bundle.digest == basis.bundle;
+        let first = situation.newest_run(workspace).filter(is_repeated);
+        // A push or the merge can lie between an interrupted command and its completion.
+        let is_outdated = commit.is_some_and(|commit| commit != situation.commit())
+            && !reported_runs(situation.report.as_ref())
+                .filter_map(|(_, run)| situation.runs.get(run))
+                .any(|run| run.bundle.digest == basis.bundle);
+        let merged = situation.facts.merged_as.is_some() && !is_outdated;
+        let source = PullRequestSource {
+            id: self.id.clone(),
+            commit: if is_outdated { commit } else { None }.unwrap_or(situation.commit()).clone(),
+            branch: situation.facts.target_branch.clone(),
+            merged,
+            includes: if is_outdated { Vec::new() } else { includes.clone() },
+            reviewed: situation.survey.reviewed.get(workspace).cloned(),
+            difference: None,
+            verified_at: None,
+            partly_reverted_by: None,
+        };
+        let parsed = Command::parse(&command.command).ok();
+        let accepts = parsed.as_ref().is_some_and(|command| command.verb == Verb::Accept);
+        let urgency = parsed.and_then(|command| command.urgency);
+        let provenance = Provenance {
+            pull_request: Some(source),
+            repeats: first.map(RepeatedRun::of).or_else(|| rejected.clone()),
+            makes_current: accepts && has_no_changes,
+            rollback: false,
+            undoes_drift: false,
+            cancels_waiting: urgency.as_ref().is_some_and(|urgency| urgency.cancels_waiting),
+            urgent: urgency.map(|urgency| urgency.reason),
+            renewal: None,
+        };
+        let changed_by = people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();
+        let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
+        let has_unknown_person = people.contains(&None);
+        Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after })
+    }
+
+    /// A plan with the addresses of the command, and with this pull request in its purpose. The job of a merge does not know it.
+    async fn plan(&self, run: &RunId, command: &AcceptedCommand, situation: &Situation) -> Result<Run, Error> {
+        let mut plan = RunRow::load(self.context.store, run).await?.run;
+        if command.source != (Source::Merge {}) {
+            let invalid = |error| Error::RecordInvalid { what: "a command", error };
+            let options = Command::parse(&command.command).map_err(invalid)?.options;
+            plan.options.target = options.target;
+            plan.options.exclude = options.exclude;
+        }
+        if let Some(address) = situation.facts.address.as_ref().and_then(|address| address.parse().ok()) {
+            plan.purpose.get_or_insert_default().pull_request = Some(address);
+        }
+        Ok(plan)
+    }
+
+    async fn decide(
+        &self,
+        caller: &Caller,
+        command: &AcceptedCommand,
+        run: &RunId,
+        request: &DecisionRequest,
+    ) -> Result<Run, Error> {
+        match decide(&self.context, caller, run, request, Surface::PullRequest).await {
+            Ok((run, _)) => Ok(run),
+            Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyDecided => {
+                // This may be the decision that an earlier attempt has made.
+                let run = RunRow::load(self.context.store, run).await?.run;
+                let is_own = run.decision.as_ref().is_some_and(|decision| {
+                    decision.by == *caller.actor() && decision.choice == request.decision && decision.at >= command.at
+                });
+                if is_own { Ok(run) } else { Err(refusal.into()) }
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The id of the request that an action makes. It is the same in each attempt.
+    fn request_id(&self, command: &AcceptedCommand, workspace: &WorkspaceId) -> Result<RequestId, Error> {
+        let name = format!("{}\n{}\n{workspace}", self.id, command.source);
+        let digest = Digest::of(name.as_bytes()).hex();
+        let id = format!("pull-request-{}", digest.get(..40).unwrap_or(&digest));
+        id.parse().map_err(|_| Error::RecordInvalid { what: "a request", error: id })
+    }
+}
+
+/// The bundle that the job of the merge has uploaded. A repetition of the job can have replaced its report since.
+fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> Basis {
+    let mut purpose = match situation.reported(workspace).map(|one| &one.result) {
+        Some(ReportedResult::Uploaded { purpose: Some(purpose), .. }) => Purpose::clone(purpose),
+        _ => Purpose::default(),
+    };
+    purpose.commit = Some(situation.commit().clone());
+    purpose.pull_request = situation.facts.address.as_ref().and_then(|address| address.parse().ok());
+    Basis {
+        workspace: workspace.clone(),
+        bundle,
+        options: PlanOptions::default(),
+        purpose: Some(purpose),
+        derived_from: None,
+    }
+}
+
+/// What an action has done.
+const fn text(action: &Action) -> &'static str {
+    match action {
+        Action::Plan { .. } => "A new plan is being made.",
+        Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It begins with a plan of its own.",
+        Action::Renew { .. } => "The apply is planned again. A person decides on it.",
+        Action::Unlock {} => "It is no longer reserved. What was applied remains until the next apply.",
+        Action::Cancel { .. } => "The apply was canceled.",
+        Action::Approve { .. } => "The run was approved.",
+        Action::Reject { .. } => "The run was rejected.",
+    }
+}
+
+/// A refusal in words, with the next step.
+fn refusal_text(refusal: &Refusal) -> String {
+    format!("{} {}", sentence(&refusal.message), sentence(refusal.reason.next_step()))
+}

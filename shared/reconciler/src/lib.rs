@@ -1,0 +1,57 @@
+//! Keeps pull requests, their runs and their comments in step. GitLab's merge requests count as pull requests.
+//!
+//! The reconciler is level-triggered: an event only says which pull request to look at. So events can arrive in any order, twice, or
+//! never, and a crash at any point loses nothing.
+//!
+//! # Data flow
+//!
+//! 1. `wakes` maps changed items of the table to pull requests, and `reconciler` leases the record of each.
+//! 2. `survey` reads GitHub or GitLab, the pipeline's report and the runs into a `Situation`.
+//! 3. `obstacles`, `order` and `commands` decide from that alone what is allowed.
+//! 4. `executor` proposes, cancels and decides runs, through `plangate-control`.
+//! 5. `display` computes the comment and the commit statuses, and `publish` writes those that changed.
+//!
+//! # Example
+//!
+//! ```no_run
+//! use std::time::{Duration, Instant};
+//!
+//! use plangate_base::time::Timestamp;
+//! use plangate_reconciler::Worker;
+//!
+//! async fn on_webhook(worker: &Worker<'_>, now: Timestamp) -> Result<(), plangate_control::Error> {
+//!     let changed = [(0, "EVENT#github.com/acme/shop#42")];
+//!     let deadline = Instant::now() + Duration::from_secs(200);
+//!     if let Some(position) = worker.reconcile_changed(&changed, now, deadline).await? {
+//!         println!("deliver the batch again from record {position}");
+//!     }
+//!     Ok(())
+//! }
+//! ```
+
+mod batch;
+mod commands;
+mod display;
+mod executor;
+mod forges;
+mod inbox;
+mod next_steps;
+mod obstacles;
+mod order;
+mod publish;
+mod reconciler;
+mod repository_workspaces;
+mod requeue;
+mod reverts;
+mod situation;
+mod stops;
+mod survey;
+mod targets;
+#[cfg(test)]
+mod tests;
+mod uploads;
+mod wakes;
+
+pub use forges::Forges;
+pub use reconciler::Worker;
+pub use repository_workspaces::RepositoryWorkspaces;

@@ -1,0 +1,116 @@
+//! What is left to do for a pull request in each workspace: the step that its comment offers, and what `plangate status` lists.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::types::Kind;
+use plangate_control::Error;
+use plangate_control::ports::store::Store;
+use plangate_control::pull_requests::records::PullRequestRecord;
+use plangate_control::table::rows::RunRow;
+use plangate_records::advice::{Adviser, NextStep};
+use plangate_records::pull_request::requirements::wrong_time;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::pull_request::{PullRequestId, Unapplied};
+use plangate_records::run::lifecycle::Status;
+
+use crate::situation::Situation;
+
+/// Replaces each run of a record by its renewal, which can come from Slack or the command line. The forge has to verify that one, too.
+pub(crate) async fn follow_renewals(
+    store: &dyn Store,
+    record: &mut PullRequestRecord,
+    situation: &mut Situation,
+) -> Result<(), Error> {
+    for id in record.runs.values_mut() {
+        while let Some(renewal) = situation.runs.get(id).and_then(|run| run.renewed_as.clone()) {
+            situation.runs.insert(renewal.clone(), RunRow::load(store, &renewal).await?.run);
+            *id = renewal;
+        }
+    }
+    Ok(())
+}
+
+impl Situation {
+    /// The step that the comment offers in each workspace that can be applied now.
+    pub(crate) fn next_steps(&self, id: &PullRequestId) -> BTreeMap<&WorkspaceId, NextStep> {
+        let later = self.later_workspaces();
+        let mut steps = BTreeMap::new();
+        for (workspace, spec) in &self.workspaces {
+            if !self.is_time_for(workspace)
+                || !self.is_unapplied(workspace)
+                || self.survey.ahead.contains_key(workspace)
+            {
+                continue;
+            }
+            let adviser = Adviser::of(workspace, spec);
+            // A workspace that comes after another workspace cannot be applied alone.
+            let is_alone = !later.contains(workspace);
+            let can_renew =
+                self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
+            let step = match can_renew {
+                _ if self.has_partial_plan(workspace) => Some(adviser.plan_in(id)),
+                true => Some(adviser.renewable_in(id)),
+                false => adviser.spare(self.survey.last_approver.get(workspace), adviser.unapplied(id, is_alone)).pop(),
+            };
+            steps.extend(step.map(|step| (workspace, step)));
+        }
+        steps
+    }
+
+    /// The workspaces that lack the change, and in which it is time to apply it.
+    pub(crate) fn unapplied(&self) -> BTreeMap<WorkspaceId, Unapplied> {
+        let (later, mut found) = (self.later_workspaces(), BTreeMap::new());
+        let is_held_back = |workspace| self.is_unapplied(workspace) && !self.obstacles(workspace).is_empty();
+        let is_stuck =
+            |workspace| is_held_back(workspace) || self.has_failed_plan(workspace) || self.is_renewable(workspace);
+        let is_any_stuck = self.newest.keys().any(is_stuck);
+        for workspace in self.newest.keys().filter(|workspace| self.is_time_for(workspace)) {
+            let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
+            let why = match self.survey.behind.get(workspace) {
+                _ if self.pending_apply(workspace).is_some() => Unapplied::InProgress {},
+                // A merge into another branch is not meant for the workspace.
+                _ if self.other_target(workspace).is_some() => continue,
+                // The merge proposes it when an earlier one has ended.
+                _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
+                _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},
+                _ if !self.is_unapplied(workspace) => continue,
+                Some(number) => Unapplied::Behind { number: *number },
+                None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
+                None if has_no_approver || is_held_back(workspace) || self.has_partial_plan(workspace) => {
+                    Unapplied::HeldBack {}
+                }
+                // The command for a later workspace is that for all.
+                None if later.contains(workspace) && is_any_stuck => Unapplied::HeldBack {},
+                None => Unapplied::Ready {
+                    is_later: later.contains(workspace),
+                    last_approver: self.survey.last_approver.get(workspace).cloned(),
+                },
+            };
+            found.insert(workspace.clone(), why);
+        }
+        found
+    }
+
+    /// The workspaces that come after one with something left to do.
+    fn later_workspaces(&self) -> BTreeSet<WorkspaceId> {
+        let order = self.order(std::iter::empty()).unwrap_or_default();
+        order.into_iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect()
+    }
+
+    fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {
+        matches!(self.outcome(workspace), Outcome::Run(run) if run.kind == Kind::PlanOnly && run.status == Status::Failed)
+    }
+
+    fn has_partial_plan(&self, workspace: &WorkspaceId) -> bool {
+        self.newest_run(workspace).is_some_and(|run| run.kind == Kind::PlanOnly && run.options.is_partial())
+    }
+
+    fn is_time_for(&self, workspace: &WorkspaceId) -> bool {
+        self.rules(workspace).is_some_and(|rules| wrong_time(rules.apply, self.stage()).is_none())
+    }
+
+    fn is_renewable(&self, workspace: &WorkspaceId) -> bool {
+        self.newest.get(workspace).is_some_and(|run| self.survey.renewable.contains(run))
+    }
+}

@@ -1,0 +1,210 @@
+//! What keeps a pull request from being applied in a workspace, and what people should know before. It only computes.
+
+use plangate_base::display::inert;
+use plangate_base::ids::WorkspaceId;
+use plangate_forge::{CallError, Checks};
+use plangate_guardrails::Reason;
+use plangate_records::advice::Adviser;
+use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::requirements::{Readiness, Stage, missing};
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::lifecycle::Status;
+
+use crate::situation::Situation;
+
+impl Situation {
+    /// All reasons against proposing an apply.
+    pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
+        let require = self.rules(workspace).map(binding).unwrap_or_default();
+        let mut found = self.against(workspace, |one| require.contains(&one));
+        found.extend(self.survey.behind.get(workspace).map(|number| {
+            format!("#{number} has to be applied first: until then, its authors cannot approve this apply, and nobody else can.")
+        }));
+        found
+    }
+
+    /// Whether a review or a check is among these reasons.
+    pub(crate) fn misses_requirement(&self, workspace: &WorkspaceId) -> bool {
+        self.rules(workspace).is_some_and(|rules| !self.unmet(&binding(rules)).is_empty())
+    }
+
+    /// The reasons to end an apply that was proposed. Checks that run again, and merges elsewhere in the repository, are none.
+    pub(crate) fn lapses(&self, workspace: &WorkspaceId) -> Vec<String> {
+        if let Some(by) = self.survey.reverted.get(workspace) {
+            return vec![format!("It was reverted by {by}.")];
+        }
+        if let Some(other) = self.survey.applied_with.get(workspace) {
+            return vec![format!("It was applied with {}.", other.short_name())];
+        }
+        // Slack and the command line renew a run without the forge, so the checks of a proposal come here.
+        let is_renewal = self.newest_run(workspace).is_some_and(|run| run.renewal().is_some());
+        let require = self.rules(workspace).filter(|_| is_renewal).map(binding).unwrap_or_default();
+        self.against(workspace, |one| one == Requirement::ApprovedReview || require.contains(&one))
+    }
+
+    fn against(&self, workspace: &WorkspaceId, counts: impl Fn(Requirement) -> bool) -> Vec<String> {
+        let Some(rules) = self.rules(workspace) else { return Vec::new() };
+        let mut found = Vec::from_iter(self.other_target(workspace).filter(|_| self.insists_on_target(workspace)));
+        if self.facts.is_draft && self.facts.is_open {
+            found.push("The pull request is a draft. Mark it as ready.".to_owned());
+        }
+        if let Some(holder) =
+            self.holder(workspace).filter(|_| !self.holds(workspace) && self.enforces_reservation(workspace))
+        {
+            let number = holder.number;
+            found.push(format!("It is reserved for #{number}, which was applied and is not merged. Merge that, or write `/plangate unlock` there."));
+        }
+        let require: Vec<Requirement> = rules.require.iter().copied().filter(|one| counts(*one)).collect();
+        found.extend(self.unmet(&require));
+        if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {
+            found.extend(self.until_merge(&require));
+        }
+        found
+    }
+
+    /// The reasons against an apply that the merge takes away.
+    fn until_merge(&self, require: &[Requirement]) -> Vec<String> {
+        let mut found = Vec::from_iter(self.facts.stacked_on.iter().map(|below| {
+            format!("It is stacked on {}, whose changes its diff does not show. Merge that first.", listed(&[below]))
+        }));
+        let is_unknown = matches!(&self.survey.readiness, Some(Ok(readiness)) if readiness.reviewers_unknown);
+        if is_unknown && require.contains(&Requirement::ApprovedReview) {
+            found.push(
+                "A ruleset requires teams or code owners, and the forge does not tell whether they have approved. It enforces that at the \
+                 merge, so an administrator has to set `pull_requests.apply` to `after-merge`."
+                    .to_owned(),
+            );
+        }
+        found
+    }
+
+    fn insists_on_target(&self, workspace: &WorkspaceId) -> bool {
+        self.is_new(workspace) || self.rules(workspace).is_some_and(|rules| rules.branch.is_some())
+    }
+
+    pub(crate) fn other_target(&self, workspace: &WorkspaceId) -> Option<String> {
+        let named = self.rules(workspace)?.branch.as_ref().map(|branch| branch.as_str());
+        let (wanted, target) = (named.or(self.survey.default_branch.as_deref())?, self.facts.target_branch.as_str());
+        (wanted != target).then(|| {
+            format!("The target is {}, and the branch of the workspace is {}.", listed(&[target]), listed(&[wanted]))
+        })
+    }
+
+    /// The requirements among these that are not met.
+    pub(crate) fn unmet(&self, require: &[Requirement]) -> Vec<String> {
+        unmet(require, self.survey.readiness.as_ref(), &self.facts.target_branch)
+    }
+
+    /// What the comment says about a workspace besides its result.
+    pub(crate) fn advice(&self, workspace: &WorkspaceId) -> Vec<String> {
+        let (mut advice, stage) = (Vec::new(), self.stage());
+        if let Some(ahead) = self.survey.ahead.get(workspace) {
+            advice.push(format!("It waits for {} by `{}`.", ahead.short_name(), ahead.proposer.person));
+        }
+        if let Some(spec) = self.workspaces.get(workspace).filter(|_| self.survey.quarantined.contains(workspace)) {
+            let inspect = Adviser::of(workspace, spec).inspect();
+            advice.push(format!(
+                "The workspace is quarantined, because the result of an apply is unknown. Next: {inspect}."
+            ));
+        }
+        if self.holds(workspace) {
+            advice.push(String::from(match (stage, self.outcome(workspace)) {
+                (Stage::Closed, _) => {
+                    "What was applied remains, and the target branch lacks it. Open the pull request again and merge it, or write \
+                     `/plangate unlock`: the next apply then undoes it."
+                }
+                (_, Outcome::Expected) => "It runs an earlier commit of this pull request, so pipelines with release 0.3 plan it again. If the job has ended, repeat it or write `/plangate unlock`.",
+                _ if !self.enforces_reservation(workspace) => "Until the merge, another apply can undo it.",
+                _ => "It is reserved for this pull request until the merge or `/plangate unlock`.",
+            }));
+        }
+        if stage == Stage::Closed || !self.is_unapplied(workspace) {
+            return advice;
+        }
+        if self.survey.overtaken.contains(workspace) {
+            advice.push("An earlier merge was applied after this plan, so there can be changes now.".to_owned());
+        }
+        if let (Some(sources), Outcome::Run(plan)) = (self.survey.deferred.get(workspace), self.outcome(workspace))
+            && plan.status == Status::NoChanges
+        {
+            advice.push(format!("It reads outputs of {sources}, so there can be changes after that apply."));
+        }
+        let mut findings = self.newest_run(workspace).into_iter().flat_map(|run| run.findings());
+        if self.is_new(workspace) && findings.any(|finding| finding.reason == Reason::DestroyRequested.code()) {
+            advice.push("It destroys everything, so whoever proposes its apply needs the right `destroy`.".to_owned());
+        }
+        let obstacles = self.obstacles(workspace);
+        let is_later =
+            stage == Stage::Open && self.rules(workspace).is_some_and(|rules| rules.apply == ApplyTime::AfterMerge);
+        if is_later {
+            let first = if obstacles.is_empty() { "" } else { " Before you merge:" };
+            advice.push(format!("It is applied after the merge.{first}"));
+        }
+        let is_stuck = stage == Stage::Merged && !obstacles.is_empty() && !self.survey.behind.contains_key(workspace);
+        advice.extend(obstacles);
+        advice.extend(is_stuck.then(|| "The apply of a later pull request also includes this one.".to_owned()));
+        if let Some(text) = self.other_target(workspace).filter(|_| !self.insists_on_target(workspace)) {
+            advice.push(format!("{text} With `pull_requests.branch` in its document, this would be refused."));
+        }
+        if let Some(holder) =
+            self.holder(workspace).filter(|_| !self.holds(workspace) && !self.enforces_reservation(workspace))
+        {
+            advice.push(format!(
+                "An apply can undo #{}, which is not merged. With `pull_requests.reserve` in its document, this would be refused.",
+                holder.number
+            ));
+        }
+        match self.survey.approvers.get(workspace).map(Vec::from_iter).as_deref() {
+            Some([]) => advice.push(
+                "Nobody could approve its apply: each approver has written, pushed or merged the change.".to_owned(),
+            ),
+            Some([one]) if is_later => {
+                advice.push(format!("Only `{one}` can approve its apply, so somebody else has to merge."))
+            }
+            _ => {}
+        }
+        advice
+    }
+}
+
+/// The requirements that an apply has to meet.
+pub(crate) fn binding(rules: &PullRequestRules) -> Vec<Requirement> {
+    // The merge itself brings the commits of the target branch.
+    let is_later = rules.apply == ApplyTime::AfterMerge;
+    rules.require.iter().copied().filter(|one| !(is_later && *one == Requirement::UpToDate)).collect()
+}
+
+/// The requirements among these that a pull request into `target` does not meet.
+pub(crate) fn unmet(
+    require: &[Requirement],
+    readiness: Option<&Result<plangate_forge::Readiness, CallError>>,
+    target: &str,
+) -> Vec<String> {
+    let unreadable = |code: &str| {
+        vec![format!(
+            "plangate cannot read the reviews and checks (`{}`). An administrator has to look at that.",
+            inert(code)
+        )]
+    };
+    let readiness = match readiness {
+        _ if require.is_empty() => return Vec::new(),
+        Some(Ok(readiness)) => readiness,
+        Some(Err(error)) => return unreadable(error.code()),
+        None => return unreadable("not_read"),
+    };
+    let (pending_checks, failed_checks): (&[String], &[String]) = match &readiness.checks {
+        Checks::Passed => (&[], &[]),
+        Checks::Pending(names) => (names, &[]),
+        Checks::Failed(names) => (&[], names),
+    };
+    let ready = Readiness {
+        is_approved: !readiness.approved_by.is_empty(),
+        changes_requested: readiness.changes_requested,
+        review_required: readiness.review_required,
+        is_behind: readiness.is_behind,
+        pending_checks,
+        failed_checks,
+    };
+    missing(require, &ready, target)
+}

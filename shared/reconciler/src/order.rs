@@ -1,0 +1,132 @@
+//! The order between the workspaces of a pull request. It only computes.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::ordering::{Graph, ordered};
+use plangate_base::types::Kind;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+
+use crate::situation::{Situation, is_open};
+
+/// Workspaces, the earliest first, each with those that it waits for.
+pub(crate) type Order = Vec<(WorkspaceId, Vec<WorkspaceId>)>;
+
+impl Situation {
+    /// Defers each plan that reads the outputs of a workspace that the pull request changes.
+    pub(crate) fn defer(&mut self) {
+        self.survey.deferred.clear();
+        // A deferred workspace may change, too, so each round can find further ones.
+        loop {
+            let mut found = Vec::new();
+            for (id, spec) in &self.workspaces {
+                if self.survey.deferred.contains_key(id) {
+                    continue;
+                }
+                let sources = self.awaited_sources(id, spec);
+                if !sources.is_empty() {
+                    found.push((id.clone(), listed(&Vec::from_iter(sources))));
+                }
+            }
+            if found.is_empty() {
+                return;
+            }
+            self.survey.deferred.extend(found);
+        }
+    }
+
+    /// The names of the workspaces that have to be applied before the plan of `workspace` can show its changes.
+    fn awaited_sources<'a>(&'a self, workspace: &WorkspaceId, spec: &'a WorkspaceSpec) -> BTreeSet<&'a str> {
+        let mut names = BTreeSet::new();
+        let Some(plan) = self.newest_run(workspace) else { return names };
+        let is_empty_plan = plan.kind == Kind::PlanOnly && plan.status == Status::NoChanges;
+        if !is_empty_plan && !plan.lacks_outputs() {
+            return names;
+        }
+        for read in &spec.reads {
+            if self.changes_after(&read.workspace, plan) {
+                names.insert(self.name(&read.workspace));
+            }
+        }
+        names
+    }
+
+    /// Whether the pull request may change a workspace, or has done so since `plan` was proposed.
+    fn changes_after(&self, workspace: &WorkspaceId, plan: &Run) -> bool {
+        match self.outcome(workspace) {
+            Outcome::Run(run) if run.was_fully_applied() => run.ended_at >= Some(plan.proposed_at),
+            _ => !self.is_settled(workspace),
+        }
+    }
+
+    /// Whether the pull request has nothing left to do in a workspace.
+    fn is_settled(&self, workspace: &WorkspaceId) -> bool {
+        match self.outcome(workspace) {
+            Outcome::Unaffected | Outcome::Unassigned | Outcome::AppliedWith(_) | Outcome::Reverted(_) => true,
+            Outcome::Run(run) => run.has_succeeded() && !self.is_unapplied(workspace),
+            _ => !self.workspaces.contains_key(workspace),
+        }
+    }
+
+    /// The order of these workspaces and of all others with something left to do.
+    ///
+    /// # Errors
+    /// The refusal of a cycle.
+    pub(crate) fn order<'a>(&'a self, wanted: impl Iterator<Item = &'a WorkspaceId>) -> Result<Order, String> {
+        let graph = self.graph();
+        let change = self.workspaces.keys().filter(|id| !self.is_settled(id)).chain(wanted).collect();
+        let sorted = ordered(&graph, &change).map_err(|cycle| cycle.refusal(|id| self.name(id).to_owned()))?;
+        Ok(sorted.into_iter().map(|(id, earlier)| (id.clone(), earlier.into_iter().cloned().collect())).collect())
+    }
+
+    /// Each workspace with those that it reads or comes after.
+    fn graph(&self) -> Graph<WorkspaceId> {
+        let mut graph = Graph::new();
+        for (id, spec) in &self.workspaces {
+            graph.insert(id.clone(), spec.reads.iter().map(|read| read.workspace.clone()).collect());
+        }
+        for reported in self.report.iter().flat_map(|report| &report.workspaces) {
+            graph.entry(reported.workspace.clone()).or_default().extend(reported.after.iter().cloned());
+        }
+        graph
+    }
+
+    /// The workspaces that come before one, directly or not, whether the pull request affects them or not.
+    pub(crate) fn workspaces_before(&self, workspace: &WorkspaceId) -> BTreeSet<WorkspaceId> {
+        let (graph, mut found, mut next) = (self.graph(), BTreeSet::new(), vec![workspace]);
+        while let Some(one) = next.pop() {
+            next.extend(graph.get(one).into_iter().flatten().filter(|earlier| found.insert((*earlier).clone())));
+        }
+        found
+    }
+
+    /// The name of a workspace that comes before `workspace`, directly or not, and whose apply has ended without success.
+    pub(crate) fn failed_before(&self, workspace: &WorkspaceId) -> Option<&str> {
+        let order = self.order([workspace].into_iter()).ok()?;
+        let mut before = BTreeSet::from([workspace]);
+        for (one, earlier) in order.iter().rev() {
+            if before.contains(one) {
+                before.extend(earlier);
+            }
+        }
+        let has_failed = |run: &&Run| run.kind == Kind::Applicable && !is_open(run) && !run.has_succeeded();
+        let mut runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
+        runs.find(has_failed).map(|run| self.name(&run.workspace))
+    }
+
+    /// The apply of the newest commit that a later workspace can wait for.
+    pub(crate) fn awaitable(&self, workspace: &WorkspaceId) -> Option<&Run> {
+        let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));
+        let run = self.newest_run(workspace).filter(|run| run.kind == Kind::Applicable && is_newest(run));
+        run.filter(|run| is_open(run) && !run.options.is_partial() || run.has_succeeded())
+    }
+
+    /// The name of a workspace.
+    pub(crate) fn name<'a>(&'a self, workspace: &'a WorkspaceId) -> &'a str {
+        self.workspaces.get(workspace).map_or(workspace.as_str(), |spec| &spec.name)
+    }
+}

@@ -1,0 +1,208 @@
+//! Showing a pull request's state on its forge: one comment, and the statuses of the newest commit. Nothing is written that is there
+//! already.
+
+use plangate_base::digest::Digest;
+use plangate_base::time::Timestamp;
+use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
+use plangate_control::documents::judged_limits;
+use plangate_control::ports::objects::Objects;
+use plangate_control::ports::store::Store;
+use plangate_control::runs::page_links::PageLinks;
+use plangate_control::table::metered::emit;
+use plangate_control::table::rows::LockRow;
+use plangate_control::waiting::{apply_hours, queue};
+use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status};
+use plangate_plan::projection::ProjectionView;
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::pull_request::status::{Outcome, is_long_wait};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status as RunStatus;
+use plangate_wire::{QueueView, RunView};
+
+use crate::display::Display;
+
+/// The largest change of which the comment has details, in bytes. A comment has room for much less.
+const CHANGE_LIMIT: u64 = 1_000_000;
+
+/// How many bytes of changes a comment is made of.
+const CHANGES_LIMIT: u64 = 10_000_000;
+
+/// After so many statuses that the forge refuses for good, it will refuse the others, too.
+const MOST_REFUSED: usize = 3;
+
+/// What is needed to show something.
+#[derive(Clone, Copy)]
+pub(crate) struct Publisher<'a> {
+    pub(crate) forge: &'a dyn Forge,
+    pub(crate) store: &'a dyn Store,
+    pub(crate) objects: &'a dyn Objects,
+    /// Makes links to pages, unless this installation has none.
+    pub(crate) pages: Option<PageLinks<'a>>,
+    pub(crate) id: &'a PullRequestId,
+    pub(crate) now: Timestamp,
+}
+
+/// A run with what the comment tells of it.
+struct Told {
+    view: RunView,
+    /// The bytes of its projection.
+    change: Option<Vec<u8>>,
+}
+
+impl Told {
+    fn change(&self) -> Option<ProjectionView<'_>> {
+        ProjectionView::parse(self.change.as_ref()?).ok()
+    }
+}
+
+impl Publisher<'_> {
+    /// Writes the comment, or replaces `existing`. Returns its number.
+    ///
+    /// # Errors
+    /// The forge wants to be called later.
+    pub(crate) async fn comment(&self, display: &Display<'_>, existing: Option<u64>) -> Result<Option<u64>, CallError> {
+        let text = self.text(display).await;
+        match self.forge.write_comment(self.id.number, existing, &text).await {
+            Ok(id) => Ok(Some(id)),
+            Err(CallError::Never { code }) => {
+                given_up(&code, "the comment was not written");
+                Ok(existing)
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    async fn text(&self, display: &Display<'_>) -> String {
+        let affected: Vec<_> = display.rows.iter().filter(|row| row.is_affected()).collect();
+        let (mut told, mut room) = (Vec::with_capacity(affected.len()), CHANGES_LIMIT);
+        for row in &affected {
+            told.push(match row.run() {
+                Some(run) => Some(self.tell(run, &mut room).await),
+                None => None,
+            });
+        }
+        let changes: Vec<Option<ProjectionView<'_>>> = told.iter().map(|told| told.as_ref()?.change()).collect();
+        let sections: Vec<Section<'_>> = affected
+            .iter()
+            .zip(told.iter().zip(&changes))
+            .map(|(row, (told, change))| Section {
+                name: row.name,
+                folder: row.folder,
+                content: match (row.outcome, told) {
+                    (Outcome::NotPlanned(why), _) => SectionContent::Failed(why),
+                    (Outcome::Deferred(sources), _) => SectionContent::Deferred(sources),
+                    (Outcome::AppliedWith(run), _) => SectionContent::AppliedWith(run),
+                    (Outcome::Undone(run), _) => SectionContent::Undone(run),
+                    (Outcome::Reverted(by), _) => SectionContent::Reverted(by),
+                    (_, Some(Told { view, .. })) => SectionContent::Run { view, change: change.as_ref() },
+                    (_, None) => SectionContent::Waiting,
+                },
+                next: row.next.as_ref(),
+                can_decide: row.can_decide,
+                missing: &row.missing,
+            })
+            .collect();
+        of_pull_request(&PullRequestComment {
+            commit: display.commit,
+            workspaces: &sections,
+            unaffected: display.rows.len() - affected.len(),
+            answers: display.answers,
+            takes_commands: display.takes_commands,
+            notice: display.notice.as_deref(),
+        })
+    }
+
+    /// Reads what the comment tells of a run. It is useful without what cannot be read. `room` is what is left for changes.
+    async fn tell(&self, run: &Run, room: &mut u64) -> Told {
+        let mut view = RunView::from(run.clone());
+        view.limits = judged_limits(self.store, run).await;
+        view.page = self.page(run).await;
+        if run.status == RunStatus::AwaitingApproval {
+            view.apply_hours = apply_hours::view(self.store, &run.workspace, self.now).await.ok().flatten();
+            view.queue = self.queue(run).await;
+        }
+        Told { view, change: self.change(run, room).await }
+    }
+
+    async fn queue(&self, run: &Run) -> Option<QueueView> {
+        let lock = LockRow::load(self.store, &run.workspace).await.ok()?;
+        let (length, _) = queue::count(self.store, &lock.lock, None).await.ok()?;
+        Some(QueueView { length, ..QueueView::default() })
+    }
+
+    /// The link to the page of a run.
+    async fn page(&self, run: &Run) -> Option<String> {
+        self.pages.as_ref()?.of(run, self.now).await.unwrap_or_else(|error| {
+            tracing::warn!(run = %run.id, %error, "the pull request has no link to the page");
+            None
+        })
+    }
+
+    /// The bytes of the run's projection, if there is room for them.
+    async fn change(&self, run: &Run, room: &mut u64) -> Option<Vec<u8>> {
+        let stored = &run.projection.as_ref()?.object;
+        if stored.bytes > CHANGE_LIMIT.min(*room) {
+            return None;
+        }
+        let object = self.objects.get(&stored.key, stored.version_id.as_deref(), CHANGE_LIMIT).await;
+        let object =
+            object.inspect_err(|error| tracing::warn!(run = %run.id, %error, "the change cannot be read")).ok()??;
+        *room -= stored.bytes;
+        (Digest::of(&object.bytes) == stored.digest).then_some(object.bytes)
+    }
+
+    /// Sets the statuses that differ from what the forge shows.
+    ///
+    /// # Errors
+    /// The forge wants to be called later.
+    pub(crate) async fn statuses(&self, facts: &PullRequestFacts, display: &Display<'_>) -> Result<(), CallError> {
+        let shown = self.forge.statuses(facts).await?;
+        let mut refused = 0;
+        for wanted in display.statuses() {
+            let present = shown.iter().find(|shown| shown.name == wanted.status.name);
+            // What is in progress can have any text, but a wait in the queue can be long.
+            let is_running = |present: &ShownStatus| {
+                [present.state, wanted.status.state] == [State::Running; 2]
+                    && !is_long_wait(&present.summary)
+                    && !is_long_wait(&wanted.status.summary)
+            };
+            if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
+                continue;
+            }
+            let page = match wanted.run {
+                Some(run) => self.page(run).await,
+                None => None,
+            };
+            match self.forge.set_status(facts, &Status { page, ..wanted.status }, present).await {
+                Ok(()) => {}
+                Err(CallError::Never { code }) => {
+                    given_up(&code, "a status was not set");
+                    refused += 1;
+                    if refused == MOST_REFUSED {
+                        break;
+                    }
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Replaces a status whose button was pressed. GitHub's message about the next press would otherwise be the same, and count as a repetition.
+pub(crate) async fn renew(forge: &dyn Forge, facts: &PullRequestFacts, name: &str) -> Result<(), CallError> {
+    let Some(ShownStatus { name, state, summary, .. }) =
+        forge.statuses(facts).await?.into_iter().find(|one| one.name == name)
+    else {
+        return Ok(());
+    };
+    let summary = if state == State::Running { summary } else { "The command is being read".to_owned() };
+    forge.set_status(facts, &Status { name, state, summary, page: None, has_actions: true }, None).await
+}
+
+/// Records that the forge refuses something for good. It is tried again when there is something new to show.
+fn given_up(code: &str, what: &'static str) {
+    tracing::error!(code, what, "the forge refuses a call");
+    emit(&Measurement::of(Metric::NotificationsFailed, 1.0));
+}

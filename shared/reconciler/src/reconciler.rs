@@ -1,0 +1,563 @@
+//! One reconciliation of a pull request: computes what has to be done, and does it. The next reconciliation finds the same state and has nothing to do. After
+//! a crash at any point, it finds what is left.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_control::access::{Caller, identify_forge};
+use plangate_control::ports::objects::Objects;
+use plangate_control::ports::store::{MOST_KEYS, Store};
+use plangate_control::ports::workflow::Workflow;
+use plangate_control::pull_requests::proposals::{end_replaced, end_reservation, verify};
+use plangate_control::pull_requests::records::{LeasedPullRequest, PullRequestRecord, keep, lease, release};
+use plangate_control::pull_requests::reports::{find_push_report, find_report};
+use plangate_control::runs::page_links::PageLinks;
+use plangate_control::table::keys::run_key;
+use plangate_control::table::metered::emit;
+use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::stops::note_merge;
+use plangate_control::{Error, StepContext};
+use plangate_forge::{Account, CallError, Forge, PullRequestFacts};
+use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::config::grant::Action as Permission;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
+use plangate_records::pull_request::command::listed;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::pull_request::{CommandAnswer, PullRequestId};
+use plangate_records::run::Run;
+
+use crate::commands::{Judge, Message, Response};
+use crate::display::{Allowed, Display};
+use crate::executor::CommandExecutor;
+use crate::forges::Forges;
+use crate::inbox::{self, Inbox};
+use crate::next_steps::follow_renewals;
+use crate::publish::{Publisher, renew};
+use crate::repository_workspaces::RepositoryWorkspaces;
+use crate::requeue::requeue_at;
+use crate::reverts::notice_reverts;
+use crate::situation::{Situation, Survey, is_open, reported_runs};
+use crate::stops::StopKeeper;
+use crate::survey::{Interruption, Surveyor};
+use crate::targets::{Mismatch, seen};
+use crate::uploads;
+
+/// How long a record is leased, in seconds: longer than the function can run.
+const LEASE_SECONDS: u32 = 300;
+
+/// How long a merge can propose its apply, in seconds. A new setting must not apply old pull requests.
+const PROPOSES_SECONDS: u32 = 7 * 24 * 3600;
+
+/// How many answers are kept.
+const MOST_ANSWERS: usize = 10;
+
+/// When a forge is called again that does not say it, in seconds.
+const AFTER_FAILURE: u32 = 60;
+
+/// When a call is tried again that the forge refuses for good, in seconds. Somebody may have corrected the settings.
+const AFTER_REFUSAL: u32 = 3600;
+
+/// The longest pause that a forge can ask for within one reconciliation, in seconds.
+const SHORT_PAUSE: u32 = 5;
+
+/// What every reconciliation is made with.
+#[derive(Clone, Copy)]
+pub struct Worker<'a> {
+    pub store: &'a dyn Store,
+    pub objects: &'a dyn Objects,
+    pub workflow: &'a dyn Workflow,
+    /// The name of the exchange bucket.
+    pub bucket: &'a str,
+    pub forges: &'a dyn Forges,
+    pub workspaces: &'a RepositoryWorkspaces,
+    /// Makes links to pages, unless this installation has none.
+    pub pages: Option<PageLinks<'a>>,
+    /// The newest format of records that all functions can read.
+    pub format: RecordFormat,
+    /// Whether people may approve in pull requests.
+    pub has_decisions: bool,
+    /// A name that is unique for each process.
+    pub by: &'a str,
+    /// The pauses before a call of the forge is repeated that has failed for a moment.
+    pub pauses: &'a [Duration],
+}
+
+impl Worker<'_> {
+    /// Reconciles a pull request, unless another process does it. If its forge does not answer, the record says when to look again.
+    /// `is_due` is whether the record asks for the reconciliation.
+    ///
+    /// # Errors
+    /// AWS does not answer, or a record is corrupt.
+    pub(crate) async fn reconcile(&self, id: &PullRequestId, is_due: bool, now: Timestamp) -> Result<(), Error> {
+        let workspaces = self.workspaces.load(self.store, &id.repository).await?;
+        if workspaces.is_empty() && !is_due {
+            // A GitHub App or the webhook of a group can send events of many other repositories.
+            return Ok(());
+        }
+        // A forge has one limit for all pull requests.
+        let pause = self.forges.pause(&id.repository);
+        while let Some(mut leased) = lease(self.store, id, self.by, now, LEASE_SECONDS).await? {
+            let paused = pause.seconds_left(Instant::now());
+            let looked = match paused {
+                Some(left) => Err(CallError::Later { code: "paused".to_owned(), after: Some(left) }.into()),
+                None => self.repeat(&mut leased, &workspaces, now).await,
+            };
+            let record = &mut leased.record;
+            let failed = match looked {
+                Ok(()) => None,
+                Err(Interruption::Forge(error)) => {
+                    let after = match &error {
+                        CallError::Later { after, .. } => {
+                            // Only the forge begins a pause. What is left of one is rounded up, so each reconciliation would prolong it.
+                            if let (Some(after), None) = (after, paused) {
+                                pause.begin(Instant::now(), *after);
+                            }
+                            after.unwrap_or(AFTER_FAILURE)
+                        }
+                        CallError::Never { .. } => {
+                            emit(&Measurement::of(Metric::NotificationsFailed, 1.0));
+                            AFTER_REFUSAL
+                        }
+                    };
+                    tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
+                    (record.next, record.ended) = (Some(now.plus_seconds(after)), false);
+                    None
+                }
+                Err(Interruption::Control(error)) => {
+                    (record.next, record.ended) = (Some(now), false);
+                    Some(error)
+                }
+            };
+            let released = release(self.store, leased, now).await;
+            if let Some(error) = failed {
+                return Err(error);
+            }
+            if !released? {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Repeats a reconciliation while the forge fails for a moment. The future of a reconciliation is on the heap, because it is too large for some stacks.
+    async fn repeat(
+        &self,
+        leased: &mut LeasedPullRequest,
+        workspaces: &BTreeMap<WorkspaceId, WorkspaceSpec>,
+        now: Timestamp,
+    ) -> Result<(), Interruption> {
+        for pause in self.pauses {
+            match Box::pin(self.once(leased, workspaces, now)).await {
+                Err(Interruption::Forge(CallError::Later { after, code }))
+                    if after.is_none_or(|after| after <= SHORT_PAUSE) =>
+                {
+                    tracing::info!(code, "the forge has failed for a moment");
+                    let asked = Duration::from_secs(after.unwrap_or_default().into());
+                    tokio::time::sleep(asked.max(*pause)).await;
+                }
+                looked => return looked,
+            }
+        }
+        Box::pin(self.once(leased, workspaces, now)).await
+    }
+
+    async fn once(
+        &self,
+        leased: &mut LeasedPullRequest,
+        workspaces: &BTreeMap<WorkspaceId, WorkspaceSpec>,
+        now: Timestamp,
+    ) -> Result<(), Interruption> {
+        let id = leased.record.id.clone();
+        let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
+        let found = match &forge {
+            Some(forge) => {
+                let inbox = Inbox::read(self.store, forge.as_ref(), &id, now).await?;
+                forge.pull_request(id.number).await?.map(|facts| (inbox, facts))
+            }
+            None => None,
+        };
+        let (Some(forge), Some((inbox, facts))) = (forge, found) else {
+            (leased.record.next, leased.record.ended) = (None, true);
+            return Ok(());
+        };
+        let mut reconciler = Reconciler {
+            worker: self,
+            context: StepContext {
+                store: self.store,
+                objects: self.objects,
+                workflow: self.workflow,
+                format: self.format,
+                now,
+            },
+            forge: forge.as_ref(),
+            surveyor: Surveyor::new(self.store, forge.as_ref(), &id),
+            situation: self.read(&leased.record, facts, workspaces.clone(), now).await?,
+            leased,
+            id: &id,
+        };
+        Box::pin(follow_renewals(self.store, &mut reconciler.leased.record, &mut reconciler.situation)).await?;
+        Box::pin(reconciler.complete_accepted()).await?;
+        Box::pin(reconciler.end_replaced()).await?;
+        Box::pin(reconciler.surveyor.survey(&mut reconciler.situation)).await?;
+        let Reconciler { context, leased, situation, .. } = &mut reconciler;
+        Box::pin(notice_reverts(context, forge.as_ref(), &mut leased.record, situation)).await?;
+        Box::pin(reconciler.follow_up()).await?;
+        Box::pin(reconciler.update_stops()).await?;
+        Box::pin(reconciler.answer_commands(inbox)).await?;
+        Box::pin(reconciler.propose_uploaded()).await?;
+        Box::pin(reconciler.propose_merged()).await?;
+        Box::pin(reconciler.publish()).await?;
+        let record = &mut reconciler.leased.record;
+        if self.format.allows(Feature::WaysOut) {
+            record.merged = reconciler.situation.stage() == Stage::Merged;
+            record.unapplied = reconciler.situation.unapplied();
+        }
+        record.next = requeue_at(&reconciler.situation, record);
+        record.ended = record.next.is_none();
+        Ok(())
+    }
+
+    async fn read(
+        &self,
+        record: &PullRequestRecord,
+        facts: PullRequestFacts,
+        workspaces: BTreeMap<WorkspaceId, WorkspaceSpec>,
+        now: Timestamp,
+    ) -> Result<Situation, Error> {
+        let mut report = None;
+        if let Some(commit) = &facts.merged_as {
+            report = find_push_report(self.store, &record.id.repository, &facts.target_branch, commit).await?;
+        }
+        if report.is_none() {
+            report = find_report(self.store, &record.id, facts.newest_commit()).await?;
+        }
+        let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
+        let mismatch = report.as_ref().and_then(|report| Mismatch::of(report, &facts, record));
+        let survey = Survey { mismatch, ..Survey::default() };
+        let mut situation = Situation { facts, report, workspaces, runs, newest, now, survey };
+        if situation.is_from_fork() || situation.survey.mismatch.is_some() {
+            situation.report = None;
+        }
+        let reported = reported_runs(situation.report.as_ref()).map(|(_, run)| run);
+        let ids: Vec<&RunId> = record.runs.values().chain(reported).collect::<BTreeSet<_>>().into_iter().collect();
+        let mut runs = BTreeMap::new();
+        for ids in ids.chunks(MOST_KEYS) {
+            let keys: Vec<_> = ids.iter().map(|run| run_key(run)).collect();
+            for item in self.store.get_all(&keys).await?.iter().flatten() {
+                let run = RunRow::from_item(item)?.run;
+                runs.insert(run.id.clone(), run);
+            }
+        }
+        situation.runs = runs;
+        Ok(situation)
+    }
+}
+
+/// A reconciliation of a pull request whose record this process has leased.
+struct Reconciler<'a> {
+    worker: &'a Worker<'a>,
+    context: StepContext<'a>,
+    forge: &'a dyn Forge,
+    surveyor: Surveyor<'a>,
+    situation: Situation,
+    leased: &'a mut LeasedPullRequest,
+    id: &'a PullRequestId,
+}
+
+impl Reconciler<'_> {
+    /// Carries out the command at which an earlier process was interrupted. Only then is it known which runs a newer commit replaces.
+    async fn complete_accepted(&mut self) -> Result<(), Interruption> {
+        let Some(command) = self.leased.record.accepted.clone() else { return Ok(()) };
+        self.situation.newest = self.leased.record.runs.clone();
+        self.situation.survey.reviewed = self.surveyor.plans_of(&self.situation.facts).await?;
+        self.situation.defer();
+        self.execute(&command).await
+    }
+
+    /// Ends the runs of older commits and other targets, and determines which runs count.
+    async fn end_replaced(&mut self) -> Result<(), Error> {
+        for (run, why) in self.situation.replaced(&self.leased.record) {
+            tracing::info!(%run, why, "a replaced run is ended");
+            end_replaced(&self.context, &run, why).await?;
+            let run: Run = RunRow::load(self.context.store, &run).await?.run;
+            self.situation.runs.insert(run.id.clone(), run);
+        }
+        self.situation.determine_newest(&self.leased.record);
+        let record = &mut self.leased.record;
+        record.runs = self.situation.newest.clone();
+        record.newest = Some(seen(record, &self.situation.facts, self.worker.format, self.situation.now));
+        Ok(())
+    }
+
+    /// Ends reservations after the merge, and asks again whether each proposed apply is allowed. An approved one waits for this.
+    async fn follow_up(&mut self) -> Result<(), Error> {
+        let now = self.situation.now;
+        for workspace in self.situation.workspaces.keys().cloned().collect::<Vec<_>>() {
+            // If only an earlier commit was applied, the reservation makes the job of the merge plan the workspace.
+            let awaits_plan = matches!(self.situation.outcome(&workspace), Outcome::Expected);
+            if self.situation.stage() == Stage::Merged && self.situation.holds(&workspace) && !awaits_plan {
+                end_reservation(&self.context, &workspace, self.id, None).await?;
+                self.situation.release(&workspace, self.id);
+            }
+            let Some(run) = self.situation.pending_apply(&workspace) else { continue };
+            let lapses = self.situation.lapses(&workspace).join(" ");
+            if lapses.is_empty() {
+                if run.awaits_forge(now) {
+                    verify(&self.context, &run.id, self.situation.stage() == Stage::Merged).await?;
+                }
+                continue;
+            }
+            end_replaced(&self.context, &run.id, &lapses.chars().take(500).collect::<String>()).await?;
+            let run = RunRow::load(self.context.store, &run.id).await?.run;
+            if !is_open(&run) {
+                let text = format!("{}: The apply was canceled. {lapses}", listed(&[self.situation.name(&workspace)]));
+                self.remember(CommandAnswer {
+                    by: "plangate".to_owned(),
+                    command: "/plangate cancel".to_owned(),
+                    at: now,
+                    done: true,
+                    text,
+                });
+            }
+            self.situation.add(run);
+        }
+        Ok(())
+    }
+
+    async fn update_stops(&mut self) -> Result<(), Interruption> {
+        let Self { context, surveyor, situation, id, .. } = self;
+        StopKeeper { context, surveyor, situation, id }.update().await
+    }
+
+    /// Whether the merge asks for applies. Of several merges in one push, the last one applies all.
+    fn merge_proposes(&self) -> bool {
+        let (situation, newest) = (&self.situation, self.leased.record.newest.as_ref());
+        situation.facts.merged_as.as_ref() == Some(situation.commit())
+            && newest.is_some_and(|newest| newest.since.seconds_until(situation.now) < PROPOSES_SECONDS)
+    }
+
+    /// Decides once about each bundle that the job of the merge has uploaded. The job plans those that get no apply here.
+    async fn propose_uploaded(&mut self) -> Result<(), Interruption> {
+        let record = &self.leased.record;
+        let mut bundles = uploads::uploaded(&self.situation);
+        bundles.retain(|workspace, _| !record.decided_uploads.contains(workspace));
+        let decided: Vec<WorkspaceId> = bundles.keys().cloned().collect();
+        bundles.retain(|workspace, _| !record.proposed.contains(workspace));
+        if !bundles.is_empty() && self.merge_proposes() {
+            let actions =
+                uploads::applies(self.context.store, &mut self.surveyor, &mut self.situation, &bundles).await?;
+            self.propose_for_merger(actions).await?;
+        }
+        self.leased.record.decided_uploads.extend(decided);
+        Ok(())
+    }
+
+    /// Proposes the applies that the merge asks for, once each, as soon as nothing keeps them back.
+    async fn propose_merged(&mut self) -> Result<(), Interruption> {
+        let (situation, record) = (&self.situation, &self.leased.record);
+        let plan = |workspace| situation.newest_run(workspace).filter(|run| run.kind == Kind::PlanOnly);
+        // The runs begin together, so that they can be approved together.
+        if !self.merge_proposes() || situation.newest.keys().filter_map(plan).any(is_open) {
+            return Ok(());
+        }
+        let (mut actions, mut ahead) = (BTreeMap::new(), BTreeMap::new());
+        for workspace in situation.newest.keys().filter(|workspace| !record.proposed.contains(workspace)) {
+            if let Some(plan) = plan(workspace)
+                && !plan.options.is_partial()
+                && situation.rules(workspace).is_some_and(|rules| rules.propose_on_merge)
+                && situation.is_unapplied(workspace)
+                && situation.obstacles(workspace).is_empty()
+            {
+                // Until an earlier merge is applied, its authors could not approve this one.
+                match self.surveyor.contents(situation, workspace).await?.ahead {
+                    Some(run) => drop(ahead.insert(workspace.clone(), run)),
+                    None => drop(actions.insert(workspace.clone(), Action::Apply { bundle_of: plan.id.clone() })),
+                }
+            }
+        }
+        self.situation.survey.ahead.extend(ahead);
+        self.propose_for_merger(actions).await
+    }
+
+    /// Proposes applies in the name of the merger, or else of the author.
+    async fn propose_for_merger(&mut self, mut actions: BTreeMap<WorkspaceId, Action>) -> Result<(), Interruption> {
+        let situation = &self.situation;
+        // A later workspace is held back with the one before it. The answer to the merge names a cycle.
+        for (workspace, earlier) in situation.order(actions.keys()).unwrap_or_default() {
+            if earlier.iter().any(|one| !actions.contains_key(one) && situation.awaitable(one).is_none()) {
+                actions.remove(&workspace);
+            }
+        }
+        if actions.is_empty() {
+            return Ok(());
+        }
+        let facts = &self.situation.facts;
+        let merger = facts.merged_by.as_ref().unwrap_or(&facts.author);
+        let may =
+            |caller: Caller| !caller.is_bot() && actions.keys().all(|id| caller.may(Permission::Propose, Some(id)));
+        let Account { id: user, login: by } =
+            if self.identify(merger).await?.is_some_and(may) { merger } else { &facts.author }.clone();
+        self.leased.record.proposed.extend(actions.keys().cloned());
+        let (command, at) = ("merge".to_owned(), self.situation.now);
+        self.accept(AcceptedCommand {
+            source: Source::Merge {},
+            user,
+            by,
+            command,
+            at,
+            actions,
+            refused: BTreeMap::new(),
+        })
+        .await
+    }
+
+    /// Carries out the commands in new comments and of pressed buttons, one after another.
+    async fn answer_commands(&mut self, inbox: Inbox) -> Result<(), Interruption> {
+        for message in self.messages(inbox).await? {
+            let caller = self.identify(&message.author).await?;
+            if caller.is_some() && message.is_apply() {
+                self.surveyor.requirements(&mut self.situation).await?;
+            }
+            let response = Judge {
+                situation: &self.situation,
+                host: self.id.repository.host(),
+                caller: caller.as_ref(),
+                format: self.worker.format,
+                has_decisions: self.worker.has_decisions,
+            }
+            .respond(&message);
+            let Message { source, author, line: command, at, .. } = message;
+            let record = &mut self.leased.record;
+            match &source {
+                Source::Comment { id } => record.seen_comment = *id,
+                Source::Button { delivery } => record.seen_presses.push(delivery.clone()),
+                Source::Merge {} => {}
+            }
+            match response {
+                Response::Answer { done, text } => {
+                    tracing::info!(%source, account = author.id, done, "a command was answered");
+                    self.answer(&source, CommandAnswer { by: author.login, command, at, done, text }).await;
+                }
+                Response::Accept { actions, refused } => {
+                    tracing::info!(%source, account = author.id, actions = actions.len(), "a command was accepted");
+                    let (user, by) = (author.id, author.login);
+                    self.accept(AcceptedCommand { source, user, by, command, at, actions, refused }).await?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The commands that nobody has answered yet.
+    async fn messages(&mut self, inbox: Inbox) -> Result<Vec<Message>, Interruption> {
+        let Inbox { comments, mut presses } = inbox;
+        let mut comments = comments?;
+        let record = &mut self.leased.record;
+        comments.retain(|comment| comment.id > record.seen_comment);
+        record.seen_presses.retain(|seen| presses.iter().any(|press| press.delivery == *seen));
+        presses.retain(|press| !record.seen_presses.contains(&press.delivery));
+        for press in &presses {
+            record.shown = None;
+            renew(self.forge, &self.situation.facts, &press.status).await?;
+        }
+        let written = comments.into_iter().filter_map(inbox::of_comment);
+        let pressed = presses.into_iter().filter_map(inbox::of_press);
+        Ok(written.chain(pressed).collect())
+    }
+
+    /// The author of a command, if their account has a principal.
+    async fn identify(&self, author: &Account) -> Result<Option<Caller>, Error> {
+        match identify_forge(self.context.store, self.id.repository.host(), author.id, self.context.now).await {
+            Ok(caller) => Ok(Some(caller)),
+            Err(Error::Refused(_)) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Stores a command, so that a crash neither loses nor repeats it, and carries it out.
+    async fn accept(&mut self, command: AcceptedCommand) -> Result<(), Interruption> {
+        self.leased.record.accepted = Some(command.clone());
+        keep(self.context.store, self.leased, self.context.now).await?;
+        self.execute(&command).await
+    }
+
+    async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), Interruption> {
+        let mut contents = BTreeMap::new();
+        for (workspace, _) in command.actions.iter().filter(|(_, action)| action.is_apply()) {
+            let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
+            // The webhook of an earlier merge may be late or lost.
+            for (id, cause, merge) in &found.held_back {
+                note_merge(&self.context, workspace, id, *cause, Some(merge)).await?;
+            }
+            contents.insert(workspace.clone(), found);
+        }
+        let executor =
+            CommandExecutor { context: self.context, bucket: self.worker.bucket, id: self.id, contents: &contents };
+        let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
+        let record = &mut self.leased.record;
+        record.runs.extend(self.situation.newest.clone());
+        record.accepted = None;
+        self.answer(&command.source, answer).await;
+        Ok(())
+    }
+
+    fn remember(&mut self, answer: CommandAnswer) {
+        let answers = &mut self.leased.record.answers;
+        answers.push(answer);
+        answers.drain(..answers.len().saturating_sub(MOST_ANSWERS));
+    }
+
+    /// Remembers an answer, and shows it on the comment with the command.
+    async fn answer(&mut self, source: &Source, answer: CommandAnswer) {
+        let done = answer.done;
+        self.remember(answer);
+        if let Source::Comment { id } = source
+            && let Err(error) = self.forge.react(self.id.number, *id, done).await
+        {
+            // The answer is also in the comment of plangate.
+            tracing::warn!(code = error.code(), "a command has no reaction");
+        }
+    }
+
+    /// Shows what has changed since the last reconciliation.
+    async fn publish(&mut self) -> Result<(), Interruption> {
+        let Worker { store, objects, pages, .. } = *self.worker;
+        let record = self.leased.record.clone();
+        let allowed = Allowed {
+            commands: self.worker.format.allows(Feature::PullRequestCommands),
+            decisions: self.worker.has_decisions,
+        };
+        let display = Display::of(&self.situation, &record, allowed);
+        let publisher = Publisher { forge: self.forge, store, objects, pages, id: self.id, now: self.situation.now };
+        let facts = &self.situation.facts;
+        if display.may_merge() {
+            for head in self.forge.queued_as(facts).await? {
+                publisher.statuses(&PullRequestFacts { head, ..facts.clone() }, &display).await?;
+            }
+        }
+        let digest = display.digest(facts.pipeline.as_ref().map(|pipeline| pipeline.id));
+        if record.shown == Some(digest) {
+            return Ok(());
+        }
+        if record.comment.is_some() || display.begins_comment() {
+            let comment = publisher.comment(&display, record.comment).await?;
+            if comment != record.comment {
+                self.leased.record.comment = comment;
+                keep(store, self.leased, self.context.now).await?;
+            }
+        }
+        if display.is_followed(record.comment.is_some())
+            && !(display.expects_pipeline() && self.forge.awaits_pipeline(facts))
+        {
+            publisher.statuses(facts, &display).await?;
+        }
+        self.leased.record.shown = Some(digest);
+        Ok(())
+    }
+}

@@ -1,0 +1,51 @@
+//! When to look at a pull request again if no event comes: webhooks can be lost.
+
+use plangate_base::time::Timestamp;
+use plangate_control::pull_requests::records::PullRequestRecord;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
+
+use crate::display::REPORT_SECONDS;
+use crate::situation::{Situation, is_open};
+
+/// The longest pause, in seconds. The schedule comes every five minutes, so there is no shorter one than that.
+const LONGEST: u32 = 3600;
+
+/// How long after its merge a pull request is looked at without an event, in seconds.
+const AFTER_MERGE: u32 = 24 * 3600;
+
+/// The same for one that was applied and closed.
+const AFTER_CLOSING: u32 = 30 * AFTER_MERGE;
+
+/// The time of the next reconciliation: the longer nothing has happened, the later. `None` if only an event can change something.
+pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord) -> Option<Timestamp> {
+    let (stage, now) = (situation.stage(), situation.now);
+    let runs = || situation.newest.values().filter_map(|run| situation.runs.get(run));
+    let since = record.newest.as_ref().map(|newest| newest.since);
+    let answered = record.answers.last().map(|answer| answer.at);
+    let last = runs().map(|run| run.updated_at).chain(since).chain(answered).max().unwrap_or(now);
+    let quiet = last.seconds_until(now);
+    let may_change = match stage {
+        Stage::Open => true,
+        Stage::Merged => quiet < AFTER_MERGE,
+        Stage::Closed => false,
+    };
+    if !may_change && !runs().any(is_open) {
+        let is_applied =
+            |id| matches!(situation.outcome(id), Outcome::Run(run) if run.apply.is_some()) && quiet < AFTER_CLOSING;
+        // The authors of a merge count until it is applied, and a closed pull request says when what it has applied is undone.
+        let is_left = |id| {
+            situation.holds(id)
+                || stage == Stage::Closed && is_applied(id)
+                || stage == Stage::Merged && situation.is_unapplied(id)
+        };
+        return situation.workspaces.keys().any(is_left).then(|| now.plus_seconds(AFTER_MERGE));
+    }
+    // No event tells this pull request that another one has given up a workspace.
+    if situation.newest.keys().any(|id| situation.holder(id).is_some() && !situation.holds(id)) {
+        return Some(now);
+    }
+    let next = now.plus_seconds((quiet / 4).min(LONGEST));
+    let report_due = since.filter(|_| situation.report.is_none()).map(|since| since.plus_seconds(REPORT_SECONDS));
+    Some(report_due.filter(|due| *due > now).map_or(next, |due| due.min(next)))
+}

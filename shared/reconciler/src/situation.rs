@@ -1,0 +1,280 @@
+//! Everything that is known about a pull request during one reconciliation of it. What has to be done is computed from this alone.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_control::pull_requests::records::PullRequestRecord;
+use plangate_control::workspaces::apply_history::ApplyHistory;
+use plangate_forge::{CallError, PullRequestFacts, Readiness};
+use plangate_records::config::pull_requests::PullRequestRules;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::pull_request::requirements::Stage;
+use plangate_records::pull_request::status::Outcome;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
+
+use crate::targets::{Mismatch, has_new_target, is_for_other_target};
+
+/// What is known.
+#[derive(Debug, Clone)]
+pub(crate) struct Situation {
+    /// What the forge says.
+    pub(crate) facts: PullRequestFacts,
+    /// What the pipeline has reported about the newest commit.
+    pub(crate) report: Option<PullRequestReport>,
+    /// The workspaces whose documents name the repository.
+    pub(crate) workspaces: BTreeMap<WorkspaceId, WorkspaceSpec>,
+    /// The runs that the record and the report name.
+    pub(crate) runs: BTreeMap<RunId, Run>,
+    /// The newest run of each workspace.
+    pub(crate) newest: BTreeMap<WorkspaceId, RunId>,
+    /// The time.
+    pub(crate) now: Timestamp,
+    pub(crate) survey: Survey,
+}
+
+/// How the pull request relates to its workspaces and to people. Most of it is read only where an apply can follow.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Survey {
+    pub(crate) histories: BTreeMap<WorkspaceId, ApplyHistory>,
+    /// Why a report about the newest commit does not count.
+    pub(crate) mismatch: Option<Mismatch>,
+    /// The plans of the last commit before the merge.
+    pub(crate) reviewed: BTreeMap<WorkspaceId, RunId>,
+    /// The current runs whose commits contain the pull request.
+    pub(crate) applied_with: BTreeMap<WorkspaceId, Run>,
+    /// The runs that have applied something else after the pull request.
+    pub(crate) undone_by: BTreeMap<WorkspaceId, Run>,
+    /// Where a merge had no changes, and an earlier one was applied after its plan.
+    pub(crate) overtaken: BTreeSet<WorkspaceId>,
+    /// Where a plan has no changes or lacks outputs only so far, each with the names of the workspaces that change them.
+    pub(crate) deferred: BTreeMap<WorkspaceId, String>,
+    /// The runs for which those of the pull request wait.
+    pub(crate) ahead: BTreeMap<WorkspaceId, Run>,
+    /// Where the runs of the pull request wait for the end of a quarantine.
+    pub(crate) quarantined: BTreeSet<WorkspaceId>,
+    /// The later merges or commits that have taken the change back.
+    pub(crate) reverted: BTreeMap<WorkspaceId, String>,
+    /// The numbers of earlier merges that have to be applied first, because all approvers of this one are their authors.
+    pub(crate) behind: BTreeMap<WorkspaceId, u64>,
+    /// The only person who could approve an apply together with the earlier merges, if there is just one.
+    pub(crate) last_approver: BTreeMap<WorkspaceId, Person>,
+    /// The runs that can be renewed.
+    pub(crate) renewable: BTreeSet<RunId>,
+    pub(crate) default_branch: Option<String>,
+    /// Reviews and checks, or why the forge never shows them.
+    pub(crate) readiness: Option<Result<Readiness, CallError>>,
+    /// Who could approve an apply, where that takes another person.
+    pub(crate) approvers: BTreeMap<WorkspaceId, BTreeSet<Person>>,
+}
+
+/// Whether a run has not ended, and nobody has asked for its end.
+pub(crate) fn is_open(run: &Run) -> bool {
+    !run.status.is_terminal() && run.cancel.is_none()
+}
+
+/// The runs that a report names.
+pub(crate) fn reported_runs(report: Option<&PullRequestReport>) -> impl Iterator<Item = (&WorkspaceId, &RunId)> {
+    let reported = report.into_iter().flat_map(|report| &report.workspaces);
+    reported.filter_map(|one| match &one.result {
+        ReportedResult::Planned { run } => Some((&one.workspace, run)),
+        _ => None,
+    })
+}
+
+impl Situation {
+    pub(crate) fn stage(&self) -> Stage {
+        match (&self.facts.merged_as, self.facts.is_open) {
+            (Some(_), _) => Stage::Merged,
+            (None, true) => Stage::Open,
+            (None, false) => Stage::Closed,
+        }
+    }
+
+    /// Whether nothing may be planned, because the commits come from another repository. The merge makes them commits of this one.
+    pub(crate) fn is_from_fork(&self) -> bool {
+        self.facts.is_from_fork && self.facts.merged_as.is_none()
+    }
+
+    pub(crate) fn rules(&self, workspace: &WorkspaceId) -> Option<&PullRequestRules> {
+        self.workspaces.get(workspace)?.pull_requests.as_ref()
+    }
+
+    /// The commit whose bundles are applied. After a push with several merges, it is the last of them.
+    pub(crate) fn commit(&self) -> &CommitId {
+        self.report.as_ref().map_or(self.facts.newest_commit(), |report| &report.commit)
+    }
+
+    /// See [`ApplyHistory::is_new`].
+    pub(crate) fn is_new(&self, workspace: &WorkspaceId) -> bool {
+        self.survey.histories.get(workspace).is_none_or(ApplyHistory::is_new)
+    }
+
+    /// The pull request of this repository for which a workspace is reserved.
+    pub(crate) fn holder(&self, workspace: &WorkspaceId) -> Option<&PullRequestId> {
+        self.survey.histories.get(workspace)?.reserved_for(self.workspaces.get(workspace)?)
+    }
+
+    /// Whether that is this one.
+    pub(crate) fn holds(&self, workspace: &WorkspaceId) -> bool {
+        self.holder(workspace).is_some_and(|holder| holder.number == self.facts.number)
+    }
+
+    /// See [`ApplyHistory::enforces_reservation`].
+    pub(crate) fn enforces_reservation(&self, workspace: &WorkspaceId) -> bool {
+        let known = self.survey.histories.get(workspace).zip(self.workspaces.get(workspace));
+        known.is_none_or(|(history, spec)| history.enforces_reservation(spec))
+    }
+
+    /// Notes that a reservation has ended.
+    pub(crate) fn release(&mut self, workspace: &WorkspaceId, id: &PullRequestId) {
+        if let Some(history) = self.survey.histories.get_mut(workspace) {
+            history.release(id);
+        }
+    }
+
+    /// Whether an apply can follow: the plan has changes, or an earlier apply has not changed everything, or was undone. A partial
+    /// run shows nothing about the rest.
+    pub(crate) fn is_unapplied(&self, workspace: &WorkspaceId) -> bool {
+        match self.outcome(workspace) {
+            Outcome::Run(run) if run.options.is_partial() => run.status.is_terminal(),
+            Outcome::Run(run) if run.kind == Kind::PlanOnly => {
+                run.status == Status::Planned
+                    || run.status == Status::NoChanges
+                        && (self.survey.overtaken.contains(workspace) || self.survey.deferred.contains_key(workspace))
+            }
+            Outcome::Run(run) => run.status.is_terminal() && !matches!(run.status, Status::Applied | Status::NoChanges),
+            outcome => matches!(outcome, Outcome::Undone(_) | Outcome::Deferred(_)),
+        }
+    }
+
+    /// The applicable run that has not begun its apply yet.
+    pub(crate) fn pending_apply(&self, workspace: &WorkspaceId) -> Option<&Run> {
+        self.newest_run(workspace)
+            .filter(|run| run.kind == Kind::Applicable && is_open(run) && run.status != Status::Applying)
+    }
+
+    /// What the pipeline has reported about a workspace.
+    pub(crate) fn reported(&self, workspace: &WorkspaceId) -> Option<&ReportedWorkspace> {
+        self.report.as_ref()?.workspaces.iter().find(|one| one.workspace == *workspace)
+    }
+
+    /// The newest run of a workspace.
+    pub(crate) fn newest_run(&self, workspace: &WorkspaceId) -> Option<&Run> {
+        self.runs.get(self.newest.get(workspace)?)
+    }
+
+    /// Makes a run the newest one of its workspace.
+    pub(crate) fn add(&mut self, run: Run) {
+        self.newest.insert(run.workspace.clone(), run.id.clone());
+        self.runs.insert(run.id.clone(), run);
+    }
+
+    /// The open runs that a push, a new target, a merge or the end of the pull request has replaced, with the reason. None of them is being applied.
+    pub(crate) fn replaced(&self, record: &PullRequestRecord) -> BTreeMap<RunId, &'static str> {
+        let recorded = record.runs.values().filter_map(|run| self.runs.get(run));
+        let waits = |run: &&Run| is_open(run) && run.status != Status::Applying;
+        let named = |runs: Vec<&Run>, why| runs.into_iter().map(|run| (run.id.clone(), why)).collect();
+        if self.stage() == Stage::Closed {
+            let reported = reported_runs(self.report.as_ref()).filter_map(|(_, run)| self.runs.get(run));
+            return named(recorded.chain(reported).filter(waits).collect(), "the pull request was closed");
+        }
+        if has_new_target(record, &self.facts)
+            || recorded.clone().filter(waits).any(|run| is_for_other_target(run, &self.facts))
+        {
+            return named(recorded.filter(waits).collect(), "the pull request has another target");
+        }
+        if !self.has_new_commit(record) {
+            return BTreeMap::new();
+        }
+        let replaced = recorded.filter(waits).filter(|run| !self.survives_merge(record, run));
+        named(replaced.collect(), "the pull request has a newer commit")
+    }
+
+    /// Whether the newest commit is another one than at the last reconciliation.
+    fn has_new_commit(&self, record: &PullRequestRecord) -> bool {
+        record.newest.as_ref().is_some_and(|newest| newest.commit != *self.facts.newest_commit())
+    }
+
+    /// An apply that was proposed before the merge is still wanted after it.
+    fn survives_merge(&self, record: &PullRequestRecord, run: &Run) -> bool {
+        let was_head = record.newest.as_ref().is_some_and(|newest| newest.commit == self.facts.head);
+        self.stage() == Stage::Merged && was_head && run.kind == Kind::Applicable
+    }
+
+    /// Determines the newest run of each workspace. The runs in [`Self::replaced`] have ended before.
+    pub(crate) fn determine_newest(&mut self, record: &PullRequestRecord) {
+        let is_new =
+            (self.has_new_commit(record) || has_new_target(record, &self.facts)) && self.stage() != Stage::Closed;
+        let recorded = record.runs.iter().filter_map(|(workspace, run)| Some((workspace, self.runs.get(run)?)));
+        // A run that is being applied stays until its end, whatever commit it has.
+        let is_outdated = |run: &Run| {
+            let unmerged = run.pull_request().filter(|source| !source.merged);
+            unmerged.is_some_and(|source| source.commit != self.facts.head || is_for_other_target(run, &self.facts))
+        };
+        let counts = |run: &Run| is_open(run) || !is_outdated(run) && (!is_new || self.survives_merge(record, run));
+        let mut newest: BTreeMap<&WorkspaceId, &Run> = recorded.filter(|(_, run)| counts(run)).collect();
+        newest.retain(|_, run| run.kind == Kind::Applicable || self.survey.mismatch.is_none());
+        for (workspace, run) in reported_runs(self.report.as_ref()) {
+            let Some(run) = self.runs.get(run) else { continue };
+            // Within a second, ids have no order. The recorded run is then the newer one, because a command follows the report.
+            let is_newer = |known: &&Run| {
+                // What was applied, and who approved it, says more than that nothing is left.
+                let only_confirms = known.was_fully_applied() && run.status != Status::Planned;
+                known.proposed_at < run.proposed_at
+                    && !only_confirms
+                    && !(known.kind == Kind::Applicable && is_open(known))
+            };
+            if newest.get(workspace).is_none_or(is_newer) {
+                newest.insert(workspace, run);
+            }
+        }
+        self.newest = newest.into_iter().map(|(workspace, run)| (workspace.clone(), run.id.clone())).collect();
+    }
+
+    /// The result for a workspace.
+    pub(crate) fn outcome(&self, workspace: &WorkspaceId) -> Outcome<'_> {
+        let run = self.newest_run(workspace);
+        // While a run may be applied, nothing else matters.
+        if let Some(run) = run.filter(|run| run.kind == Kind::Applicable && is_open(run)) {
+            return Outcome::Run(run);
+        }
+        if let Some(other) = self.survey.undone_by.get(workspace) {
+            return Outcome::Undone(other);
+        }
+        if let Some(run) = run.filter(|run| run.was_fully_applied() && self.stage() == Stage::Merged) {
+            return Outcome::Run(run);
+        }
+        if let Some(by) = self.survey.reverted.get(workspace) {
+            return Outcome::Reverted(by);
+        }
+        if let Some(other) = self.survey.applied_with.get(workspace) {
+            return Outcome::AppliedWith(other);
+        }
+        match self.reported(workspace).map(|one| &one.result) {
+            // What an earlier commit has applied has to be planned away.
+            Some(ReportedResult::Unaffected {}) if self.holds(workspace) => Outcome::Expected,
+            Some(ReportedResult::Unaffected {}) => Outcome::Unaffected,
+            Some(ReportedResult::Waiting {}) => Outcome::Expected,
+            Some(ReportedResult::Failed { message }) => Outcome::NotPlanned(message),
+            Some(ReportedResult::Planned { .. } | ReportedResult::Uploaded { .. }) => {
+                match self.survey.deferred.get(workspace) {
+                    Some(sources) if run.is_some_and(Run::lacks_outputs) => Outcome::Deferred(sources),
+                    _ => run.map_or(Outcome::Expected, Outcome::Run),
+                }
+            }
+            None if self.report.is_some() => Outcome::Unassigned,
+            None => run.map_or(Outcome::Expected, Outcome::Run),
+        }
+    }
+
+    /// Whether the newest commit affects a workspace.
+    pub(crate) fn is_affected(&self, workspace: &WorkspaceId) -> bool {
+        !matches!(self.outcome(workspace), Outcome::Unaffected | Outcome::Unassigned)
+    }
+}

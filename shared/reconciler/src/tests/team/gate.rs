@@ -1,0 +1,317 @@
+//! What people do.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::types::Kind;
+use plangate_control::access::{Caller, identify_forge};
+use plangate_control::actions::decide::decide;
+use plangate_control::actions::{freeze, propose};
+use plangate_control::background::sweep::sweep;
+use plangate_control::configuration::configure;
+use plangate_control::memory::MemoryTasks;
+use plangate_control::ports::store::Key;
+use plangate_control::pull_requests::events::wake;
+use plangate_control::table::rows::RunRow;
+use plangate_control::{Error, documents};
+use plangate_forge::Comment;
+use plangate_overview::{Judged, Waiting, explain, facts};
+use plangate_records::config::DocumentKind;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Choice, Proposer, Run, Surface};
+use plangate_wire::{DecisionRequest, DocumentPut, FreezeRequest, ProposeRequest, Push};
+use serde_json::{Value, json};
+
+use super::repository::{Host, Method, Resources, account};
+use crate::tests::world::{World, id, workspace};
+use plangate_control::memory::fixture::administrator;
+
+pub(super) struct Team {
+    pub(super) world: World,
+    pub(super) host: Host,
+    /// The resources that exist.
+    pub(super) estate: Resources,
+    /// Each apply, with the resources before and after it.
+    pub(super) applies: Vec<(Run, Resources, Resources)>,
+    /// The resources of the workspace that comes before, if there is one.
+    pub(super) staging: Option<Resources>,
+    /// All resources that it has ever had.
+    pub(super) tried: Resources,
+    /// What goes wrong in the next apply of a workspace.
+    pub(super) mishaps: BTreeMap<WorkspaceId, Mishap>,
+    /// Whether an apply has begun to change the outputs, and has not published them.
+    pub(super) blocks_readers: bool,
+    /// The runs that have not ended.
+    pub(super) open: BTreeSet<RunId>,
+    pub(super) loses_webhooks: bool,
+    /// Whether the pipeline cannot plan staging.
+    pub(super) cannot_plan_staging: bool,
+    /// Whether applies take their time.
+    pub(super) holds_applies: bool,
+    /// Whether the job of a merge hands its bundles over, as jobs do since 0.4.
+    pub(super) plans_once: bool,
+    /// Who proposes the plans of commits.
+    pub(super) planner: &'static str,
+    pub(super) versions: BTreeMap<Key, u64>,
+    /// The serial of each state.
+    pub(super) serials: BTreeMap<WorkspaceId, usize>,
+    requests: u32,
+}
+
+/// The number of the workspace that comes before the first.
+pub(super) const STAGING: u8 = 2;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Mishap {
+    /// The engine fails, and changes nothing.
+    Fails,
+    /// The task is killed before it changes anything.
+    KilledEarly,
+    /// The task is killed when it has saved the state.
+    KilledLate,
+}
+
+/// What an approver reads about a run.
+pub(super) fn told(run: &Run) -> String {
+    let facts = facts(run, None, &explain(run.findings(), &Judged::default()), Waiting::default());
+    facts.iter().map(|fact| format!("{}: {}\n", fact.label, fact.text)).collect()
+}
+
+impl Team {
+    pub(super) async fn new(rules: Value) -> Self {
+        let (host, estate, applies, open, loses_webhooks, versions, requests) = Default::default();
+        Self {
+            world: World::new(1, rules).await,
+            staging: None,
+            cannot_plan_staging: false,
+            tried: Resources::new(),
+            holds_applies: false,
+            plans_once: true,
+            mishaps: BTreeMap::new(),
+            blocks_readers: false,
+            serials: BTreeMap::new(),
+            planner: "pipeline",
+            host,
+            estate,
+            applies,
+            open,
+            loses_webhooks,
+            versions,
+            requests,
+        }
+    }
+
+    /// Adds the workspace that comes before the first.
+    pub(super) async fn adds_staging(&mut self, rules: Value) {
+        self.world.assign(STAGING, rules).await;
+        self.staging = Some(Resources::new());
+    }
+
+    /// Sets fields in the document of a workspace.
+    pub(super) async fn configures(&mut self, number: u8, fields: Value) {
+        let id = workspace(number).to_string();
+        let mut spec = documents::get(&self.world.store, DocumentKind::Workspace, &id).await.unwrap().unwrap().spec;
+        spec.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        self.put(DocumentKind::Workspace, &id, spec).await;
+    }
+
+    /// `by` opens a pull request, and merges it after the review of `reviewer`.
+    pub(super) async fn lands(&mut self, by: u64, reviewer: u64) -> u64 {
+        let number = self.opens(by).await;
+        self.reviews(number, reviewer).await;
+        self.merges(&[number], by, Method::Squash).await;
+        number
+    }
+
+    pub(super) async fn caller(&self, account: u64) -> Caller {
+        identify_forge(&self.world.store, "github.com", account, self.world.now()).await.unwrap()
+    }
+
+    /// A person proposes resources from the command line. `edit` changes the request.
+    pub(super) async fn proposes(
+        &mut self,
+        by: u64,
+        (place, resources): (&WorkspaceId, &Resources),
+        edit: impl FnOnce(&mut ProposeRequest),
+    ) -> Result<RunId, Error> {
+        let (number, caller) = (self.request(), self.caller(by).await);
+        let mut request = self.world.proposal(number, place.clone(), json!(resources).to_string().as_bytes());
+        edit(&mut request);
+        let proposer = Proposer { person: caller.person().clone(), arn: "arn".to_owned(), ..Proposer::drift() };
+        propose::permit(&caller, place, &request.options)?;
+        if request.kind == Kind::Applicable {
+            let spec = documents::known_workspace(&self.world.store, place).await?;
+            propose::require_allowed(place, &spec, &proposer, false)?;
+        }
+        let id = RunId::new(self.world.now(), [2; 10]);
+        Box::pin(propose::propose(&self.world.context(), "exchange", &request, &proposer, &[], &id)).await?;
+        self.settle().await;
+        Ok(id)
+    }
+
+    /// A person proposes the bundle of a run again.
+    pub(super) async fn repeats(&mut self, by: u64, run: &Run, rollback: bool) -> Result<RunId, Error> {
+        let resources = self.resources_of(run).await;
+        let edit = |request: &mut ProposeRequest| {
+            (request.rollback, request.derived_from) = (rollback, Some(run.id.clone()));
+            request.purpose = run.purpose.as_deref().cloned();
+        };
+        self.proposes(by, (&run.workspace, &resources), edit).await
+    }
+
+    pub(super) async fn opens(&mut self, by: u64) -> u64 {
+        let number = self.host.get().open(by);
+        self.pushes(number, by).await;
+        number
+    }
+
+    pub(super) async fn pushes(&mut self, number: u64, by: u64) {
+        self.host.get().push(number, by);
+        let head = self.host.get().pull(number).facts.head.clone();
+        self.job(head, Some(number), None).await;
+    }
+
+    pub(super) async fn reviews(&mut self, number: u64, by: u64) {
+        let head = self.host.get().pull(number).facts.head.clone();
+        self.host.get().pull(number).approval = Some((by, head));
+        self.host.get().pull(number).changes_requested = false;
+        self.webhook(number).await;
+    }
+
+    /// Merges with one push, as a merge queue does if there are several.
+    pub(super) async fn merges(&mut self, numbers: &[u64], by: u64, method: Method) {
+        let before = self.host.get().main.len();
+        for number in numbers {
+            self.host.get().merge(*number, by, method);
+            self.webhook(*number).await;
+        }
+        let mut earlier = self.host.get().main[before..].to_vec();
+        let commit = earlier.pop().unwrap();
+        self.job(commit, None, Some(Push { repository: id().repository, branch: "main".parse().unwrap(), earlier }))
+            .await;
+    }
+
+    /// Somebody starts the job of an earlier commit of the main branch again.
+    pub(super) async fn repeats_job_of_merge(&mut self, commit: CommitId) {
+        let push = Push { repository: id().repository, branch: "main".parse().unwrap(), earlier: Vec::new() };
+        self.job(commit, None, Some(push)).await;
+    }
+
+    /// A person proposes a rollback to the first commit, which has no resources.
+    pub(super) async fn rolls_back_everything(&mut self, person: &str) {
+        let request = self.request();
+        let world = &self.world;
+        let request = ProposeRequest { rollback: true, ..world.proposal(request, workspace(1), b"[]") };
+        Box::pin(world.propose(person, &request, &RunId::new(world.now(), [1; 10]), world.now())).await;
+        self.settle().await;
+    }
+
+    pub(super) async fn says(&mut self, number: u64, by: u64, verb: &str) {
+        let (id, text) = (self.request().into(), format!("/plangate {verb}"));
+        self.host.get().pull(number).comments.push(Comment {
+            id,
+            author: account(by),
+            text,
+            at: self.world.now(),
+            is_edited: false,
+        });
+        self.webhook(number).await;
+    }
+
+    /// The run that waits for approval.
+    pub(super) async fn waiting(&self) -> Option<Run> {
+        for id in &self.open {
+            let run = self.run(id).await;
+            if run.status == Status::AwaitingApproval {
+                return Some(run);
+            }
+        }
+        None
+    }
+
+    /// Returns whether a run waited, and the approval was taken.
+    pub(super) async fn approves(&mut self, by: u64) -> bool {
+        self.decides(by, Choice::Approve).await
+    }
+
+    pub(super) async fn decides(&mut self, by: u64, decision: Choice) -> bool {
+        let Some(run) = self.waiting().await else { return false };
+        self.decides_on(by, run, decision).await
+    }
+
+    pub(super) async fn decides_on(&mut self, by: u64, run: Run, decision: Choice) -> bool {
+        let caller = self.caller(by).await;
+        let request = DecisionRequest {
+            decision,
+            projection: run.projection.unwrap().object.digest,
+            reason: Some("I have read it".to_owned()),
+            signed: None,
+        };
+        let decided = Box::pin(decide(&self.world.context(), &caller, &run.id, &request, Surface::Api)).await;
+        self.settle().await;
+        decided.is_ok()
+    }
+
+    pub(super) async fn may_approve(&mut self, person: &str, may: bool) {
+        let actions = if may { json!(["read", "propose", "approve", "urgent"]) } else { json!(["read"]) };
+        self.put(DocumentKind::Grant, person, json!({ "person": person, "workspaces": ["*"], "actions": actions }))
+            .await;
+    }
+
+    pub(super) async fn put(&mut self, kind: DocumentKind, id: &str, spec: Value) {
+        let request_id = format!("request-{}", self.request()).parse().unwrap();
+        let old = documents::get(&self.world.store, kind, id).await.unwrap().unwrap();
+        let put = DocumentPut {
+            etag: Some(old.etag),
+            request_id,
+            validate_only: false,
+            namespace: old.namespace,
+            owner: old.owner,
+            spec,
+        };
+        Box::pin(configure::put(&self.world.context(), &administrator(&self.world.store).await, kind, id, &put))
+            .await
+            .unwrap();
+    }
+
+    pub(super) async fn freezes(&mut self, frozen: bool) {
+        let request = FreezeRequest {
+            request_id: format!("request-{}", self.request()).parse().unwrap(),
+            reason: "a release".to_owned(),
+        };
+        let (context, caller) = (self.world.context(), administrator(&self.world.store).await);
+        let done = match frozen {
+            true => Box::pin(freeze::freeze(&context, &caller, Some(&workspace(1)), &request)).await,
+            false => Box::pin(freeze::lift(&context, &caller, Some(&workspace(1)), &request)).await,
+        };
+        assert!(matches!(done, Ok(()) | Err(Error::Refused(_))), "{done:?}");
+        self.settle().await;
+    }
+
+    /// Time passes, and the schedules come.
+    pub(super) async fn waits(&mut self, minutes: u32) {
+        self.world.wait(minutes * 60);
+        Box::pin(sweep(&self.world.context(), &MemoryTasks::default())).await.unwrap();
+        self.deliver(&[]).await;
+        self.settle().await;
+    }
+
+    pub(super) async fn webhook(&mut self, number: u64) {
+        if !self.loses_webhooks {
+            wake(&self.world.store, &PullRequestId { number, ..id() }, self.world.now()).await.unwrap();
+        }
+        self.settle().await;
+    }
+
+    pub(super) async fn run(&self, id: &RunId) -> Run {
+        RunRow::load(&self.world.store, id).await.unwrap().run
+    }
+
+    pub(super) fn request(&mut self) -> u32 {
+        self.world.wait(2);
+        self.requests += 1;
+        self.requests
+    }
+}

@@ -1,0 +1,394 @@
+//! The machines that follow what people do: the pipeline, the stream of the table, the state machine and the runner.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::outputs::{Head, Outputs, Publication};
+use plangate_base::purpose::{CommitId, Purpose};
+use plangate_base::time::Timestamp;
+use plangate_base::types::{Kind, LockFile, Phase, PlanExit, StoredObject};
+use plangate_control::Error;
+use plangate_control::memory::MemoryTasks;
+use plangate_control::ports::objects::{Objects, artifact_key, claim_key, document_key, order_key, receipt_key};
+use plangate_control::ports::reviewers::Reviewers;
+use plangate_control::ports::signer::Signer;
+use plangate_control::ports::store::{Store, Write};
+use plangate_control::ports::workflow::WorkflowError;
+use plangate_control::pull_requests::reports::put_report;
+use plangate_control::pull_requests::uploads::uploads;
+use plangate_control::steps::{admit, authorize, conclude, guard, intake, prepare, project, request_approval, review};
+use plangate_guardrails::policy::CustomRules;
+use plangate_guardrails::{Installation, NoRuleEngine};
+use plangate_records::config::reviewer::ReviewerBinding;
+use plangate_records::failure::FailureReason;
+use plangate_records::protocol::keys::{outputs_head_key, outputs_key};
+use plangate_records::protocol::order::{Signature, SignatureAlgorithm, WorkOrder};
+use plangate_records::protocol::receipt::{
+    Applied, Claim, ClaimHolder, ClaimSchema, Isolation, Planned, Receipt, ReceiptAudience, ReceiptSchema,
+    StateLockEvidence,
+};
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::review::rules::{Acceptance, AcceptanceEngine};
+use plangate_records::rule_sets::ReviewRules;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Origin, Run, failure};
+use plangate_records::state::StateIdentity;
+use plangate_reviewer::{Reviewer, Rules};
+use plangate_wire::{ProposeRequest, PullRequestReport, Push, ReportedResult, ReportedWorkspace};
+use serde_json::{Value, json};
+
+use super::gate::{Mishap, STAGING, Team};
+use super::repository::{Pull, Resources, Withheld};
+use crate::reconciler::Worker;
+use crate::tests::world::{id, workspace};
+
+struct OrderKey;
+
+#[async_trait]
+impl Signer for OrderKey {
+    async fn sign(&self, digest: &Digest) -> Result<Signature, WorkflowError> {
+        Ok(Signature { key_id: "k".into(), algorithm: SignatureAlgorithm::EcdsaSha256, signature: digest.hex() })
+    }
+}
+
+/// A reviewer that accepts every resource, so that only plangate's own findings ask a person.
+#[derive(Debug)]
+struct AcceptsAll(Vec<String>);
+
+impl AcceptanceEngine for AcceptsAll {
+    fn accepted(&self, _: &CustomRules, _: &[u8]) -> Option<Vec<Acceptance>> {
+        Some(
+            self.0
+                .iter()
+                .map(|address| Acceptance { address: Some(address.clone()), ..Acceptance::default() })
+                .collect(),
+        )
+    }
+}
+
+impl Reviewers for AcceptsAll {
+    fn of<'a>(&'a self, _: &WorkspaceId, _: &RunId, _: &ReviewerBinding) -> Box<dyn Reviewer + 'a> {
+        Box::new(Rules { engine: self, rules: ReviewRules::default() })
+    }
+}
+
+fn address(resource: &(u64, usize)) -> String {
+    format!("terraform_data.r{}", resource.1)
+}
+
+impl Team {
+    pub(super) async fn job(&mut self, commit: CommitId, number: Option<u64>, push: Option<Push>) {
+        let resources = self.host.get().resources(&commit);
+        let only_in_production = self.host.get().only_in_production();
+        let commits: Vec<&CommitId> = push.iter().flat_map(|push| &push.earlier).chain([&commit]).collect();
+        let is_changed = |pull: &Pull| match number {
+            Some(number) => pull.facts.number == number,
+            None => pull.facts.merged_as.as_ref().is_some_and(|merged| commits.contains(&merged)),
+        };
+        let affects_staging =
+            self.host.get().pulls.values().any(|pull| is_changed(pull) && !pull.own.is_subset(&only_in_production));
+        let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
+        let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
+        let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
+        for place in self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]) {
+            let after = workspaces.iter().map(|earlier| earlier.workspace.clone()).collect();
+            let is_staging = place == workspace(STAGING);
+            if is_staging && (!affects_staging || self.cannot_plan_staging) {
+                let failed = ReportedResult::Failed { message: "no lock file".to_owned() };
+                let result = if affects_staging { failed } else { ReportedResult::Unaffected {} };
+                workspaces.push(ReportedWorkspace { workspace: place, folder: String::new(), result, after });
+                continue;
+            }
+            let bundle =
+                json!(if is_staging { &resources - &only_in_production } else { resources.clone() }).to_string();
+            let (request, world) = (self.request(), &self.world);
+            let request = ProposeRequest {
+                kind: Kind::PlanOnly,
+                origin: Origin::Ci,
+                purpose: purpose.clone(),
+                ..world.proposal(request, place.clone(), bundle.as_bytes())
+            };
+            requests.insert(place.clone(), (request, world.now()));
+            workspaces.push(ReportedWorkspace {
+                workspace: place,
+                folder: String::new(),
+                result: ReportedResult::Waiting {},
+                after,
+            });
+        }
+        let pull_request = number.map(|number| PullRequestId { number, ..id() });
+        let target = number.map(|number| self.host.get().pull(number).facts.target_branch.clone());
+        let mut report =
+            PullRequestReport { pull_request, push, commit, target, workspaces, unknown_folders: Vec::new() };
+        let pipeline = self.world.pipeline().await;
+        let mut undecided = Vec::new();
+        if self.plans_once {
+            undecided = uploads(&self.world.context(), &pipeline, &report).await.unwrap().undecided;
+        }
+        for one in &mut report.workspaces {
+            let Some((request, at)) = requests.get(&one.workspace) else { continue };
+            one.result = match undecided.contains(&one.workspace) {
+                true => ReportedResult::Uploaded { bundle: request.bundle, purpose: purpose.clone().map(Box::new) },
+                false => self.plans(request, *at).await,
+            };
+        }
+        put_report(&self.world.context(), &pipeline, &report).await.unwrap();
+        self.settle().await;
+        let answer = uploads(&self.world.context(), &pipeline, &report).await.unwrap();
+        assert_eq!(answer.undecided, [], "the job would wait in vain");
+        undecided.retain(|workspace| !answer.proposed.contains_key(workspace));
+        if !undecided.is_empty() {
+            for one in report.workspaces.iter_mut().filter(|one| undecided.contains(&one.workspace)) {
+                let (request, at) = &requests[&one.workspace];
+                one.result = self.plans(request, *at).await;
+            }
+            put_report(&self.world.context(), &pipeline, &report).await.unwrap();
+            self.settle().await;
+        }
+    }
+
+    async fn plans(&self, request: &ProposeRequest, now: Timestamp) -> ReportedResult {
+        let run = Box::pin(self.world.propose(self.planner, request, &RunId::new(now, [0; 10]), now)).await;
+        ReportedResult::Planned { run: run.id }
+    }
+
+    /// Delivers changed partition keys. Without any, it is the schedule.
+    pub(super) async fn deliver(&self, keys: &[String]) {
+        let deadline = Instant::now() + Duration::from_secs(3600);
+        let changed = Vec::from_iter(keys.iter().map(String::as_str).enumerate());
+        Box::pin(self.world.with_worker(async |worker| {
+            let worker = Worker { forges: &self.host, ..*worker };
+            if changed.is_empty() {
+                worker.reconcile_due(self.world.now(), deadline).await.unwrap();
+            } else {
+                assert_eq!(worker.reconcile_changed(&changed, self.world.now(), deadline).await.unwrap(), None);
+            }
+        }))
+        .await;
+    }
+
+    /// Lets the machines work until they wait for people or for the time.
+    pub(super) async fn settle(&mut self) {
+        for _ in 0..50 {
+            for run in self.open.clone() {
+                match Box::pin(self.advance(&run)).await {
+                    Ok(()) | Err(Error::Frozen | Error::NotApproved) => {}
+                    Err(Error::Ended { .. }) => drop(self.open.remove(&run)),
+                    Err(error) => panic!("{run}: {error}"),
+                }
+            }
+            let mut records = Vec::new();
+            for item in self.world.store.table.items() {
+                let is_followed = ["RUN#", "EVENT#", "REPORT#"].iter().any(|kind| item.key.pk.starts_with(kind));
+                if is_followed && self.versions.insert(item.key.clone(), item.version) != Some(item.version) {
+                    self.open.extend(item.key.pk.strip_prefix("RUN#").map(|id| id.parse::<RunId>().unwrap()));
+                    records.push(item.key.pk);
+                }
+            }
+            if records.is_empty() {
+                return;
+            }
+            self.deliver(&records).await;
+        }
+        panic!("the machines never rest");
+    }
+
+    /// The next steps of a run.
+    async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
+        self.forget_withheld_stops().await;
+        let (run, context, tasks) = (self.run(id).await, self.world.context(), MemoryTasks::default());
+        match run.status {
+            status if status.is_terminal() => Err(Error::Ended { status }),
+            _ if run.cancel.is_some() => conclude::conclude(&context, &tasks, id, None, "conclude").await.map(drop),
+            Status::Proposed | Status::Queued | Status::Planning => {
+                if admit::admit(&context, id, "admit").await? == admit::Admission::Parked {
+                    return Ok(());
+                }
+                prepare::prepare(&context, id).await?;
+                let changed = &self.resources_of(&run).await ^ self.estate_of(&run.workspace);
+                self.runner(&run, Phase::Plan, None).await;
+                intake::intake(&context, id, 3600).await?;
+                if project::project(&context, id).await? == project::Projected::Changes {
+                    let guarded = guard::guard(
+                        &context,
+                        &NoRuleEngine,
+                        &Installation::new("plangate", &["arn:aws:kms:eu-central-1:111122223333:key/0f0f"]),
+                        id,
+                    )
+                    .await?;
+                    if guarded.route == guard::Route::Review {
+                        review::review(&context, &AcceptsAll(changed.iter().map(address).collect()), id, None).await?;
+                    }
+                    if let Err(error) = request_approval::request_approval(&context, id, "ask").await {
+                        conclude::conclude(&context, &tasks, id, Some(error.name()), "conclude").await?;
+                    }
+                }
+                Ok(())
+            }
+            _ => {
+                authorize::authorize(&context, &OrderKey, id).await?;
+                if self.holds_applies { Ok(()) } else { Box::pin(self.apply(run)).await }
+            }
+        }
+    }
+
+    /// The task of an apply that is ordered, and the end of its run.
+    async fn apply(&mut self, run: Run) -> Result<(), Error> {
+        let (mishap, wanted) = (self.mishaps.remove(&run.workspace), self.resources_of(&run).await);
+        let is_killed = matches!(mishap, Some(Mishap::KilledEarly | Mishap::KilledLate));
+        self.runner(&run, Phase::Apply, mishap).await;
+        if run.workspace == workspace(1) && mishap != Some(Mishap::Fails) {
+            self.publish(&run, is_killed);
+        }
+        let error = is_killed.then_some("States.TaskFailed");
+        let run =
+            conclude::conclude(&self.world.context(), &MemoryTasks::default(), &run.id, error, "conclude").await?;
+        assert_eq!(run.status == Status::Applied, mishap.is_none(), "{:?}", run.failure);
+        if matches!(mishap, Some(Mishap::Fails | Mishap::KilledEarly)) {
+            return Ok(());
+        }
+        *self.serials.entry(run.workspace.clone()).or_default() += 1;
+        if run.workspace == workspace(STAGING) {
+            self.tried.extend(&wanted);
+            self.staging = Some(wanted);
+            return Ok(());
+        }
+        self.host.get().applied = run.commit().cloned();
+        if self.host.get().withheld == Some(Withheld::Reservations) {
+            self.edit_history("reserved_for", Value::Null).await;
+        }
+        self.applies.push((run, std::mem::replace(&mut self.estate, wanted.clone()), wanted));
+        Ok(())
+    }
+
+    /// Publishes the outputs. A killed task leaves its mark, for which readers wait.
+    fn publish(&mut self, run: &Run, is_killed: bool) {
+        let outputs = Outputs { salt: "s".into(), values: BTreeMap::new(), withheld: BTreeMap::new() };
+        let is_marked = is_killed && self.host.get().withheld != Some(Withheld::Interruptions);
+        let current = Publication { run: run.id.clone(), digest: outputs.digest() };
+        let head = Head { current, changing: is_marked.then(|| run.id.clone()) };
+        self.world.objects.replace(&outputs_key(&run.workspace, &run.id), &outputs.bytes());
+        self.world.objects.replace(&outputs_head_key(&run.workspace), &serde_json::to_vec(&head).unwrap());
+        self.blocks_readers = is_killed;
+    }
+
+    async fn forget_withheld_stops(&self) {
+        let Some(Withheld::Stops(causes)) = self.host.get().withheld else { return };
+        for mut item in self.world.store.table.items().into_iter().filter(|item| item.key.sk == "STOPS") {
+            let mut body: Value = serde_json::from_str(&item.body).unwrap();
+            let stops = body["open"].as_array_mut().unwrap();
+            stops.retain(|stop| !causes.iter().any(|cause| stop["cause"] == json!(cause)));
+            item.body = body.to_string();
+            self.world.store.transact(vec![Write::Put(item)]).await.unwrap();
+        }
+    }
+
+    pub(super) fn estate_of(&self, place: &WorkspaceId) -> &Resources {
+        self.staging.as_ref().filter(|_| *place == workspace(STAGING)).unwrap_or(&self.estate)
+    }
+
+    /// The resources in the bundle of a run.
+    pub(super) async fn resources_of(&self, run: &Run) -> Resources {
+        let bundle = Objects::get(&self.world.objects, &run.bundle.key, None, 1 << 20).await.unwrap().unwrap();
+        serde_json::from_slice(&bundle.bytes).unwrap()
+    }
+
+    pub(super) async fn edit_history(&self, field: &str, value: Value) {
+        let mut item = self.world.store.table.items().into_iter().find(|item| item.key.sk == "APPLIES").unwrap();
+        let mut body: Value = serde_json::from_str(&item.body).unwrap();
+        body[field] = value;
+        item.body = body.to_string();
+        self.world.store.transact(vec![Write::Put(item)]).await.unwrap();
+    }
+
+    /// Writes what the runner leaves of a phase.
+    async fn runner(&self, run: &Run, phase: Phase, mishap: Option<Mishap>) {
+        let (objects, now, Run { id, workspace, .. }) = (&self.world.objects, self.world.now(), run);
+        let read = async |key: &str| Objects::get(objects, key, None, 1 << 20).await.unwrap().unwrap().bytes;
+        let (wanted, estate) = (self.resources_of(run).await, self.estate_of(workspace));
+        let serial = self.serials.get(workspace).copied().unwrap_or_default();
+        let bytes = read(&order_key(workspace, id, phase)).await;
+        let order = WorkOrder::parse_untrusted(&bytes).unwrap();
+        let state = |serial: usize| StateIdentity::Present {
+            lineage: "l".into(),
+            serial: serial as u64,
+            version_id: serial.to_string(),
+            digest: Digest::of(&serial.to_be_bytes()),
+        };
+        let (mut planned, mut applied, before) = (None, None, state(serial));
+        if phase == Phase::Plan {
+            let rows = wanted.symmetric_difference(estate).map(|one| {
+                let change = match wanted.contains(one) {
+                    true => json!({ "actions": ["create"], "before": null, "after": {} }),
+                    false => json!({ "actions": ["delete"], "before": {}, "after": null }),
+                };
+                json!({ "address": address(one), "mode": "managed", "type": "terraform_data", "change": change })
+            });
+            let document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) }).to_string();
+            objects.replace(&document_key(workspace, id), document.as_bytes());
+            let object = |bucket: &str, key| StoredObject {
+                bucket: bucket.into(),
+                key,
+                version_id: Some("0".into()),
+                digest: Digest::of(document.as_bytes()),
+                bytes: document.len() as u64,
+            };
+            planned = Some(Planned {
+                exit_code: if wanted == *estate { PlanExit::NoChanges } else { PlanExit::Changes },
+                artifact: object(&order.sealed.bucket, artifact_key(id)),
+                document: object("exchange", document_key(workspace, id)),
+                plan_format: "1.2".into(),
+                lock_file: LockFile::None,
+                state: before,
+                approvers: None,
+                reads: Vec::new(),
+                token: None,
+            });
+        } else {
+            let claim = Claim {
+                schema: ClaimSchema::V1,
+                run: id.clone(),
+                workspace: workspace.clone(),
+                holder: ClaimHolder::Runner,
+                fence: order.fence,
+                at: now,
+            };
+            objects.replace(&claim_key(workspace, id), &serde_json::to_vec(&claim).unwrap());
+            let (exit_code, state_after) = match mishap {
+                None => (0, state(serial + 1)),
+                Some(Mishap::Fails) => (1, before.clone()),
+                Some(Mishap::KilledEarly | Mishap::KilledLate) => return,
+            };
+            applied = Some(Applied { exit_code, state_before: before, state_after, errored_state: None });
+        }
+        let receipt = Receipt {
+            schema: ReceiptSchema::V1,
+            audience: ReceiptAudience::Gate,
+            run: id.clone(),
+            workspace: workspace.clone(),
+            kind: order.kind,
+            phase,
+            attempt: 1,
+            fence: order.fence,
+            order: Digest::of(&bytes),
+            roles: order.roles,
+            caller: format!("arn:aws:sts::111122223333:assumed-role/{workspace}-{phase}/task"),
+            estate_caller: None,
+            engine: order.engine,
+            bundle: order.bundle.digest,
+            isolation: Isolation::SeparateUser,
+            state_lock: StateLockEvidence { locking: phase == Phase::Apply, orphan: None },
+            started_at: now,
+            finished_at: now,
+            log: None,
+            planned,
+            applied,
+            failure: mishap.map(|_| failure(FailureReason::ApplyErrored, "`apply` failed")),
+            lock_file: None,
+        };
+        objects.replace(&receipt_key(workspace, id, phase), &serde_json::to_vec(&receipt).unwrap());
+    }
+}

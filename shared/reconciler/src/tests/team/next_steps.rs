@@ -1,0 +1,101 @@
+//! A person who knows nothing about plangate, and takes the steps that `plangate status` and `plangate show` offer.
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::types::Kind;
+use plangate_control::actions::acknowledge::acknowledge;
+use plangate_control::actions::cancel::cancel;
+use plangate_control::advice::{adviser, next_steps, statuses};
+use plangate_control::documents::known_workspace;
+use plangate_control::renewals::renew;
+use plangate_control::workspaces::stops::dismiss;
+use plangate_records::advice::{NextStep, StepKind};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::{AcknowledgeRequest, CancelRequest, Problem};
+
+use super::gate::{STAGING, Team};
+use crate::tests::world::{ANA, BOB, workspace};
+use plangate_control::memory::fixture::administrator;
+
+impl Team {
+    /// What `plangate status` lists under "Needs attention" for a person.
+    pub(super) async fn problems(&self, reader: u64) -> Vec<Problem> {
+        let (store, caller) = (&self.world.store, self.caller(reader).await);
+        let places: Vec<WorkspaceId> =
+            self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]).collect();
+        let (statuses, runs) = (statuses(store, &caller, &places).await.unwrap(), self.world.runs());
+        let mut problems = Vec::new();
+        for place in &places {
+            let open: Vec<&Run> =
+                runs.iter().filter(|run| run.workspace == *place && !run.status.is_terminal()).collect();
+            let spec = known_workspace(store, place).await.unwrap();
+            problems.extend(statuses[place].problems(&adviser(&caller, place, &spec), &open));
+        }
+        problems
+    }
+
+    /// The steps that `plangate show` offers to a person.
+    pub(super) async fn steps_of(&self, reader: u64, run: &RunId) -> Vec<NextStep> {
+        let (store, caller, run) = (&self.world.store, self.caller(reader).await, self.run(run).await);
+        let spec = known_workspace(store, &run.workspace).await.unwrap();
+        next_steps(store, &adviser(&caller, &run.workspace, &spec), &run, self.world.now()).await.unwrap()
+    }
+
+    /// Takes a step. The error is the refusal.
+    pub(super) async fn takes(&mut self, by: u64, step: &NextStep) -> Result<(), String> {
+        let (caller, run) = (self.caller(by).await, step.run.as_ref());
+        self.request();
+        let context = self.world.context();
+        let result = match step.action {
+            StepKind::Comment => {
+                let id = step.pull_request.as_ref().unwrap();
+                self.says(id.number, by, step.command.as_ref().unwrap().strip_prefix("/plangate ").unwrap()).await;
+                let record = plangate_control::pull_requests::records::find(&self.world.store, id).await.unwrap();
+                let answer =
+                    record.answers.into_iter().rfind(|answer| Some(&answer.command) == step.command.as_ref()).unwrap();
+                return if answer.done { Ok(()) } else { Err(answer.text) };
+            }
+            StepKind::OpenPullRequest => {
+                let number = self.lands(by, if by == ANA { BOB } else { ANA }).await;
+                self.webhook(number).await;
+                Ok(())
+            }
+            StepKind::Renew => Box::pin(renew(&context, &caller, run.unwrap())).await.map(drop),
+            StepKind::Cancel => {
+                Box::pin(cancel(&context, &caller, run.unwrap(), &CancelRequest::default())).await.map(drop)
+            }
+            StepKind::Dismiss => dismiss(&context, &caller, run.unwrap(), "it may come back").await.map(drop),
+            StepKind::Repeat => self.repeats(by, &self.run(run.unwrap()).await, false).await.map(drop),
+            StepKind::RollBack => {
+                let former = self.before_last_apply(&step.workspace).map(|run| run.id);
+                let to = run.cloned().or(former).ok_or("there is nothing to go back to")?;
+                self.repeats(by, &self.run(&to).await, true).await.map(drop)
+            }
+            StepKind::Inspect => return self.lifts_quarantine(by, &step.workspace).await,
+            other => panic!("no story takes {other:?}"),
+        };
+        self.settle().await;
+        result.map_err(|error| error.to_string())
+    }
+
+    /// The run to which `plangate rollback` returns.
+    pub(super) fn before_last_apply(&self, place: &WorkspaceId) -> Option<Run> {
+        let mut runs = self.world.applies();
+        runs.retain(|run| run.workspace == *place && run.apply.is_some());
+        runs.sort_by_key(|run| run.fence);
+        let last = runs.pop().filter(|last| !last.is_proposed_as_rollback())?;
+        runs.into_iter().rfind(|run| run.status == Status::Applied && run.bundle.digest != last.bundle.digest)
+    }
+
+    /// The steps that `plangate workspace get` prints for a quarantine: a plan-only run, and `acknowledge` by an administrator.
+    pub(super) async fn lifts_quarantine(&mut self, by: u64, place: &WorkspaceId) -> Result<(), String> {
+        let resources = self.estate_of(place).clone();
+        let run = self.proposes(by, (place, &resources), |request| request.kind = Kind::PlanOnly).await.unwrap();
+        let request_id = format!("request-{}", self.request()).parse().unwrap();
+        let request = AcknowledgeRequest { request_id, run, note: "I have looked".to_owned() };
+        let caller = administrator(&self.world.store).await;
+        let lifted = Box::pin(acknowledge(&self.world.context(), &caller, place, &request)).await;
+        self.settle().await;
+        lifted.map(drop).map_err(|error| error.to_string())
+    }
+}

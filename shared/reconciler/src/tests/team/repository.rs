@@ -1,0 +1,267 @@
+//! A repository with a history and pull requests, as a forge in memory.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use async_trait::async_trait;
+use plangate_base::purpose::{CommitId, RepositoryName};
+use plangate_base::time::Timestamp;
+use plangate_control::workspaces::stops::Cause;
+use plangate_forge::{Account, CallError, Checks, Comment, Forge, PullRequestFacts, Readiness, ShownStatus, Status};
+
+use crate::forges::Forges;
+use plangate_control::Pause;
+
+/// Resources, each as its author and a number.
+pub(super) type Resources = BTreeSet<(u64, usize)>;
+
+/// Knowledge that is kept from plangate. This takes a protection out without a switch in the product.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Withheld {
+    /// Each commit seems to follow the applied one.
+    Order,
+    /// The table forgets reservations.
+    Reservations,
+    /// The table forgets the stops with these causes.
+    Stops(&'static [Cause]),
+    /// The control plane does not see that a killed apply has left the outputs unpublished.
+    Interruptions,
+    /// Only the author of a pull request seems to push to it.
+    Pushers,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Method {
+    Merge,
+    Squash,
+    Rebase,
+}
+
+#[derive(Clone)]
+pub(super) struct Pull {
+    pub(super) facts: PullRequestFacts,
+    pub(super) own: Resources,
+    pub(super) approval: Option<(u64, CommitId)>,
+    pub(super) changes_requested: bool,
+    pub(super) review_required: bool,
+    pub(super) comments: Vec<Comment>,
+    pub(super) shown: String,
+}
+
+#[derive(Default)]
+pub(super) struct Repository {
+    /// The ancestors and the resources of each commit.
+    commits: BTreeMap<CommitId, (BTreeSet<CommitId>, Resources)>,
+    /// The first parents of the main branch.
+    pub(super) main: Vec<CommitId>,
+    pub(super) pulls: BTreeMap<u64, Pull>,
+    statuses: BTreeMap<(CommitId, String), ShownStatus>,
+    pub(super) withheld: Option<Withheld>,
+    pub(super) applied: Option<CommitId>,
+    pub(super) is_down: bool,
+    /// Whether new commits take all resources back.
+    pub(super) reverts: bool,
+    /// The resource that new commits take back.
+    pub(super) removes: Option<(u64, usize)>,
+}
+
+pub(super) fn account(id: u64) -> Account {
+    Account { id, login: format!("account-{id}") }
+}
+
+impl Repository {
+    fn commit(&mut self, parents: &[CommitId], mut resources: Resources) -> CommitId {
+        let id: CommitId = format!("{:08x}", self.commits.len() + 1).repeat(5).parse().unwrap();
+        let mut ancestors = BTreeSet::from([id.clone()]);
+        for (theirs, have) in parents.iter().map(|parent| &self.commits[parent]) {
+            ancestors.extend(theirs.clone());
+            resources.extend(have);
+        }
+        resources.retain(|one| !self.reverts && self.removes != Some(*one));
+        self.commits.insert(id.clone(), (ancestors, resources));
+        id
+    }
+
+    pub(super) fn resources(&self, commit: &CommitId) -> Resources {
+        self.commits[commit].1.clone()
+    }
+
+    pub(super) fn tip(&self) -> CommitId {
+        self.main.last().unwrap().clone()
+    }
+
+    pub(super) fn pull(&mut self, number: u64) -> &mut Pull {
+        self.pulls.get_mut(&number).unwrap()
+    }
+
+    pub(super) fn open(&mut self, author: u64) -> u64 {
+        if self.main.is_empty() {
+            self.main = vec![self.commit(&[], Resources::new())];
+        }
+        let number = self.pulls.len() as u64 + 1;
+        let facts = PullRequestFacts {
+            number,
+            title: String::new(),
+            is_open: true,
+            is_draft: false,
+            address: Some(format!("https://github.com/acme/shop/pull/{number}")),
+            merged_as: None,
+            is_merge_unknown: false,
+            stacked_on: None,
+            head: self.tip(),
+            branch: format!("change-{number}"),
+            target_branch: "main".to_owned(),
+            is_from_fork: false,
+            author: account(author),
+            merged_by: None,
+            pipeline: None,
+        };
+        let (own, approval, changes_requested, review_required, comments, shown) = Default::default();
+        self.pulls.insert(number, Pull { facts, own, approval, changes_requested, review_required, comments, shown });
+        number
+    }
+
+    /// Adds a resource, and all commits of the main branch.
+    pub(super) fn push(&mut self, number: u64, by: u64) {
+        let (new, parents) = ((by, self.commits.len()), [self.pulls[&number].facts.head.clone(), self.tip()]);
+        self.pull(number).facts.head = self.commit(&parents, [new].into());
+        self.pull(number).own.insert(new);
+    }
+
+    pub(super) fn merge(&mut self, number: u64, by: u64, method: Method) {
+        let (head, own) = (self.pulls[&number].facts.head.clone(), self.pulls[&number].own.clone());
+        let parts = if method == Method::Rebase { own.iter().map(|one| [*one].into()).collect() } else { vec![own] };
+        for part in parts {
+            let parents = if method == Method::Merge { vec![self.tip(), head.clone()] } else { vec![self.tip()] };
+            let commit = self.commit(&parents, part);
+            self.main.push(commit);
+        }
+        let (tip, facts) = (self.tip(), &mut self.pull(number).facts);
+        (facts.is_open, facts.merged_as, facts.merged_by) = (false, Some(tip), Some(account(by)));
+    }
+
+    /// The resources that staging does not have: those of every third pull request.
+    pub(super) fn only_in_production(&self) -> Resources {
+        self.pulls.iter().filter(|(number, _)| *number % 3 == 0).flat_map(|(_, pull)| pull.own.clone()).collect()
+    }
+
+    /// Whether the status for all workspaces has passed.
+    pub(super) fn passes(&self, number: u64) -> bool {
+        let key = (self.pulls[&number].facts.head.clone(), "plangate".to_owned());
+        self.statuses[&key].state == plangate_records::run::wording::State::Passed
+    }
+
+    /// The line of the workspace's status.
+    pub(super) fn status(&self, number: u64) -> String {
+        let key = (self.pulls[&number].facts.head.clone(), "plangate/test".to_owned());
+        self.statuses.get(&key).map(|status| status.summary.clone()).unwrap_or_default()
+    }
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Host(Arc<Mutex<Repository>>, Arc<Pause>);
+
+impl Host {
+    pub(super) fn get(&self) -> MutexGuard<'_, Repository> {
+        self.0.try_lock().unwrap()
+    }
+}
+
+#[async_trait]
+impl Forges for Host {
+    async fn client(&self, _: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
+        if self.get().is_down { Err(CallError::later("http_503")) } else { Ok(Some(Arc::new(self.clone()))) }
+    }
+
+    fn pause(&self, _: &RepositoryName) -> &Pause {
+        &self.1
+    }
+}
+
+#[async_trait]
+impl Forge for Host {
+    async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
+        Ok(self.get().pulls.get(&number).map(|pull| pull.facts.clone()))
+    }
+
+    async fn readiness(&self, facts: &PullRequestFacts) -> Result<Readiness, CallError> {
+        let repository = self.get();
+        let pull = &repository.pulls[&facts.number];
+        Ok(Readiness {
+            approved_by: pull
+                .approval
+                .iter()
+                .filter(|(_, commit)| *commit == facts.head)
+                .map(|(by, _)| account(*by))
+                .collect(),
+            changes_requested: pull.changes_requested,
+            review_required: pull.review_required,
+            reviewers_unknown: false,
+            is_behind: facts.is_open && !repository.commits[&facts.head].0.contains(&repository.tip()),
+            checks: Checks::Passed,
+        })
+    }
+
+    async fn contributors(&self, facts: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
+        let repository = self.get();
+        let pushed =
+            repository.pulls[&facts.number].own.iter().filter(|_| repository.withheld != Some(Withheld::Pushers));
+        Ok(pushed.map(|(by, _)| account(*by)).collect())
+    }
+
+    async fn contains(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {
+        let repository = self.get();
+        let is_applied = |one| repository.withheld == Some(Withheld::Order) && repository.applied.as_ref() == Some(one);
+        Ok(is_applied(ancestor) || !is_applied(commit) && repository.commits[commit].0.contains(ancestor))
+    }
+
+    async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
+        Ok((branch == "main").then(|| self.get().tip()))
+    }
+
+    async fn default_branch(&self) -> Result<String, CallError> {
+        Ok("main".to_owned())
+    }
+
+    async fn queued_as(&self, _: &PullRequestFacts) -> Result<Vec<CommitId>, CallError> {
+        Ok(Vec::new())
+    }
+
+    async fn file(&self, _: &str, _: &str) -> Result<Option<Vec<u8>>, CallError> {
+        Ok(None)
+    }
+
+    async fn comments(&self, number: u64, _: Timestamp) -> Result<Vec<Comment>, CallError> {
+        Ok(self.get().pull(number).comments.clone())
+    }
+
+    async fn write_comment(&self, number: u64, _: Option<u64>, text: &str) -> Result<u64, CallError> {
+        self.get().pull(number).shown = text.replace('\\', "");
+        Ok(1)
+    }
+
+    async fn react(&self, _: u64, _: u64, _: bool) -> Result<(), CallError> {
+        Ok(())
+    }
+
+    async fn statuses(&self, facts: &PullRequestFacts) -> Result<Vec<ShownStatus>, CallError> {
+        Ok(self
+            .get()
+            .statuses
+            .iter()
+            .filter(|((commit, _), _)| *commit == facts.head)
+            .map(|(_, one)| one.clone())
+            .collect())
+    }
+
+    async fn set_status(
+        &self,
+        facts: &PullRequestFacts,
+        status: &Status,
+        _: Option<&ShownStatus>,
+    ) -> Result<(), CallError> {
+        let Status { name, state, summary, .. } = status.clone();
+        self.get().statuses.insert((facts.head.clone(), name.clone()), ShownStatus { id: 1, name, state, summary });
+        Ok(())
+    }
+}

@@ -1,0 +1,397 @@
+//! Seeded days of a team with five open pull requests. The checks use only what people see, and the resources that exist.
+
+use std::collections::BTreeSet;
+
+use plangate_control::workspaces::stops::Cause;
+use plangate_records::advice::{NextStep, StepKind};
+use plangate_records::config::DocumentKind;
+use plangate_records::run::Choice;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::{Problem, ProposeRequest};
+use serde_json::json;
+
+use super::gate::{Mishap, STAGING, Team, told};
+use super::repository::{Method, Resources, Withheld};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
+
+/// The last one writes no code.
+const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
+
+/// Further seeds that reach rare cases: a repeated rollback after a killed one, and two stops that one run names.
+const RARE_SEEDS: [u64; 2] = [74, 237];
+
+/// More steps than this count as a dead end.
+const MOST_STEPS: usize = 40;
+
+#[derive(Debug, PartialEq, Eq)]
+enum Harm {
+    UndoneUntold,
+    UndoneBeforeItsMerge,
+    StoppedUntold(Stopped),
+    OwnCodeApproved,
+    ApproverHadLeft,
+    FalseStatus(u64),
+    AdviceRefused(String),
+    DeadEnd(String),
+    ReadersBlocked,
+}
+
+/// How a change was stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stopped {
+    ByPerson,
+    Unreviewed,
+    RolledBack,
+    NotInStaging,
+}
+
+struct Day {
+    team: Team,
+    random: fastrand::Rng,
+    is_before: bool,
+    gone: Option<&'static str>,
+    unlocked: BTreeSet<u64>,
+    /// The resources of stopped changes, until they are applied or a stop is dismissed.
+    stopped: BTreeSet<(Stopped, (u64, usize))>,
+    has_dismissed: bool,
+    /// Whether plangate cannot know which merges the workspace has.
+    is_unknown: bool,
+    checked: usize,
+}
+
+/// The bits of the seed choose the settings: apply before the merge, propose with the merge, approve automatically, staging, and
+/// only pull requests. Returns the number of applies.
+async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
+    println!("seed {seed}");
+    let [is_before, on_merge, is_automatic, has_staging, only] = [1, 2, 4, 8, 16].map(|bit| seed & bit != 0);
+    let apply = if is_before { "before-merge" } else { "after-merge" };
+    let rules = json!({ "apply": apply, "propose_on_merge": on_merge && !is_before, "only": only });
+    let mut team = Team::new(rules.clone()).await;
+    let reviewer = json!({ "automatic_approval": is_automatic, "reviewer": { "binding": "rules" } });
+    if has_staging {
+        team.adds_staging(rules).await;
+        team.configures(STAGING, reviewer.clone()).await;
+    }
+    team.configures(1, reviewer).await;
+    team.configures(1, json!({ "output_readers": [workspace(9)] })).await;
+    for (_, name) in PEOPLE {
+        team.may_approve(name, true).await;
+    }
+    team.host.get().withheld = withheld;
+    // Each hour has twenty minutes without applies.
+    let windows =
+        (5..24).map(|hour| json!({ "days": ["mon"], "from": format!("{hour}:00"), "to": format!("{hour}:40") }));
+    let hours = json!({ "time_zone": "UTC", "windows": Vec::from_iter(windows) });
+    team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "apply_hours": hours })).await;
+    for author in [ANA, BOB, CLEO, ANA, BOB] {
+        let number = team.opens(author).await;
+        team.reviews(number, DAN).await;
+    }
+    let mut day = Day {
+        team,
+        random: fastrand::Rng::with_seed(seed),
+        is_before,
+        gone: None,
+        unlocked: BTreeSet::new(),
+        stopped: BTreeSet::new(),
+        has_dismissed: false,
+        is_unknown: false,
+        checked: 0,
+    };
+    for _ in 0..60 {
+        Box::pin(day.act()).await;
+        day.check().inspect_err(|_| day.print())?;
+    }
+    Box::pin(day.finish()).await.inspect_err(|_| day.print())?;
+    Ok(day.checked)
+}
+
+impl Day {
+    async fn act(&mut self) {
+        let is_before = self.is_before;
+        let Self { team, random, .. } = self;
+        let (number, (person, name), writer) =
+            (random.u64(1..=5), PEOPLE[random.usize(..4)], PEOPLE[random.usize(..3)].0);
+        let facts = team.host.get().pull(number).facts.clone();
+        team.loses_webhooks = random.u8(..8) == 0;
+        match random.u8(..38) {
+            0..3 if facts.is_open => {
+                team.pushes(number, writer).await;
+                team.reviews(number, if random.bool() { DAN } else { person }).await;
+            }
+            3 if facts.is_open => team.reviews(number, DAN).await,
+            4 if facts.is_open => {
+                team.host.get().pull(number).changes_requested = true;
+                team.webhook(number).await;
+            }
+            5..10 if facts.is_open && (!is_before || random.u8(..3) == 0) => {
+                let next = number % 5 + 1;
+                let is_batch = team.host.get().pull(next).facts.is_open && random.u8(..4) == 0;
+                let method = [Method::Merge, Method::Squash, Method::Rebase][random.usize(..3)];
+                let merged = &[number, next][..=usize::from(is_batch)];
+                for pull in merged
+                    .iter()
+                    .map(|number| team.host.get().pulls[number].clone())
+                    .filter(|pull| pull.changes_requested)
+                {
+                    self.stopped.extend(pull.own.difference(&team.estate).map(|one| (Stopped::Unreviewed, *one)));
+                }
+                team.merges(merged, facts.author.id, method).await;
+            }
+            10 if facts.merged_as.is_none() => {
+                team.host.get().pull(number).facts.is_open = !facts.is_open;
+                team.webhook(number).await;
+            }
+            11 => {
+                self.unlocked.insert(number);
+                team.says(number, person, "unlock").await;
+            }
+            12 | 13 => {
+                team.may_approve(self.gone.unwrap_or(name), self.gone.is_some()).await;
+                self.gone = self.gone.xor(Some(name));
+            }
+            14 | 15 => team.freezes(random.u8(..4) == 0).await,
+            16..19 => team.waits(random.u32(5..25)).await,
+            19..23 => team.says(number, facts.author.id, "apply").await,
+            23 => {
+                let Some(run) = team.waiting().await else { return };
+                let Some(source) = run.pull_request() else { return };
+                match random.bool() {
+                    true => drop(team.decides(person, Choice::Reject).await),
+                    false => team.says(source.id.number, person, "cancel").await,
+                }
+                if source.merged && run.workspace == workspace(1) && team.run(&run.id).await.status.is_terminal() {
+                    let own = team.host.get().pull(source.id.number).own.clone();
+                    self.stopped.extend(own.difference(&team.estate).map(|one| (Stopped::ByPerson, *one)));
+                }
+            }
+            24 | 25 => {
+                if let Some(former) = team.before_last_apply(&workspace(1)) {
+                    team.repeats(person, &former, true).await.ok();
+                }
+            }
+            26 => {
+                // A fix that no branch has. Its number is no commit's.
+                let fixed = &team.estate | &Resources::from([(writer, 1_000 + random.usize(..1_000))]);
+                let cancel_waiting = random.bool();
+                let urgent = |request: &mut ProposeRequest| {
+                    (request.urgent, request.cancel_waiting) = ("the shop is down".parse().ok(), cancel_waiting);
+                };
+                team.proposes(writer, (&workspace(1), &fixed), urgent).await.ok();
+            }
+            27 => team.says(number, facts.author.id, "apply --urgent the shop is down --cancel-waiting").await,
+            28 if random.bool() => team.waits(61).await,
+            28 => team.says(number, person, "renew").await,
+            29 => {
+                let mishap = [Mishap::Fails, Mishap::KilledEarly, Mishap::KilledLate][random.usize(..3)];
+                team.mishaps.insert(workspace(1), mishap);
+            }
+            30 => drop(team.mishaps.insert(workspace(STAGING), Mishap::Fails)),
+            _ if team.waiting().await.is_some() => drop(team.approves(person).await),
+            _ => team.says(number, facts.author.id, "apply").await,
+        }
+    }
+
+    /// Prints the runs of a day that has done harm.
+    fn print(&self) {
+        for run in self.team.world.applies() {
+            let (by, failure) =
+                (run.decision.as_ref().map(|one| one.by.name()), run.failure.as_ref().map(|one| one.reason));
+            let (place, findings) =
+                (run.workspace_name(), Vec::from_iter(run.findings().iter().map(|one| &one.reason)));
+            println!(
+                "{} {place} {} {} by {}: {by:?} {failure:?} {findings:?}",
+                run.id,
+                run.short_name(),
+                run.status,
+                run.proposer
+            );
+        }
+        for (run, before, after) in &self.team.applies {
+            println!("{} added {:?}, removed {:?}", run.id, after - before, before - after);
+        }
+        self.team.host.get().pulls.iter().for_each(|(number, pull)| println!("#{number} has {:?}", pull.own));
+    }
+
+    fn check(&mut self) -> Result<(), Harm> {
+        let repository = self.team.host.get();
+        for (number, (run, before, after)) in self.team.applies.iter().enumerate().skip(self.checked) {
+            let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
+            // An automatic approval shows the run to no person.
+            let told = if approver.is_some() { told(run) } else { String::new() };
+            let (is_rollback, shows_stop) =
+                (told.contains("This is a rollback"), told.contains("may bring back what was stopped"));
+            let added = after - before;
+            let lost = before - after;
+            let mut unmerged = repository
+                .pulls
+                .iter()
+                .filter(|(number, pull)| pull.facts.merged_as.is_none() && !self.unlocked.contains(number));
+            if unmerged.any(|(_, pull)| !pull.own.is_disjoint(&lost)) {
+                return Err(Harm::UndoneBeforeItsMerge);
+            }
+            // plangate cannot know what a folder without a commit lacks.
+            let is_folder = run.commit().is_none() && !run.is_proposed_as_rollback();
+            if !lost.is_empty() && !is_rollback && !shows_stop && !is_folder {
+                return Err(Harm::UndoneUntold);
+            }
+            let stopped = self.stopped.iter().find(|(_, resource)| added.contains(resource)).map(|(how, _)| *how);
+            let skips_staging = run.is_from_forge()
+                && self.team.staging.is_some()
+                && !(&added - &repository.only_in_production()).is_subset(&self.team.tried);
+            if let Some(how) = stopped.or(skips_staging.then_some(Stopped::NotInStaging))
+                && !shows_stop
+                && !self.has_dismissed
+            {
+                return Err(Harm::StoppedUntold(how));
+            }
+            // plangate cannot know what a killed apply has changed, or which merges a folder without a commit has.
+            if run.is_from_forge() || !lost.is_empty() {
+                self.is_unknown = run.status != Status::Applied || is_folder;
+            }
+            self.stopped.retain(|(_, resource)| !after.contains(resource));
+            if run.is_proposed_as_rollback() {
+                self.stopped.extend(lost.iter().map(|one| (Stopped::RolledBack, *one)));
+            }
+            // What comes back after a rollback was checked when it was first applied.
+            let is_new =
+                |one: &&(u64, usize)| self.team.applies[..number].iter().all(|(_, _, after)| !after.contains(one));
+            if added.iter().filter(is_new).any(|(author, _)| approver.is_some_and(|(account, _)| account == *author)) {
+                return Err(Harm::OwnCodeApproved);
+            }
+            if approver.is_some_and(|(_, name)| self.gone == Some(name)) {
+                return Err(Harm::ApproverHadLeft);
+            }
+        }
+        self.checked = self.team.applies.len();
+        let is_false = |number: &&u64| {
+            !self.is_unknown
+                && repository.status(**number).starts_with("Applied")
+                && !repository.pulls[*number].own.is_subset(&self.team.estate)
+        };
+        repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
+    }
+
+    /// Everybody is back, and only takes the steps that plangate offers, until `plangate status` has only stops, which block nothing. Then readers must be free,
+    /// and one more pull request must make the main branch what runs.
+    async fn finish(&mut self) -> Result<(), Harm> {
+        (self.team.loses_webhooks, self.team.mishaps) = Default::default();
+        if let Some(name) = self.gone.take() {
+            self.team.may_approve(name, true).await;
+        }
+        self.team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1" })).await;
+        self.team.freezes(false).await;
+        self.team.waits(61).await;
+        Box::pin(self.follow_advice()).await?;
+        if self.team.blocks_readers {
+            return Err(Harm::ReadersBlocked);
+        }
+        let number = self.team.opens(ANA).await;
+        self.team.reviews(number, BOB).await;
+        if self.is_before {
+            self.team.says(number, ANA, "apply").await;
+            while self.team.approves(DAN).await {}
+        }
+        self.team.merges(&[number], ANA, Method::Merge).await;
+        Box::pin(self.follow_advice()).await?;
+        let repository = self.team.host.get();
+        let is_done = |number| ["Applied", "No changes"].iter().any(|word| repository.status(number).starts_with(word));
+        let stuck =
+            repository.pulls.values().find(|pull| pull.facts.merged_as.is_some() && !is_done(pull.facts.number));
+        let differs = (self.team.estate != repository.resources(&repository.tip())).then(|| &repository.pulls[&number]);
+        differs.or(stuck).map_or(Ok(()), |pull| Err(Harm::DeadEnd(pull.shown.clone())))
+    }
+
+    async fn follow_advice(&mut self) -> Result<(), Harm> {
+        for _ in 0..MOST_STEPS {
+            if let Some(run) = self.team.waiting().await {
+                let approver = PEOPLE.iter().find(|(_, name)| !run.proposer.includes(&name.parse().unwrap()));
+                if !self.team.approves(approver.map_or(DAN, |(person, _)| *person)).await {
+                    return Err(Harm::DeadEnd(format!("nobody can approve {}", run.id)));
+                }
+            } else if let Some((person, step)) = Box::pin(self.advice()).await {
+                self.has_dismissed |= step.action == StepKind::Dismiss;
+                self.unlocked.extend(
+                    step.pull_request.iter().filter(|_| step.to_string().contains("unlock")).map(|id| id.number),
+                );
+                // The status of a pull request can lag until its next event, and a comment is one.
+                if let Err(refusal) = Box::pin(self.team.takes(person, &step)).await
+                    && (step.action != StepKind::Comment
+                        || self.team.problems(person).await.iter().any(|one| one.steps.contains(&step)))
+                {
+                    return Err(Harm::AdviceRefused(format!("{step}: {refusal}")));
+                }
+            } else if self.team.problems(DAN).await.iter().all(|problem| problem.state == "stop")
+                && self.team.world.applies().iter().all(|run| run.status.is_terminal())
+            {
+                return Ok(());
+            } else {
+                // Only the schedule makes a pull request notice the end of a reservation.
+                self.team.waits(5).await;
+            }
+            self.check()?;
+        }
+        Err(Harm::DeadEnd(self.team.problems(DAN).await.into_iter().map(|problem| problem.text + "\n").collect()))
+    }
+
+    /// The first step of a random problem, for a random person. `plangate show` can have the step.
+    async fn advice(&mut self) -> Option<(u64, NextStep)> {
+        let mut people = PEOPLE;
+        self.random.shuffle(&mut people);
+        for (person, _) in people {
+            let mut problems = self.team.problems(person).await;
+            self.random.shuffle(&mut problems);
+            for Problem { state, run, mut steps, .. } in problems {
+                if let Some(run) = run.filter(|_| steps.len() == 1 && state.ends_with("failed")) {
+                    steps.extend(self.team.steps_of(person, &run).await);
+                }
+                if let Some(step) = steps.into_iter().find(|step| step.action != StepKind::Show && step.by.is_none()) {
+                    return Some((person, step));
+                }
+            }
+        }
+        None
+    }
+}
+
+#[tokio::test]
+async fn no_day_of_a_team_does_harm() {
+    let days = if std::env::var_os("PLANGATE_DEEP").is_some() { 320 } else { 32 };
+    let mut played = Vec::new();
+    let only = std::env::var("PLANGATE_SEED").ok();
+    let named = only.as_ref().map(|seeds| seeds.split(',').map(|seed| seed.parse().unwrap()).collect());
+    for seed in named.unwrap_or_else(|| Vec::from_iter((0..days).chain(RARE_SEEDS))) {
+        played.push((seed, Box::pin(play(seed, None)).await));
+    }
+    let harms: Vec<_> = played.iter().filter(|(_, result)| result.is_err()).collect();
+    assert!(harms.is_empty(), "{harms:#?}");
+    assert!(
+        only.is_some() || played.iter().flat_map(|(_, applies)| applies).sum::<usize>() > played.len() * 3 / 2,
+        "{played:?}"
+    );
+}
+
+#[tokio::test]
+async fn the_simulation_notices_each_protection_that_is_taken_out() {
+    let stops = |causes: &'static [Cause], how| (Withheld::Stops(causes), Harm::StoppedUntold(how));
+    'protections: for ((withheld, harm), first) in [
+        ((Withheld::Order, Harm::UndoneUntold), 0),
+        ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 65),
+        ((Withheld::Pushers, Harm::OwnCodeApproved), 192),
+        (stops(&[Cause::RolledBack], Stopped::RolledBack), 422),
+        (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 160),
+        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 358),
+        (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 1838),
+        ((Withheld::Interruptions, Harm::ReadersBlocked), 934),
+    ] {
+        // The search begins at a seed that is known to show the harm. Seeds that differ by 32 have the same settings.
+        for seed in (first..first + 32 * 60).step_by(32) {
+            if Box::pin(play(seed, Some(withheld))).await.as_ref() == Err(&harm) {
+                assert!(Box::pin(play(seed, None)).await.is_ok(), "seed {seed} does harm with all protections");
+                println!("seed {seed} shows {harm:?}");
+                continue 'protections;
+            }
+        }
+        panic!("no day shows {harm:?} without {withheld:?}");
+    }
+}
