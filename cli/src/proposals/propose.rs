@@ -30,8 +30,8 @@ use crate::runs::waiting;
 /// # Errors
 /// The folder cannot be bundled, the API refuses, or the upload fails.
 pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result<Exit, CliError> {
-    let until = if args.until_queued { Until::Queued } else { Until::of(args.follow.to_end) };
-    let (is_followed, interval) = (args.watch || args.until_queued, args.follow.interval);
+    let until = if args.until_queued { Some(Until::Queued) } else { Until::from_flags(args.watch, args.follow.to_end) };
+    let followed = until.map(|until| (until, args.follow.interval));
     let search = args.reassemble.then(|| (args.folder.clone(), args.values.clone()));
     let message = message(args.message.as_deref())?;
     let after =
@@ -41,12 +41,7 @@ pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result
         Some(run) => again::request(api, console, run, message, &args)?,
         None => folder_request(api, console, message, args)?,
     };
-    let (view, exit) = submit(
-        api,
-        console,
-        ProposeRequest { after, urgent, cancel_waiting, ..request },
-        is_followed.then_some((until, interval)),
-    )?;
+    let (view, exit) = submit(api, console, ProposeRequest { after, urgent, cancel_waiting, ..request }, followed)?;
     let is_refused = view.run.guardrails.as_ref().is_some_and(|judged| !judged.eligible);
     if let Some((folder, values)) = search.filter(|_| is_refused) {
         let search = Reassemble { run: RunName::Id(view.run.id), folder, values, yes: false, write: false, interval };

@@ -193,6 +193,6 @@ fn request(api: &Api<'_>, view: &RunView, args: &Recovery, default: &str) -> Res
 }
 
 fn send(api: &Api<'_>, console: &Console, request: ProposeRequest, args: &Recovery) -> Result<Exit, CliError> {
-    let followed = args.watch.then_some((Until::of(args.follow.to_end), args.follow.interval));
+    let followed = Until::from_flags(args.watch, args.follow.to_end).map(|until| (until, args.follow.interval));
     Ok(submit(api, console, request, followed)?.1)
 }

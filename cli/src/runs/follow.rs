@@ -41,6 +41,11 @@ impl Until {
         if to_end { Self::End } else { Self::Decision }
     }
 
+    /// How far the flags of a proposal ask to follow its run, if at all.
+    pub(crate) fn from_flags(watch: bool, to_end: bool) -> Option<Self> {
+        (watch || to_end).then(|| Self::of(to_end))
+    }
+
     pub(crate) fn is_reached(self, run: &Run) -> bool {
         let status = run.status;
         let waits = match status {

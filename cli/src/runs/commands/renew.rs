@@ -26,8 +26,8 @@ pub(crate) fn renew(api: &Api<'_>, console: &Console, args: &Renew) -> Result<Ex
     for later in &answer.later {
         console.note(&format!("{later} renews a run that came after it"));
     }
-    if args.watch {
-        let view = follow(api, console, answer.run, Until::of(args.follow.to_end), args.follow.interval)?;
+    if let Some(until) = Until::from_flags(args.watch, args.follow.to_end) {
+        let view = follow(api, console, answer.run, until, args.follow.interval)?;
         return print_outcome(api, console, &view);
     }
     if console.json {
