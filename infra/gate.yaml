@@ -3032,6 +3032,7 @@ Resources:
           PLANGATE_CONFIGURATION_CHANNEL: !Ref ConfigurationChannel
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]
+          PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
 
   # pull-requests: shows plans and applies in pull requests, carries out the commands in their comments, and ends replaced runs. It follows
   # the main table's stream, and looks again on a schedule.

@@ -191,6 +191,7 @@ functions:
     - PLANGATE_CONFIGURATION_CHANNEL
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
+    - PLANGATE_CONSOLE
   pull-requests:
     description: >-
       shows plans and applies in pull requests, carries out the commands in their comments, and ends replaced runs. It follows the main

@@ -46,16 +46,29 @@ impl<C> Notifier<'_, C> {
         let urgent = is_urgent.then_some((Topic::Urgent(&run.id), Message::urgent as MessageOf));
         for (topic, message_of) in messages.into_iter().chain(reminder).chain(urgent) {
             let Some(message) = message_of(&subject) else { continue };
-            if notices::find(self.store, topic).await?.is_some_and(|notice| notice.shown.is_some()) {
-                continue;
-            }
-            let leased = notices::acquire(self.store, topic, &slack.channel, self.lease()).await?;
-            if leased.notice.shown.is_some() {
-                notices::release(self.store, leased, None, self.now).await?;
-                continue;
-            }
-            self.show(leased, &message, message_of(&subject.without_change()).as_ref()).await?;
+            self.post_once(topic, &slack.channel, &message, message_of(&subject.without_change()).as_ref()).await?;
         }
         Ok(())
+    }
+
+    /// Posts the message on a topic, unless it was posted before.
+    pub(super) async fn post_once<M: Messenger>(
+        &self,
+        topic: Topic<'_>,
+        channel: &str,
+        message: &Message,
+        short: Option<&Message>,
+    ) -> Result<(), Error>
+    where
+        C: AsyncFn() -> Result<M, CallError>,
+    {
+        if notices::find(self.store, topic).await?.is_some_and(|notice| notice.shown.is_some()) {
+            return Ok(());
+        }
+        let leased = notices::acquire(self.store, topic, channel, self.lease()).await?;
+        if leased.notice.shown.is_some() {
+            return notices::release(self.store, leased, None, self.now).await;
+        }
+        self.show(leased, message, short).await
     }
 }

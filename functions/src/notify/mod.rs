@@ -20,6 +20,7 @@ use crate::events::dynamodb_stream::StreamEvent;
 use crate::runtime::{Clients, FunctionError, optional_env, random, run_on_events};
 
 mod change_message;
+mod failed_apply;
 mod findings;
 mod messenger;
 mod proposer;
@@ -37,6 +38,9 @@ const REQUIRED_ENV: &[&str] = &["PLANGATE_SLACK_BOT_TOKEN", "PLANGATE_SLACK_API"
 /// How long a message is leased, in seconds: longer than this function can run.
 const LEASE_SECONDS: u32 = 75;
 
+/// How long after its end a run is still news, in seconds. The record of an older run may be written again.
+const NEWS_SECONDS: u32 = 24 * 3600;
+
 /// What the messages of one change are made with. `connect` returns the messenger, and is called only if there is a message.
 pub(crate) struct Notifier<'a, C> {
     pub(crate) store: &'a dyn Store,
@@ -45,6 +49,8 @@ pub(crate) struct Notifier<'a, C> {
     pub(crate) backoff: &'a Backoff,
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
+    /// The URL of the console, if the installation has one.
+    pub(crate) console: Option<&'a str>,
     /// A name that is unique for each change.
     pub(crate) by: &'a str,
     pub(crate) now: Timestamp,
@@ -53,6 +59,10 @@ pub(crate) struct Notifier<'a, C> {
 impl<C> Notifier<'_, C> {
     fn lease(&self) -> Lease<'_> {
         Lease { by: self.by, at: self.now, seconds: LEASE_SECONDS }
+    }
+
+    fn has_just_ended(&self, run: &Run) -> bool {
+        run.ended_at.is_some_and(|ended| ended.seconds_until(self.now) < NEWS_SECONDS)
     }
 
     /// What the readers of a message can do about a run.
@@ -97,10 +107,12 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
     let pages = (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages });
     let parameters = clients.parameters();
     let channel = optional_env("PLANGATE_CONFIGURATION_CHANNEL");
+    let console = optional_env("PLANGATE_CONSOLE");
+    let console = Some(console.as_str()).filter(|url| !url.is_empty());
     for change in event.written().filter_map(|key| Change::of(&key)) {
         let by = &hex::encode(random().ok_or(FunctionError::Clock)?);
         let connect = async || SlackMessenger::connect(&parameters, &token, &api).await;
-        let notifier = Notifier { store, objects, connect, backoff, pages, by, now };
+        let notifier = Notifier { store, objects, connect, backoff, pages, console, by, now };
         match change {
             Change::Run(run) => {
                 let span = tracing::info_span!("run", run = %run, workspace = Empty);
@@ -109,6 +121,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
                     let shown = notifier.update_run_message(&run).await;
                     // The other messages are posted even if the run's own message failed.
                     notifier.post_findings(&run).await?;
+                    Box::pin(notifier.post_failed_apply(&run)).await?;
                     notifier.tell_proposer(&run).await?;
                     notifier.update_holder_message(&run).await?;
                     Box::pin(notifier.update_pull_request_message(&run)).await?;

@@ -1,4 +1,4 @@
-//! Private messages to proposers: their run was rejected, failed before a decision, or has made way for an urgent one. Each is sent once.
+//! Private messages to proposers: their run was rejected, has failed, or has made way for an urgent one. Each is sent once.
 
 use std::collections::BTreeSet;
 
@@ -15,9 +15,6 @@ use plangate_slack::{CallError, Message, Subject};
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
 
-/// How long after its end a run is still news, in seconds. The record of an older run may be written again.
-const NEWS_SECONDS: u32 = 24 * 3600;
-
 /// Slack's answer if the app does not allow private messages.
 const SWITCHED_OFF: &str = "messages_tab_disabled";
 
@@ -30,9 +27,8 @@ impl<C> Notifier<'_, C> {
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        let is_news = run.ended_at.is_some_and(|ended| ended.seconds_until(self.now) < NEWS_SECONDS);
         let recipients = recipients(run);
-        if !is_news || recipients.is_empty() {
+        if !self.has_just_ended(run) || recipients.is_empty() {
             return Ok(());
         }
         let Some(workspace) = find_workspace(self.store, &run.workspace).await? else { return Ok(()) };
@@ -41,7 +37,8 @@ impl<C> Notifier<'_, C> {
         }
         let next = &self.next_steps(run, &workspace).await?;
         let subject = Subject { run, workspace: &workspace.name, projection: None, limits: None, next };
-        let Some(message) = Message::for_proposer(&subject) else { return Ok(()) };
+        let message = Message::failed_apply(&subject, self.console).or_else(|| Message::for_proposer(&subject));
+        let Some(message) = message else { return Ok(()) };
         for person in recipients {
             let topic = if person == proposer(run) { Topic::Proposer(&run.id) } else { Topic::Author(&run.id, person) };
             self.tell(run, person, topic, &message).await?;
@@ -102,7 +99,8 @@ fn recipients(run: &Run) -> BTreeSet<&Person> {
     if run.has_made_way() {
         return run.proposer.changed_by.iter().chain([proposer(run)]).collect();
     }
-    let knows = run.decision.as_ref().is_some_and(|decision| decision.by.person() == Some(proposer(run)));
+    let knows = run.status == Status::Rejected
+        && run.decision.as_ref().is_some_and(|decision| decision.by.person() == Some(proposer(run)));
     let is_bad_news = run.kind == Kind::Applicable && matches!(run.status, Status::Rejected | Status::Failed);
     BTreeSet::from_iter((is_bad_news && !knows).then(|| proposer(run)))
 }

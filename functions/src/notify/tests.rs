@@ -190,7 +190,16 @@ impl World {
         connect: C,
     ) -> Notifier<'a, C> {
         let backoff = &self.backoff;
-        Notifier { store: &self.store, objects: &self.objects, connect, backoff, pages: None, by, now: at(now) }
+        Notifier {
+            store: &self.store,
+            objects: &self.objects,
+            connect,
+            backoff,
+            pages: None,
+            console: Some("https://console.example"),
+            by,
+            now: at(now),
+        }
     }
 
     async fn recorded(&self) -> Vec<String> {
@@ -648,4 +657,34 @@ fn of_the_stream_runs_and_words_matter_and_what_is_gone_does_not() {
     let changes: Vec<Change> = event.written().filter_map(|key| Change::of(&key)).collect();
     let change = || Change::Configuration("chg-0123456789abcdef".parse().unwrap());
     assert_eq!(changes, [Change::Run(run), Change::Reply("abc".to_owned()), change(), change()]);
+}
+
+#[tokio::test]
+async fn a_failed_apply_reaches_the_channel_and_its_proposer_once_without_the_error() {
+    for by in [json!({ "kind": "automatic" }), json!({ "kind": "person", "person": "ana", "arn": "arn" })] {
+        for (status, expected) in [(Status::Failed, &["C0CHANGES", "U0ANA"][..]), (Status::Applied, &[])] {
+            let world = World::new(Some("C0CHANGES")).await;
+            known(&world, "ana", &["read"]).await;
+            let decision = json!({ "choice": "approve", "by": by, "surface": "api", "projection": Digest::of(PROJECTION), "at": at(5) });
+            ended(&world, |run| {
+                run.status = status;
+                run.decision = serde_json::from_value(decision).unwrap();
+                run.failure =
+                    serde_json::from_value(json!({ "reason": "apply-errored", "detail": "hunter2" })).unwrap();
+            })
+            .await;
+
+            for now in [11, 12] {
+                let notifier = world.notifier("call", now, async || Ok(world.wall.clone()));
+                notifier.post_failed_apply(&world.record().await).await.unwrap();
+                world.informed(now).await.unwrap();
+            }
+
+            let posts = expected.iter().map(|to| format!("post {to}: payments: the apply failed"));
+            assert_eq!(world.wall.calls(), Vec::from_iter(posts));
+            let link = format!("https://console.example/runs/{}", world.run);
+            assert_eq!(world.wall.text().contains(&link), status == Status::Failed);
+            assert!(!world.wall.text().contains("hunter2"));
+        }
+    }
 }

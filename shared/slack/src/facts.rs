@@ -68,6 +68,6 @@ fn bold(text: &str) -> Value {
     json!({ "type": "text", "text": text, "style": { "bold": true } })
 }
 
-fn link(address: &str, text: &str) -> Value {
+pub(crate) fn link(address: &str, text: &str) -> Value {
     json!({ "type": "link", "url": address, "text": text })
 }

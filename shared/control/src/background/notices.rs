@@ -61,6 +61,8 @@ pub enum Topic<'a> {
     Drift(&'a RunId),
     /// The lock that remained on the state after the run's apply.
     StateLock(&'a RunId),
+    /// That the run failed after its approval.
+    FailedApply(&'a RunId),
     /// The reminder that the run's plan expires soon.
     Reminder(&'a RunId),
     /// That an urgent run was proposed.
@@ -84,6 +86,7 @@ impl<'a> Topic<'a> {
             | Self::ExternalChange(run)
             | Self::Drift(run)
             | Self::StateLock(run)
+            | Self::FailedApply(run)
             | Self::Reminder(run)
             | Self::Urgent(run)
             | Self::Author(run, _)
@@ -99,6 +102,7 @@ impl<'a> Topic<'a> {
             Self::Together(run) => notice_key(run.as_str(), "TOGETHER"),
             Self::Drift(run) => notice_key(run.as_str(), "DRIFT"),
             Self::StateLock(run) => notice_key(run.as_str(), "LOCK"),
+            Self::FailedApply(run) => notice_key(run.as_str(), "FAILED"),
             Self::Reminder(run) => notice_key(run.as_str(), "REMINDER"),
             Self::Urgent(run) => notice_key(run.as_str(), "URGENT"),
             Self::Author(run, person) => notice_key(run.as_str(), &format!("AUTHOR#{person}")),

@@ -126,6 +126,12 @@ impl Run {
         matches!(self.status, Status::Failed | Status::Expired) || self.has_made_way()
     }
 
+    /// Whether the run was approved, and its apply then failed, was interrupted or could not start.
+    #[must_use]
+    pub fn has_failed_after_approval(&self) -> bool {
+        self.status == Status::Failed && self.decision.is_some()
+    }
+
     /// Whether the hours of applies hold for the run.
     #[must_use]
     pub fn keeps_hours(&self) -> bool {

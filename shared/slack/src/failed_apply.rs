@@ -1,0 +1,44 @@
+//! The message about a failed or interrupted apply. It has no error text, because the redaction of logs has limits.
+
+use plangate_records::failure::FailureReason;
+use serde_json::json;
+
+use crate::facts::link;
+use crate::message::{Message, Subject, is_harmless, next_steps};
+use crate::text::{field, header, section};
+
+impl Message {
+    /// Reports that an approved run has failed. `console` is the URL of the console, if the installation has one.
+    #[must_use]
+    pub fn failed_apply(subject: &Subject<'_>, console: Option<&str>) -> Option<Self> {
+        let run = subject.run;
+        let reason = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?.reason;
+        let may_have_changed = matches!(reason, FailureReason::ApplyErrored | FailureReason::ApplyOutcomeUnknown)
+            || run.apply.as_ref().is_some_and(|apply| apply.state_after.is_some());
+        let headline = run.qualified(match run.interruption() {
+            Some(_) => "the apply was interrupted",
+            None if may_have_changed => "the apply failed",
+            None => "the apply failed to start",
+        });
+        let effect = if may_have_changed { "Some changes may have been applied." } else { "Nothing was applied." };
+
+        let fields = [
+            field("Proposed by", &run.proposer.to_string()),
+            field("Reason", reason.code()),
+            field("Details", &format!("plangate show {}", run.id)),
+        ];
+        let mut blocks = vec![
+            header(&format!("{}: {headline}", subject.workspace)),
+            section(effect),
+            json!({ "type": "section", "fields": fields }),
+        ];
+        blocks.extend(console.map(|console| {
+            let link = link(&format!("{console}/runs/{}", run.id), "Open the run in the console");
+            json!({ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": [link] }] })
+        }));
+        blocks.extend(next_steps(subject));
+
+        let workspace = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };
+        Some(Self { text: format!("{workspace}: {headline}"), blocks })
+    }
+}
