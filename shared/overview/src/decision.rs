@@ -17,7 +17,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{CancelRecord, Run};
 
 use crate::counts::Tense;
-use crate::fact::{Fact, Weight};
+use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::Explained;
 use crate::group::split;
 use crate::members::{few, some};
@@ -121,11 +121,15 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
     }
     let (grave, others): (Vec<_>, Vec<_>) = findings.into_iter().partition(|one| one.gravity == Gravity::Danger);
     facts.extend(grave.into_iter().map(Explained::fact));
-    facts.extend(refresh.map(|text| Fact::new("instances", text, Weight::Notice)));
+    facts.extend(refresh.map(|text| Fact::new("instances", text, Weight::Notice).with_kind(FactKind::InstanceRefresh)));
     facts.extend(others.into_iter().map(Explained::fact));
     let more = run.unrecorded_findings();
-    facts.extend((more > 0).then(|| Fact::new("finding", format!("and {more} more findings"), Weight::Notice)));
-    facts.extend(why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain)));
+    facts.extend((more > 0).then(|| {
+        Fact::new("finding", format!("and {more} more findings"), Weight::Notice).with_kind(FactKind::Finding)
+    }));
+    facts.extend(
+        why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain).with_kind(FactKind::Finding)),
+    );
     facts
 }
 
@@ -228,12 +232,23 @@ fn named(difference: &PlanDifference) -> String {
 /// Who wants the change and why, and who approves it.
 fn people(run: &Run) -> Vec<Fact> {
     let weight = if run.proposer.unknown_person { Weight::Notice } else { Weight::Plain };
-    let mut facts = vec![Fact::new("proposed by", run.proposer.to_string(), weight)];
+    let mut facts = vec![Fact::new("proposed by", run.proposer.to_string(), weight).with_kind(FactKind::Proposer)];
     if let Some(purpose) = &run.purpose {
-        facts.extend(purpose.message.as_ref().map(|message| Fact::new("why", inert(message.subject()), Weight::Plain)));
-        facts.extend(source(purpose, run.proposer.person.as_str()).map(|text| Fact::new("from", text, Weight::Plain)));
+        facts.extend(
+            purpose
+                .message
+                .as_ref()
+                .map(|message| Fact::new("why", inert(message.subject()), Weight::Plain).with_kind(FactKind::Purpose)),
+        );
+        facts.extend(
+            source(purpose, run.proposer.person.as_str())
+                .map(|text| Fact::new("from", text, Weight::Plain).with_kind(FactKind::Source)),
+        );
         if let Some(request) = &purpose.pull_request {
-            facts.push(Fact { is_link: true, ..Fact::new("pull request", inert(request.as_str()), Weight::Plain) });
+            facts.push(Fact {
+                is_link: true,
+                ..Fact::new("pull request", inert(request.as_str()), Weight::Plain).with_kind(FactKind::Source)
+            });
         }
     }
     if let Some(missing) = run.missing_approvals().filter(|missing| !missing.is_empty()) {
@@ -269,13 +284,13 @@ fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
     } else {
         Fact::new("approval", format!("applies exactly this plan, {}", waiting.time_of_apply(run)), Weight::Plain)
     };
-    let lock = Fact::new("lock", format!("held by this run; {queue}"), weight);
+    let lock = Fact::new("lock", format!("held by this run; {queue}"), weight).with_kind(FactKind::Lock);
     let expires = match run.plan.as_ref().and_then(|plan| plan.expires_with.as_ref()) {
         Some(source) => Fact::new("expires", format!("with the token of {},", inert(source)), Weight::Notice),
         None => Fact::new("expires", "", Weight::Plain),
     };
-    let expires = Fact { at: Some(expires_at), ..expires };
-    [lock, expires, approval]
+    let expires = Fact { kind: FactKind::Expiry, at: Some(expires_at), ..expires };
+    [lock, expires, approval.with_kind(FactKind::Approval)]
         .into_iter()
         .chain(waiting.hours.and_then(|now| now.sentence(expires_at)).map(hours))
         .collect()

@@ -13,9 +13,34 @@ pub enum Weight {
     Danger,
 }
 
+/// The facts that some surface places or marks in a way of its own. Labels are only for display.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum FactKind {
+    /// A finding of the guardrails, or that there is none.
+    Finding,
+    /// Running instances are replaced.
+    InstanceRefresh,
+    /// Who proposed the run.
+    Proposer,
+    /// The proposer's message.
+    Purpose,
+    /// The commit or the pull request.
+    Source,
+    /// What waits for the workspace's lock.
+    Lock,
+    /// When the plan expires.
+    Expiry,
+    /// What an approval does.
+    Approval,
+    /// Anything else.
+    Other,
+}
+
 /// One fact: a label and a text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Fact {
+    /// What it is about.
+    pub kind: FactKind,
     /// The label.
     pub label: &'static str,
     /// The text.
@@ -31,13 +56,17 @@ pub struct Fact {
 impl Fact {
     /// A fact that is only a text.
     pub fn new(label: &'static str, text: impl Into<String>, weight: Weight) -> Self {
-        Self { label, text: text.into(), weight, at: None, is_link: false }
+        Self { kind: FactKind::Other, label, text: text.into(), weight, at: None, is_link: false }
+    }
+
+    pub(crate) fn with_kind(self, kind: FactKind) -> Self {
+        Self { kind, ..self }
     }
 
     /// Whether it is a finding of the guardrails, of any gravity.
     #[must_use]
     pub fn is_finding(&self) -> bool {
-        matches!(self.label, "danger" | "finding" | "limit")
+        self.kind == FactKind::Finding
     }
 
     /// The sign before the label, with a space, for surfaces without coloured text.
@@ -45,7 +74,7 @@ impl Fact {
     pub fn sign(&self) -> &'static str {
         match self.weight {
             Weight::Danger => "🔴 ",
-            Weight::Notice if self.is_finding() || self.label == "instances" => "🟠 ",
+            Weight::Notice if self.is_finding() || self.kind == FactKind::InstanceRefresh => "🟠 ",
             Weight::Notice | Weight::Plain => "",
         }
     }

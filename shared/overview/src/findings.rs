@@ -8,7 +8,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::projection::ProjectionView;
 use plangate_records::run::Run;
 
-use crate::fact::{Fact, Weight};
+use crate::fact::{Fact, FactKind, Weight};
 use crate::members::ROOM;
 
 /// The most places in one text.
@@ -62,6 +62,7 @@ impl Explained {
             Gravity::Finding => Fact::new("finding", &self.brief, Weight::Notice),
             Gravity::Limit => Fact::new("limit", &self.brief, Weight::Plain),
         }
+        .with_kind(FactKind::Finding)
     }
 
     /// The code, the text and the setting, for people who work on the policy.

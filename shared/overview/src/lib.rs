@@ -31,7 +31,7 @@ use plangate_plan::projection::ProjectionView;
 
 pub use counts::{Tense, summary};
 pub use decision::{Waiting, facts};
-pub use fact::{Fact, Weight};
+pub use fact::{Fact, FactKind, Weight};
 pub use findings::{
     Explained, Judged, by_gravity, explain, explain_all, explain_run, finding, gravest_first, settings,
 };

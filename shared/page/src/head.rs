@@ -40,7 +40,7 @@ const fn tone(status: Status) -> &'static str {
 
 pub(crate) fn write_facts(html: &mut Html, facts: &[Fact]) {
     let mut last = "";
-    for Fact { label, text, weight, at, is_link } in facts {
+    for Fact { label, text, weight, at, is_link, .. } in facts {
         if *label != last {
             html.raw("<dt>").text(label);
         }

@@ -15,7 +15,7 @@ use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Sta
 use plangate_plan::projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
-use plangate_records::pull_request::status::{Outcome, is_long_wait};
+use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_wire::{QueueView, RunView};
@@ -30,6 +30,9 @@ const CHANGES_LIMIT: u64 = 10_000_000;
 
 /// After so many statuses that the forge refuses for good, it will refuse the others, too.
 const MOST_REFUSED: usize = 3;
+
+/// A run whose plan was ordered later than this has been in the queue.
+const MAX_ADMISSION_SECONDS: u32 = 10;
 
 /// What is needed to show something.
 #[derive(Clone, Copy)]
@@ -163,9 +166,7 @@ impl Publisher<'_> {
             let present = shown.iter().find(|shown| shown.name == wanted.status.name);
             // What is in progress can have any text, but a wait in the queue can be long.
             let is_running = |present: &ShownStatus| {
-                [present.state, wanted.status.state] == [State::Running; 2]
-                    && !is_long_wait(&present.summary)
-                    && !is_long_wait(&wanted.status.summary)
+                [present.state, wanted.status.state] == [State::Running; 2] && !wanted.run.is_some_and(has_long_wait)
             };
             if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
                 continue;
@@ -188,6 +189,12 @@ impl Publisher<'_> {
         }
         Ok(())
     }
+}
+
+/// Whether a run waits for the lock or for upstream workspaces, or has done so.
+fn has_long_wait(run: &Run) -> bool {
+    let was_queued = run.plan_ordered_at.is_some_and(|at| run.proposed_at.seconds_until(at) > MAX_ADMISSION_SECONDS);
+    run.status == RunStatus::Queued || was_queued || !run.after.is_empty()
 }
 
 /// Replaces a status whose button was pressed. GitHub's message about the next press would otherwise be the same, and count as a repetition.

@@ -1,7 +1,7 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
 use plangate_base::display::capital;
-use plangate_overview::{Fact, Weight};
+use plangate_overview::{Fact, FactKind, Weight};
 use serde_json::{Value, json};
 
 use crate::text::{cut, date, length};
@@ -10,15 +10,15 @@ use crate::text::{cut, date, length};
 const LENGTHS: [usize; 3] = [600, 200, 60];
 /// The characters of a message that the facts may take.
 const ROOM: usize = 7_000;
-/// The labels that begin a paragraph: who and why, and what a decision means.
-const PARAGRAPHS: [&str; 2] = ["proposed by", "lock"];
+/// The facts that begin a paragraph: who and why, and what a decision means.
+const PARAGRAPHS: [FactKind; 2] = [FactKind::Proposer, FactKind::Lock];
 
 /// The blocks with `facts`, and behind the last one a link to the `page` of the change. As a button, each click on it would be
 /// sent to plangate.
 pub(crate) fn blocks(facts: &[Fact], page: Option<&str>) -> Vec<Value> {
     let mut blocks = Vec::new();
     for most in LENGTHS {
-        let paragraphs = facts.chunk_by(|_, next| !PARAGRAPHS.contains(&next.label));
+        let paragraphs = facts.chunk_by(|_, next| !PARAGRAPHS.contains(&next.kind));
         let mut paragraphs: Vec<Vec<Value>> = paragraphs.map(|facts| paragraph(facts, most)).collect();
         if let (Some(last), Some(page)) = (paragraphs.last_mut(), page) {
             last.extend([text("\n"), link(page, "Read the whole change in a browser")]);

@@ -1,7 +1,7 @@
 //! The message that shows all runs of a pull request, and approves them with one press. Each run also has its own message.
 
 use plangate_base::display::{capital, inert};
-use plangate_overview::{Explained, Fact, Overview, Tense, Waiting, Weight, gravest_first};
+use plangate_overview::{Explained, Fact, FactKind, Overview, Tense, Waiting, Weight, gravest_first};
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
@@ -10,7 +10,8 @@ use crate::message::{Message, Subject, about, actions, change, findings, fits, f
 use crate::text::{cut, header, plain, section};
 
 /// Facts that are shown once if the runs agree in them.
-const SHARED: [&str; 6] = ["proposed by", "why", "from", "pull request", "lock", "approval"];
+const SHARED: [FactKind; 5] =
+    [FactKind::Proposer, FactKind::Purpose, FactKind::Source, FactKind::Lock, FactKind::Approval];
 /// The runs in one block of a list, so that their findings fit into it.
 const RUNS_OF_A_BLOCK: usize = 4;
 
@@ -91,7 +92,7 @@ fn whole(title: &str, runs: &[Listed<'_>]) -> Option<Vec<Value>> {
         let overview = Overview::with_findings(&view, subject.run.findings());
         let all = about(subject, findings, Some(&overview), *waiting);
         let is_repeated =
-            |fact: &Fact| fact.weight == Weight::Plain && SHARED.contains(&fact.label) && previous.contains(fact);
+            |fact: &Fact| fact.weight == Weight::Plain && SHARED.contains(&fact.kind) && previous.contains(fact);
         let facts: Vec<Fact> = all.iter().filter(|fact| !is_repeated(fact)).cloned().collect();
         previous = all;
         blocks.push(header(&format!(

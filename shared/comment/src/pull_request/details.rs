@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use plangate_base::display::{inert, inert_line};
-use plangate_overview::{Marks, Overview, TextStyle};
+use plangate_overview::{FactKind, Marks, Overview, TextStyle};
 use plangate_plan::projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
@@ -21,7 +21,7 @@ const OUTLINES: [usize; 5] = [40, 20, 10, 5, 3];
 const LAST_LINE: usize = 300;
 
 /// The facts that the pull request or the line of the workspace shows.
-const SHOWN: [&str; 3] = ["from", "pull request", "expires"];
+const SHOWN: [FactKind; 2] = [FactKind::Source, FactKind::Expiry];
 
 /// The details of all workspaces. Each gets the same share of the room. What is left of it is for the long ones, the most urgent last, because
 /// the share only grows.
@@ -88,7 +88,7 @@ fn of_change(section: &Section<'_>, view: &RunView, change: &ProjectionView<'_>)
     let overview = Overview::with_findings(change, view.run.findings());
     let findings = findings(view, Some(change));
     let facts = facts_of(view, &findings, Some(&overview));
-    let facts: String = facts.iter().filter(|fact| !SHOWN.contains(&fact.label)).map(fact_row).collect();
+    let facts: String = facts.iter().filter(|fact| !SHOWN.contains(&fact.kind)).map(fact_row).collect();
     let whole = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
     let mut forms = Vec::new();
     if length(&whole) <= LIMIT {

@@ -53,12 +53,6 @@ impl Summary {
     }
 }
 
-/// Whether a summary is that of a run in the queue, or of one that waits for other workspaces.
-#[must_use]
-pub fn is_long_wait(summary: &str) -> bool {
-    summary.eq_ignore_ascii_case(Status::Queued.in_words()) || summary.starts_with("Waits for `")
-}
-
 /// The state of a workspace. `apply` and `stage` tell whether an apply has to come before the merge.
 #[must_use]
 pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Summary {
