@@ -131,7 +131,7 @@ async fn end_now(
 /// AWS does not answer.
 pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<bool, Error> {
     let StepContext { store, workflow, now, .. } = *context;
-    if !urgent.cancels_waiting() {
+    if !urgent.cancels_waiting() && !urgent.unlocks() {
         return Ok(false);
     }
     let canceled = commit(store, urgent.id.as_str(), async || {
@@ -141,13 +141,17 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
         let LockState::Held { run: holder } = lock.lock.lock.clone() else { return Ok(Attempt::Done(None)) };
         let row = RunRow::load(store, &holder).await?;
         let is_queued = RunRow::load(store, &urgent.id).await?.run.status == Status::Queued;
-        let would_begin = is_queued && queue_admits(store, &lock, now).await? != Admits::Nothing;
+        let would_begin = is_queued
+            && match queue_admits(store, &lock, now).await? {
+                Admits::All => true,
+                Admits::Urgent => urgent.urgent().is_some(),
+                Admits::Nothing => false,
+            };
         let only_waits = matches!(row.run.status, Status::AwaitingApproval | Status::Approved);
-        if !only_waits || row.run.urgent().is_some() || !would_begin {
+        let Some(reason) = reason_to_make_way(&row.run, urgent).filter(|_| only_waits && would_begin) else {
             return Ok(Attempt::Done(None));
-        }
+        };
         let token = row.token.clone();
-        let reason = format!("the urgent run {} by {} has taken its place", urgent.id, urgent.proposer.person);
         let ended = end_now(&StepContext { store, ..*context }, row, &Actor::queue(), Some(reason)).await?;
         Ok(ended.map(|()| Some((holder, token))))
     })
@@ -160,4 +164,13 @@ pub(crate) async fn make_way(context: &StepContext<'_>, urgent: &Run) -> Result<
     wake_holder(store, workflow, &urgent.workspace).await?;
     wake_later(store, workflow, &RunRow::load(store, &holder).await?.run).await?;
     Ok(true)
+}
+
+/// Why the `holder` of the workspace's lock yields to `next`, if it does.
+fn reason_to_make_way(holder: &Run, next: &Run) -> Option<String> {
+    if holder.held_state_lock().zip(next.options.unlock.as_ref()).is_some_and(|(lock, id)| lock.id == id.as_str()) {
+        return Some(format!("its apply would fail on the state lock that {} removes", next.id));
+    }
+    (next.cancels_waiting() && holder.urgent().is_none())
+        .then(|| format!("the urgent run {} by {} has taken its place", next.id, next.proposer.person))
 }

@@ -286,7 +286,7 @@ async fn sweep_run(
     }
 }
 
-/// Ends a waiting run if somebody who has approved it has left, and the others are too few. It would keep the lock until its expiry.
+/// Ends a partly approved run if too few approvers are left. It would keep the lock until its expiry.
 async fn end_if_unapprovable(context: &StepContext<'_>, row: &RunRow) -> Result<Option<Run>, Error> {
     let StepContext { store, workflow, now, .. } = *context;
     let may_have_lapsed = row.run.status == Status::AwaitingApproval && !row.run.agreements.is_empty();
@@ -295,7 +295,8 @@ async fn end_if_unapprovable(context: &StepContext<'_>, row: &RunRow) -> Result<
     }
     let ended = commit(store, row.run.id.as_str(), async || {
         let mut row = RunRow::load(store, &row.run.id).await?;
-        if !drop_lapsed(store, &mut row.run, now).await? || can_be_approved(store, &row.run, now).await? {
+        drop_lapsed(store, &mut row.run, now).await?;
+        if row.run.status != Status::AwaitingApproval || can_be_approved(store, &row.run, now).await? {
             return Ok(Attempt::Done(None));
         }
         let termination = Termination::failed(shortage(&row.run), Actor::gate("sweep"));

@@ -46,7 +46,7 @@ pub async fn admit(context: &StepContext<'_>, run: &RunId, token: &str) -> Resul
     let mut urgent = None;
     let admission = commit(store, run.as_str(), async || {
         let (store, row) = PrefetchedStore::load_run(store, run).await?;
-        urgent = row.run.cancels_waiting().then(|| row.run.clone());
+        urgent = (row.run.cancels_waiting() || row.run.unlocks()).then(|| row.run.clone());
         match row.run.status {
             Status::Proposed if !row.run.unlocks() && !bundle_is_intact(objects, &row.run).await? => {
                 let detail = format!("the bundle `{}` is missing or incomplete", row.run.bundle.digest);
