@@ -3,13 +3,9 @@
 Its methods have the names of those of `GitHub` in `github.py`, so that one story can be told on both.
 """
 
-import base64
-import hashlib
-import hmac
 import json
 import pathlib
 import secrets
-import time
 import uuid
 from collections.abc import Mapping
 
@@ -23,12 +19,11 @@ PATH = "/gitlab/events"
 class GitLab(GitLabApi):
     """GitLab, with one access token for all projects."""
 
-    def __init__(self, folder: pathlib.Path, has_signing_token: bool = False) -> None:
+    def __init__(self, folder: pathlib.Path) -> None:
         super().__init__()
         self.folder, self.webhooks = folder, Webhooks()
         self.starts_pipelines = True  # with the push; otherwise with their first job
-        # A signing token signs. The older secret token stands in a header as it is.
-        self.secret = f"whsec_{base64.b64encode(secrets.token_bytes(32)).decode()}" if has_signing_token else secrets.token_hex(20)
+        self.secret = secrets.token_hex(20)
 
     def __enter__(self) -> "GitLab":
         self.server.start()
@@ -176,14 +171,8 @@ class GitLab(GitLabApi):
         content = json.dumps({"object_kind": kind, "event_type": kind, "user": by.json, "project": project.json, **body}).encode()
         return self.webhooks.send(kind, content, self.sign(event, content))
 
-    def sign(self, event: str, body: bytes, secret: str | None = None, at: float | None = None) -> dict[str, str]:
+    def sign(self, event: str, body: bytes, secret: str | None = None) -> dict[str, str]:
         """The headers with which GitLab sends these bytes."""
         secret, identity = secret or self.secret, str(uuid.uuid4())
-        headers = {"Content-Type": "application/json", "User-Agent": "GitLab/19.0.0", "X-Gitlab-Event": event, "X-Gitlab-Event-UUID": identity,
-                   "X-Gitlab-Instance": self.url, "Idempotency-Key": identity}
-        if not secret.startswith("whsec_"):
-            return {**headers, "X-Gitlab-Token": secret}
-        moment = str(int(time.time() if at is None else at))
-        key = base64.b64decode(secret.removeprefix("whsec_"))
-        mac = base64.b64encode(hmac.new(key, f"{identity}.{moment}.".encode() + body, hashlib.sha256).digest()).decode()
-        return {**headers, "webhook-id": identity, "webhook-timestamp": moment, "webhook-signature": f"v1,{mac}"}
+        return {"Content-Type": "application/json", "User-Agent": "GitLab/19.0.0", "X-Gitlab-Event": event, "X-Gitlab-Event-UUID": identity,
+                "X-Gitlab-Instance": self.url, "Idempotency-Key": identity, "X-Gitlab-Token": secret}

@@ -1,8 +1,5 @@
 """The stand-in for GitLab: what it takes, what it refuses, and what it sends, as GitLab documents it."""
 
-import base64
-import hashlib
-import hmac
 import json
 
 import pytest
@@ -127,12 +124,3 @@ def test_what_happens_is_sent_with_the_secret_token(gitlab):
         assert {(path, headers["X-Gitlab-Token"]) for path, headers, _ in listener.heard} == {("/gitlab/events", gitlab.secret)}
         note = json.loads(listener.heard[1][2])
         assert (note["object_attributes"]["noteable_type"], note["merge_request"]["iid"]) == ("MergeRequest", 1)
-
-
-def test_a_signing_token_signs(tmp_path):
-    with GitLab(tmp_path, has_signing_token=True) as gitlab:
-        headers = gitlab.sign("Note Hook", b"{}", at=1_700_000_000)
-        key = base64.b64decode(gitlab.secret.removeprefix("whsec_"))
-        signed = f"{headers['webhook-id']}.1700000000.{{}}".encode()
-        expected = base64.b64encode(hmac.new(key, signed, hashlib.sha256).digest()).decode()
-        assert headers["webhook-signature"] == f"v1,{expected}" and "X-Gitlab-Token" not in headers
