@@ -73,7 +73,7 @@ pub(crate) struct Display<'a> {
     has_rows: bool,
     /// Whether the statuses of workspaces may still show plans that no longer count.
     corrects_rows: bool,
-    is_from_fork: bool,
+    pub(crate) is_from_fork: bool,
     /// Whether the pipeline had enough time.
     has_waited: bool,
 }

@@ -109,7 +109,8 @@ impl Publisher<'_> {
         of_pull_request(&PullRequestComment {
             commit: display.commit,
             workspaces: &sections,
-            unaffected: display.rows.len() - affected.len(),
+            // Nothing plans a fork, so nobody knows what it affects.
+            unaffected: if display.is_from_fork { 0 } else { display.rows.len() - affected.len() },
             answers: display.answers,
             takes_commands: display.takes_commands,
             notice: display.notice.as_deref(),
