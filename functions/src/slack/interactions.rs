@@ -4,6 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
 use plangate_control::configuration::held_changes;
+use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, StepContext, renewals};
@@ -12,7 +13,7 @@ use plangate_records::config::grant::Action;
 use plangate_records::run::Choice;
 use plangate_slack::signature::REMEMBERED_SECONDS;
 use plangate_slack::{About, Button, Interaction, Pressed, Sender, Submitted, Target, Verified, modal};
-use plangate_wire::DecisionRequest;
+use plangate_wire::{DecisionRequest, Reason};
 
 use crate::events::api_gateway::HttpAnswer;
 use crate::slack::changes::Changes;
@@ -24,6 +25,7 @@ pub(crate) struct Interactions<'a> {
     pub(crate) context: StepContext<'a>,
     pub(crate) modals: &'a dyn Modals,
     pub(crate) changes: Changes<'a>,
+    pub(crate) refused_callers: &'a RefusedCallers,
 }
 
 impl Interactions<'_> {
@@ -85,6 +87,7 @@ impl Interactions<'_> {
             Ok(_) => Ok(None),
             Err(Error::Refused(refusal)) => {
                 emit(&Measurement::refusal(refusal.reason.code()));
+                self.audit_refusal(caller.identity(), &format!("renew:{target}"), refusal.reason).await;
                 Ok(Some(replies::not_renewed(&refusal)))
             }
             Err(error) => Err(error),
@@ -120,6 +123,14 @@ impl Interactions<'_> {
         Ok(reply.map_or_else(|| HttpAnswer::status(200), |text| HttpAnswer::modal(&modal::refused(&text))))
     }
 
+    /// Records an unauthorized request as the API does. Other refused decisions are in the chain of their run.
+    async fn audit_refusal(&self, identity: &str, asked: &str, reason: Reason) {
+        if reason == Reason::NotPermitted {
+            let request = RefusedRequest { function: "slack", identity: Some(identity), asked, reason: reason.code() };
+            self.refused_callers.record(self.context.store, &request, self.context.now).await;
+        }
+    }
+
     /// The caller, if the Slack user has a principal.
     async fn identify(&self, sender: &Sender) -> Result<Option<Caller>, Error> {
         match identify_slack(self.context.store, &sender.team, &sender.user, self.context.now).await {
@@ -127,6 +138,8 @@ impl Interactions<'_> {
             Err(Error::Refused(_)) => {
                 tracing::warn!(team = sender.team, user = sender.user, "the Slack user has no principal");
                 emit(&Measurement::doubt(Doubt::Stranger));
+                self.audit_refusal(&format!("slack:{}/{}", sender.team, sender.user), "slack", Reason::NotPermitted)
+                    .await;
                 Ok(None)
             }
             Err(error) => Err(error),
@@ -162,6 +175,7 @@ impl Interactions<'_> {
         };
         tracing::info!(on = %target, reason = %refusal.reason, %person, "refused");
         emit(&Measurement::refusal(refusal.reason.code()));
+        self.audit_refusal(caller.identity(), &format!("decide:{target}"), refusal.reason).await;
         Ok(Some(replies::refused(self.context.store, caller, target, &refusal).await?))
     }
 
@@ -180,6 +194,7 @@ impl Interactions<'_> {
             },
         };
         if !may_decide {
+            self.audit_refusal(caller.identity(), &format!("decide:{target}"), Reason::NotPermitted).await;
             return Ok(Some(replies::refused(store, caller, target, &not_permitted()).await?));
         }
         match self.modals.open(&pressed.trigger, modal::reason(&pressed.about)).await {

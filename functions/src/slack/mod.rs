@@ -1,9 +1,11 @@
 //! The function `slack`: approving and rejecting runs and changes of the configuration in Slack. A request counts only with a valid signature, and once. The decision
 //! is made by the same function as in the API.
 
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use plangate_base::time::Timestamp;
+use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::table::metered::emit;
 use plangate_records::audit::measure::{Doubt, Measurement};
 use tokio::time::Instant;
@@ -40,6 +42,7 @@ const CALL_TIMEOUT: Duration = Duration::from_millis(1_800);
 
 static SIGNING_SECRETS: SigningSecrets = SigningSecrets::new();
 static MODALS: SlackModals = SlackModals::new();
+static REFUSED_CALLERS: LazyLock<RefusedCallers> = LazyLock::new(RefusedCallers::new);
 
 /// Runs the function.
 ///
@@ -78,6 +81,7 @@ async fn answer(clients: &'static Clients, request: &HttpRequest, now: Timestamp
     };
     let interactions = Interactions {
         context: clients.context(now),
+        refused_callers: &REFUSED_CALLERS,
         modals: &MODALS.with(parameters, call_until),
         changes: Changes { rules: clients.configuration_rules(), worker: &clients.configure_function(), call_until },
     };

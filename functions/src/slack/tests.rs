@@ -156,7 +156,12 @@ impl World {
         };
         let call_until = Instant::now() + Duration::from_secs(60);
         let changes = Changes { rules: SECOND_PERSON, worker: &self.calls, call_until };
-        let interactions = Interactions { context: self.context(), modals: &self.forms, changes };
+        let interactions = Interactions {
+            context: self.context(),
+            modals: &self.forms,
+            changes,
+            refused_callers: &Default::default(),
+        };
         interactions.answer(&verified, event.request_id()).await
     }
 
@@ -342,6 +347,8 @@ async fn strangers_leave_no_trace_in_the_run() {
         world.send(signed(&submission(person, json!("no")), 0)).await;
     }
     assert_eq!(world.events().await, events);
+    let refused = world.store.events(&Chain::RefusedCallers, 1, 10).await.unwrap();
+    assert_eq!(refused.iter().filter(|event| event.bytes.contains("slack:")).count(), 6, "the audit has each attempt");
     assert!(world.forms.views.lock().unwrap().is_empty(), "no form for whoever may not decide");
     let told = world.told();
     assert!(!told.is_empty());

@@ -4,7 +4,7 @@
   Resource: !GetAtt MainTable.Arn
   Condition:
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", !If [ChecksWholeTransactions, "DOC#workspace#*", !Ref AWS::NoValue]]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers", !If [ChecksWholeTransactions, "DOC#workspace#*", !Ref AWS::NoValue]]}
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: PassTheLockOn # after a rejection, which deletes the queue entry of the next holder
   Effect: Allow
@@ -27,7 +27,7 @@
   Resource: !GetAtt AuditTable.Arn
   Condition:
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["run/*", "ws/*"]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["run/*", "ws/*", "strangers"]}
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: ReadLinesAndRights
   Effect: Allow
