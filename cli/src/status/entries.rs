@@ -193,7 +193,10 @@ impl<'a> Reader<'a> {
             next: steps.map(|(_, command)| command.to_owned()).collect(),
             steps: Vec::new(),
         });
-        gate.into_iter().chain(found).collect()
+        let credentials =
+            plangate_wire::credential_problems(self.workspaces.values().filter_map(|one| one.status.as_ref()));
+        let credentials = credentials.into_iter().map(|problem| Entry::of("plangate", problem));
+        gate.into_iter().chain(credentials).chain(found).collect()
     }
 }
 

@@ -2,6 +2,7 @@
 
 use plangate_control::Error;
 use plangate_control::access::Caller;
+use plangate_control::credentials::{Service, find_refused};
 use plangate_control::pull_requests::reports::{applied_before, put_report};
 use plangate_control::pull_requests::uploads::{Uploads, uploads};
 use plangate_wire::{PullRequestAnswer, PullRequestReport};
@@ -21,7 +22,11 @@ pub(crate) async fn report(
     let report: PullRequestReport = event.json_up_to(REPORT_LIMIT)?;
     put_report(&context.step(), caller, &report).await?;
     let host = report.repository().map_or("", |repository| repository.host());
-    let published = context.forges.split(',').any(|forge| host_of(forge).eq_ignore_ascii_case(host));
+    let mut published = context.forges.split(',').any(|forge| host_of(forge).eq_ignore_ascii_case(host));
+    if let Some(repository) = report.repository().filter(|_| published) {
+        // Otherwise the job writes the comment itself.
+        published = find_refused(context.store, Service::Repository(repository)).await?.is_none();
+    }
     let applied = applied_before(context.store, &report).await?;
     let Uploads { undecided, proposed } = uploads(&context.step(), caller, &report).await?;
     Ok(HttpAnswer::of(200, &PullRequestAnswer { published, applied, undecided, proposed })?)

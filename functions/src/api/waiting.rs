@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use plangate_base::ids::DocumentId;
 use plangate_base::types::Kind;
 use plangate_control::Error;
+use plangate_control::credentials::{Service, find_refused};
 use plangate_control::table::prefetch::{self, PrefetchedStore};
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::{apply_hours, freeze_state, queue};
@@ -24,6 +25,9 @@ pub(crate) async fn add_to(
 ) -> Result<(), Error> {
     if view.run.status.is_terminal() || view.run.status == Status::Applying {
         return Ok(());
+    }
+    if let Some(source) = view.run.pull_request().filter(|_| view.run.status >= Status::AwaitingApproval) {
+        view.refused_credential = find_refused(context.store, Service::Repository(&source.id.repository)).await?;
     }
     let mut keys = prefetch::lock_keys(&view.run.workspace);
     if view.run.kind == Kind::Applicable {

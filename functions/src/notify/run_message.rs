@@ -1,9 +1,12 @@
 //! The message about a run: posted when the run waits for a decision, and updated with each status until its end.
 
+use std::collections::BTreeSet;
+
 use plangate_base::digest::Digest;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::background::notices::{self, LeasedNotice, Topic};
+use plangate_control::credentials::{self, Service};
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::decision::waiting;
@@ -12,7 +15,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_slack::message::PROJECTION_LIMIT;
-use plangate_slack::{CallError, Message, Subject};
+use plangate_slack::{CallError, Message, Subject, is_token_refused};
 
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
@@ -116,6 +119,17 @@ impl<C> Notifier<'_, C> {
         digest: Digest,
     ) -> Result<(), Error> {
         let (store, now) = (self.store, self.now);
+        let recorded = match &called {
+            Ok(_) => credentials::record_accepted(store, Service::Slack).await,
+            Err(error) if is_token_refused(error) => {
+                credentials::record_refused(store, Service::Slack, error.code(), &BTreeSet::new(), now).await
+            }
+            Err(_) => Ok(()),
+        };
+        // An error here would post the message a second time.
+        if let Err(error) = recorded {
+            tracing::warn!(%error, "the state of the bot token was not recorded");
+        }
         match called {
             Ok(posted) => {
                 leased.notice.posted = Some(posted);

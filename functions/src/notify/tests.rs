@@ -688,3 +688,19 @@ async fn a_failed_apply_reaches_the_channel_and_its_proposer_once_without_the_er
         }
     }
 }
+
+#[tokio::test]
+async fn a_refused_token_is_recorded_until_a_message_is_posted() {
+    use plangate_control::credentials::{Service, find_refused};
+    for (code, expected) in [("token_revoked", Some("token_revoked")), ("channel_not_found", None)] {
+        let world = World::new(Some("C0CHANGES")).await;
+        let refused = async || find_refused(&world.store, Service::Slack).await.unwrap().map(|one| one.code);
+        world.becomes(Status::AwaitingApproval).await;
+        world.wall.fails(3, &CallError::later(code));
+        assert!(world.changed(1).await.is_err());
+        assert_eq!(refused().await.as_deref(), expected);
+
+        world.changed(2).await.unwrap();
+        assert_eq!(refused().await, None);
+    }
+}

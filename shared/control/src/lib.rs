@@ -16,6 +16,7 @@ pub mod approvals;
 mod cached;
 pub mod configuration;
 mod context;
+pub mod credentials;
 pub mod documents;
 mod error;
 mod limits;

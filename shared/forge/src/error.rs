@@ -12,3 +12,18 @@ pub enum ClientError {
     #[error("`{0}` is not a repository of this forge: expected a name such as `github.com/acme/infrastructure`")]
     Repository(String),
 }
+
+/// Whether a call failed because the token or the GitHub App is missing, expired, revoked or lacks a permission.
+#[must_use]
+pub fn is_credential_refused(error: &CallError) -> bool {
+    matches!(
+        error.code(),
+        "http_401"
+            | "no_token"
+            | "no_permission"
+            | "no_such_project_or_no_permission"
+            | "app_key_refused"
+            | "app_not_installed"
+            | "app_lacks_permissions"
+    )
+}

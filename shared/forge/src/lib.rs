@@ -11,7 +11,7 @@ mod moment;
 mod status;
 pub mod webhook;
 
-pub use error::{CallError, ClientError};
+pub use error::{CallError, ClientError, is_credential_refused};
 pub use facts::{Account, Checks, Comment, Pipeline, PullRequestFacts, Readiness};
 pub use github::{AppSigner, GitHub, GitHubApp};
 pub use gitlab::{GitLab, GitLabServer};

@@ -9,6 +9,7 @@ use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
+use plangate_control::credentials::{self, Service};
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{MOST_KEYS, Store};
 use plangate_control::ports::workflow::Workflow;
@@ -21,7 +22,7 @@ use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
-use plangate_forge::{Account, CallError, Forge, PullRequestFacts};
+use plangate_forge::{Account, CallError, Forge, PullRequestFacts, is_credential_refused};
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::config::grant::Action as Permission;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -109,8 +110,9 @@ impl Worker<'_> {
                 None => self.repeat(&mut leased, &workspaces, now).await,
             };
             let record = &mut leased.record;
+            let service = Service::Repository(&id.repository);
             let failed = match looked {
-                Ok(()) => None,
+                Ok(()) => credentials::record_accepted(self.store, service).await.err(),
                 Err(Interruption::Forge(error)) => {
                     let after = match &error {
                         CallError::Later { after, .. } => {
@@ -120,14 +122,19 @@ impl Worker<'_> {
                             }
                             after.unwrap_or(AFTER_FAILURE)
                         }
-                        CallError::Never { .. } => {
-                            emit(&Measurement::of(Metric::NotificationsFailed, 1.0));
-                            AFTER_REFUSAL
-                        }
+                        CallError::Never { .. } => AFTER_REFUSAL,
                     };
                     tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
                     (record.next, record.ended) = (Some(now.plus_seconds(after)), false);
-                    None
+                    if is_credential_refused(&error) {
+                        let affected = workspaces.keys().cloned().collect();
+                        credentials::record_refused(self.store, service, error.code(), &affected, now).await.err()
+                    } else {
+                        if matches!(error, CallError::Never { .. }) {
+                            emit(&Measurement::of(Metric::NotificationsFailed, 1.0));
+                        }
+                        None
+                    }
                 }
                 Err(Interruption::Control(error)) => {
                     (record.next, record.ended) = (Some(now), false);

@@ -1,5 +1,7 @@
 //! What needs attention in a workspace, each with its next steps.
 
+use std::collections::BTreeSet;
+
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_records::advice::{Adviser, NextStep};
@@ -62,6 +64,12 @@ impl Problem {
     }
 }
 
+/// One problem for each credential that is refused in any of these workspaces.
+pub fn credential_problems<'a>(statuses: impl Iterator<Item = &'a WorkspaceStatus>) -> Vec<Problem> {
+    let refused: BTreeSet<_> = statuses.flat_map(|status| &status.refused_credentials).collect();
+    refused.iter().map(|one| Problem::new("credential-refused", None, one.to_string(), Vec::new())).collect()
+}
+
 impl WorkspaceStatus {
     /// The problems of the workspace. `open` are its runs in progress.
     #[must_use]
@@ -121,6 +129,10 @@ impl WorkspaceStatus {
             steps.extend(adviser.accept_drift());
             steps.dedup();
             found.push(Problem::of_run("drifted", run, "has drifted; undo that, or accept it", adviser, steps));
+        }
+        if self.stops_unreadable {
+            let text = "the record of stopped changes is damaged; an administrator has to restore its item `STOPS`";
+            found.push(Problem::new("damaged", None, text, Vec::new()));
         }
         for stop in &self.stops {
             let text = format!("a person decides on each run that may bring back {}", stop.text);

@@ -23,6 +23,8 @@ impl RunView {
         let behind_findings = facts.iter().rposition(Fact::is_finding).map_or(0, |at| at + 1);
         let further = self.other_owners.iter().map(owner).chain(self.run.review.iter().flat_map(objections));
         facts.splice(behind_findings..behind_findings, further);
+        let refused = self.refused_credential.iter();
+        facts.extend(refused.map(|why| Fact::new("apply waits", inert(&why.to_string()), Weight::Notice)));
         facts
     }
 

@@ -16,6 +16,7 @@ use schemars::{JsonSchema, json_schema};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
+use crate::credentials::RefusedCredential;
 use crate::{ApplyHoursView, ConfirmationView, FreezeView, MOST_WORKSPACES, QueueView};
 
 /// `POST /v1/runs`: a proposal.
@@ -100,6 +101,9 @@ pub struct RunView {
     /// The queue of the workspace, if the run waits in it or if other runs wait for this one. Lists do not have it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub queue: Option<QueueView>,
+    /// The credential that keeps plangate from checking the run's pull request before the apply. Lists do not have it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub refused_credential: Option<RefusedCredential>,
     /// The limits of the run's policy, for texts about findings; told of one run that is asked for, and not in lists.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub limits: Option<Limits>,
@@ -158,6 +162,7 @@ impl From<Run> for RunView {
             frozen: Vec::new(),
             apply_hours: None,
             queue: None,
+            refused_credential: None,
             limits: None,
             whole_projection,
             bundle_purged: None,

@@ -8,7 +8,7 @@ use plangate_records::run::lifecycle::Status;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{FreezeScope, OpenStop};
+use crate::{FreezeScope, OpenStop, RefusedCredential};
 
 /// Whether runs of a workspace can begin, and the last one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -50,6 +50,12 @@ pub struct WorkspaceStatus {
     /// What people have stopped, the oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub stops: Vec<OpenStop>,
+    /// Whether the record of the stops is damaged. No run can be applied until it is restored.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub stops_unreadable: bool,
+    /// The credentials that Slack or the workspace's repository refuse.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub refused_credentials: Vec<RefusedCredential>,
     /// The last run, if it has expired and can be renewed.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub renewable: Option<RunId>,

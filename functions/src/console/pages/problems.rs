@@ -58,6 +58,11 @@ impl Problems {
             let all = Link { path: "/workspaces".to_owned(), text: "All workspaces".to_owned() };
             lines.insert(0, Line { workspace: all, text: capital(FROZEN), run: None, commands: Vec::new(), rank: 0 });
         }
+        for problem in plangate_wire::credential_problems(workspaces.iter().filter_map(|one| one.status.as_ref())) {
+            let workspace = Link { path: "/workspaces".to_owned(), text: "plangate".to_owned() };
+            let text = capital(&inert(&problem.text));
+            lines.insert(0, Line { workspace, text, run: None, commands: Vec::new(), rank: 0 });
+        }
         let total = lines.len();
         lines.truncate(LISTED);
         Self { lines, total }
@@ -67,7 +72,7 @@ impl Problems {
 /// What blocks a workspace or has left it half changed comes first. Stops come last, because nothing is broken.
 fn rank(state: &str) -> u8 {
     match state {
-        "quarantined" | "locked" | "apply-failed" => 0,
+        "quarantined" | "locked" | "damaged" | "apply-failed" => 0,
         "stop" => 2,
         _ => 1,
     }

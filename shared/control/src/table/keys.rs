@@ -477,6 +477,16 @@ pub(crate) fn pull_request_key(id: &PullRequestId) -> Key {
 /// The partition of the listing index that has the pull requests with work to do, by its time.
 pub(crate) const DUE_PULL_REQUESTS: &str = "PULLS";
 
+/// The key of Slack's refusal of the bot token. IAM allows only `notify` to write it.
+pub(crate) fn slack_credential_key() -> Key {
+    notice_key("slack", "CREDENTIAL")
+}
+
+/// The key of the repositories that refuse plangate's credential. IAM allows only `pull-requests` to write it.
+pub(crate) fn forge_credentials_key() -> Key {
+    Key::new(format!("{PULL_REQUESTS}repositories"), "CREDENTIAL")
+}
+
 /// The key of the count of refused callers.
 pub(crate) fn refused_callers_key() -> Key {
     Key::new(format!("CHAIN#{}", Chain::RefusedCallers), "WINDOW")

@@ -18,6 +18,7 @@ use plangate_wire::{FreezeScope, LastRun, OpenStop, WorkspaceStatus};
 use serde::de::DeserializeOwned;
 
 use crate::access::Caller;
+use crate::credentials::RefusedCredentials;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, MOST_KEYS, Store};
 use crate::table::keys::{
@@ -62,6 +63,7 @@ pub(crate) async fn statuses(
     let stuck = held_by_ended_runs(store, &locks).await?;
     let last_runs = last_runs(store, workspaces).await?;
     let mut problems = problems(store, workspaces).await?;
+    let credentials = RefusedCredentials::load(store).await?;
     let mut found = BTreeMap::new();
     for workspace in workspaces {
         let Problems {
@@ -103,7 +105,12 @@ pub(crate) async fn statuses(
             drift,
             drift_checked_at,
             failed_check,
-            stops: stops.open().iter().map(|stop| view(stop, &stops, workspace, caller)).collect(),
+            stops: stops
+                .iter()
+                .flat_map(|all| all.open().iter().map(|stop| view(stop, all, workspace, caller)))
+                .collect(),
+            stops_unreadable: stops.is_none(),
+            refused_credentials: credentials.for_workspace(workspace),
             renewable: None,
             last_approver: None,
             reserved_for,
@@ -156,7 +163,8 @@ struct Problems {
     drift: Option<RunId>,
     drift_checked_at: Option<Timestamp>,
     failed_check: Option<RunId>,
-    stops: Stops,
+    /// `None` if their item is damaged.
+    stops: Option<Stops>,
     reserved_for: Option<PullRequestId>,
     current_pull_request: Option<PullRequestId>,
     cannot_roll_back: bool,
@@ -204,7 +212,7 @@ async fn problems(store: &dyn Store, workspaces: &[WorkspaceId]) -> Result<BTree
             drift,
             drift_checked_at: looked_at,
             failed_check: failing.map(|failing| failing.run),
-            stops: Stops::of(stops.get(workspace)).unwrap_or_default(),
+            stops: Stops::of(stops.get(workspace)).ok(),
         };
         (workspace.clone(), problems)
     });
