@@ -17,7 +17,7 @@ from .settings import Settings, load, parser_for_make
 
 # What the App may do in a repository, by GitHub's names. GitHub sends comments of pull requests only to Apps that may read issues.
 PERMISSIONS = {"actions": "read", "checks": "write", "contents": "read", "issues": "read", "merge_queues": "read", "pull_requests": "write", "statuses": "read"}
-EVENTS = ("check_run", "check_suite", "issue_comment", "merge_group", "pull_request", "pull_request_review")
+EVENTS = ("check_run", "check_suite", "issue_comment", "merge_group", "pull_request", "pull_request_review", "status")
 WEBHOOKS = "/github/events"
 # The next value of GitHubAppKey in a rotation.
 NEXT = {"first": "first-second", "first-second": "second", "second": "second-first", "second-first": "first"}

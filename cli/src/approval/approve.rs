@@ -144,7 +144,18 @@ fn confirm_projection(
         Some(_) => format!("Approve this for `{}`?", inert(workspace)),
     };
     let approved = args.yes || console.ask(&format!("{question} {tally}."))?;
+    if approved {
+        require_no_new_finding(api, &view, args)?;
+    }
     Ok(approved.then_some((digest, view)))
+}
+
+/// A finding can arise while the question is open.
+fn require_no_new_finding(api: &Api<'_>, shown: &RunView, args: &Approve) -> Result<(), CliError> {
+    if args.yes || api.run(&shown.run.id)?.run.findings_total() == shown.run.findings_total() {
+        return Ok(());
+    }
+    Err(CliError::refused(Reason::ProjectionMismatch, "the run has a new finding, so it was not approved".to_owned()))
 }
 
 /// What was shown of a run.
@@ -230,6 +241,7 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
     let (mut exits, mut answers) = (Vec::new(), Vec::new());
     for (run, projection, view) in shown {
         let answer = signed_approval::sign(console, &run, &view, projection, args.key.as_deref()).and_then(|signed| {
+            require_no_new_finding(api, &view, args)?;
             decide(
                 api,
                 console,

@@ -87,7 +87,7 @@ impl RunEvidence<'_> {
     /// The bytes are not a projection.
     pub(super) fn page(&self, projection: Option<&[u8]>) -> Result<String, String> {
         let view = projection.map(ProjectionView::parse).transpose().map_err(|error| error.to_string())?;
-        let findings = self.events.iter().find_map(|event| match &event.what {
+        let findings = self.events.iter().rev().find_map(|event| match &event.what {
             EventKind::GuardrailsEvaluated { outcome, .. } => Some(outcome.findings.as_slice()),
             _ => None,
         });

@@ -102,6 +102,9 @@ async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&s
         let message = format!("this workspace requires signed approvals: `plangate approve {}`", run.id);
         return Err(Refusal::new(Reason::SignatureRequired, message).into());
     }
+    if choice == Choice::Approve && !token.has_shown_findings_of(&run) {
+        return Err(Refusal::new(Reason::ProjectionMismatch, "the run has a new finding. Open it again").into());
+    }
     let request = DecisionRequest { decision: choice, projection, reason: reason.map(str::to_owned), signed: None };
     Ok(decide::decide(&api.step(), caller, &run.id, &request, api.surface).await?.0)
 }

@@ -4,6 +4,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_control::Refusal;
+use plangate_records::run::Run;
 
 use crate::secret::Secret;
 
@@ -15,15 +16,17 @@ pub(super) struct Token {
     pub(super) run: RunId,
     /// The projection on the page.
     pub(super) projection: Option<Digest>,
+    /// How many findings the run had when the page was made.
+    findings: u64,
     /// What tells it from all other tokens.
     pub(super) id: Digest,
 }
 
 impl Token {
-    /// The text of a new token: `RUN.PROJECTION.RANDOM.SIGNATURE`.
-    pub(super) fn issue(session: &Secret, run: &RunId, projection: Option<Digest>) -> Result<String, Refusal> {
+    /// The text of a new token: `RUN.PROJECTION.RANDOM.FINDINGS.SIGNATURE`.
+    pub(super) fn issue(session: &Secret, run: &Run, projection: Option<Digest>) -> Result<String, Refusal> {
         let projection = projection.map_or_else(|| NO_PROJECTION.to_owned(), |digest| digest.to_string());
-        let content = format!("{run}.{projection}.{}", Secret::random()?.reveal());
+        let content = format!("{}.{projection}.{}.{}", run.id, Secret::random()?.reveal(), run.findings_total());
         Ok(format!("{content}.{}", session.sign(&content)))
     }
 
@@ -38,7 +41,12 @@ impl Token {
             NO_PROJECTION => None,
             digest => Some(digest.parse().ok()?),
         };
+        let findings = parts.nth(1)?.parse().ok()?;
         // A signature has several spellings, so it is no part of the id.
-        Some(Self { run, projection, id: Digest::of(content.as_bytes()) })
+        Some(Self { run, projection, findings, id: Digest::of(content.as_bytes()) })
+    }
+
+    pub(super) fn has_shown_findings_of(&self, run: &Run) -> bool {
+        self.findings == run.findings_total()
     }
 }

@@ -8,7 +8,7 @@ use plangate_base::time::Timestamp;
 use plangate_control::Error;
 use plangate_control::ports::parameters::Parameters;
 use plangate_control::ports::store::Store;
-use plangate_control::pull_requests::events::{Press, put_press, wake};
+use plangate_control::pull_requests::events::{Press, put_press, wake, wake_for_check};
 use plangate_control::table::metered::emit;
 use plangate_forge::webhook::{Event, GitHubMessage, GitLabMessage, WebhookError};
 use plangate_records::audit::measure::{Doubt, Measurement};
@@ -138,6 +138,7 @@ impl Webhook<'_> {
                     wake(self.store, id, self.now).await?;
                 }
             }
+            Event::CheckEnded(commit) => wake_for_check(self.store, &commit, self.now).await?,
             Event::Pressed { pull_request, press } => {
                 tracing::info!(%pull_request, account = press.sender.id, command = press.command, "a button was pressed");
                 let press = Press {

@@ -59,6 +59,7 @@ pub enum Feature {
     Objects,
     Console,
     Uploads,
+    CleanMerges,
 }
 
 impl Feature {
@@ -90,6 +91,7 @@ impl Feature {
             Self::Objects => (RecordFormat::V4, "the objects of a workspace, or a finding about them"),
             Self::Console => (RecordFormat::V4, "a decision in the console"),
             Self::Uploads => (RecordFormat::V4, "a merge without a plan-only run"),
+            Self::CleanMerges => (RecordFormat::V5, "approvals for each merge, or the history and checks of a branch"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

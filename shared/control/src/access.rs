@@ -17,7 +17,8 @@ use serde::{Deserialize, Serialize};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Item, Key, Store, Write};
 use crate::table::keys::{
-    forge_identity_key, grant_key, grants_partition, identity_key, oidc_identity_key, slack_identity_key,
+    forge_identity_key, former_forge_identity_key, grant_key, grants_partition, identity_key, oidc_identity_key,
+    slack_identity_key,
 };
 use crate::table::rows;
 
@@ -87,6 +88,8 @@ pub struct Caller {
     administrator: bool,
     identified_at: Timestamp,
     on_behalf_of: Option<Person>,
+    /// Where a merge of this bot is being proposed.
+    merged_in: BTreeSet<WorkspaceId>,
 }
 
 impl Caller {
@@ -119,6 +122,16 @@ impl Caller {
         Self { on_behalf_of: person.filter(|_| self.bot).cloned(), ..self.clone() }
     }
 
+    /// The same bot, allowed to propose its own merge in `workspaces` without a grant. A person has to approve such a run.
+    #[must_use]
+    pub fn for_own_merge(self, workspaces: BTreeSet<WorkspaceId>) -> Self {
+        Self { merged_in: if self.bot { workspaces } else { BTreeSet::new() }, ..self }
+    }
+
+    pub(crate) fn proposes_own_merge(&self, workspace: &WorkspaceId) -> bool {
+        self.merged_in.contains(workspace)
+    }
+
     /// The person behind a bot, by its claim.
     pub(crate) const fn on_behalf_of(&self) -> Option<&Person> {
         self.on_behalf_of.as_ref()
@@ -146,7 +159,8 @@ impl Caller {
     pub fn may(&self, action: Action, workspace: Option<&WorkspaceId>) -> bool {
         // The first administrator configures and reads. Proposals and approvals always need a grant.
         let first = self.administrator && matches!(action, Action::Administer | Action::Read);
-        first || self.grants.iter().any(|grant| grant.allows(action, workspace))
+        let is_own_merge = action == Action::Propose && workspace.is_some_and(|id| self.proposes_own_merge(id));
+        first || is_own_merge || self.grants.iter().any(|grant| grant.allows(action, workspace))
     }
 
     /// The workspaces in which the caller may do `action`, or `None` if these are all.
@@ -248,6 +262,7 @@ pub async fn identify(
         administrator: first,
         identified_at: now,
         on_behalf_of: None,
+        merged_in: BTreeSet::new(),
     })
 }
 
@@ -270,6 +285,7 @@ pub async fn identify_slack(store: &dyn Store, team: &str, user: &str, now: Time
         administrator: false,
         identified_at: now,
         on_behalf_of: None,
+        merged_in: BTreeSet::new(),
     })
 }
 
@@ -286,7 +302,17 @@ pub async fn identify_forge(store: &dyn Store, host: &str, user: u64, now: Times
     let host = host.to_ascii_lowercase();
     let identity = format!("{user}@{host}");
     let actor = Actor::Forge { person: person.clone(), host, user };
-    Ok(Caller { person, identity, actor, bot, grants, administrator: false, identified_at: now, on_behalf_of: None })
+    Ok(Caller {
+        person,
+        identity,
+        actor,
+        bot,
+        grants,
+        administrator: false,
+        identified_at: now,
+        on_behalf_of: None,
+        merged_in: BTreeSet::new(),
+    })
 }
 
 /// Identifies the user that a verified token of an OpenID Connect provider names. The person has the same permissions as in the API
@@ -300,16 +326,36 @@ pub(crate) async fn identify_oidc(store: &dyn Store, user: &OidcMatch, now: Time
     let grants = grants_of(store, &person, now).await?;
     let identity = format!("{subject}@{issuer}");
     let actor = Actor::Oidc { person: person.clone(), issuer, subject };
-    Ok(Caller { person, identity, actor, bot, grants, administrator: false, identified_at: now, on_behalf_of: None })
+    Ok(Caller {
+        person,
+        identity,
+        actor,
+        bot,
+        grants,
+        administrator: false,
+        identified_at: now,
+        on_behalf_of: None,
+        merged_in: BTreeSet::new(),
+    })
 }
 
-/// The person who has an account of GitHub or GitLab.
+/// Whose account on GitHub or GitLab it is or was. This gives no permissions.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AccountOwner {
+    /// The name of the principal.
+    pub person: Person,
+    /// Whether the principal is a bot.
+    pub is_bot: bool,
+}
+
+/// Finds the owner of an account, also after their principal was removed.
 ///
 /// # Errors
 /// The table does not answer, or the item is corrupt.
-pub async fn person_of_account(store: &dyn Store, host: &str, user: u64) -> Result<Option<Person>, Error> {
-    let item = store.get(&forge_identity_key(host, user)).await?;
-    Ok(item.as_ref().map(rows::read::<Identity>).transpose()?.map(|identity| identity.person))
+pub async fn account_owner(store: &dyn Store, host: &str, user: u64) -> Result<Option<AccountOwner>, Error> {
+    let items = store.get_all(&[forge_identity_key(host, user), former_forge_identity_key(host, user)]).await?;
+    let identity = items.iter().flatten().next().map(rows::read::<Identity>).transpose()?;
+    Ok(identity.map(|identity| AccountOwner { person: identity.person, is_bot: identity.bot }))
 }
 
 /// The person as whom the sessions of a role act that are not named by any principal. Without such a person it is the first administrator, if
@@ -433,6 +479,16 @@ pub(crate) async fn principal_writes(
     for key in before.filter(|key| !kept.contains(key)) {
         if let Some(item) = store.get(&key).await? {
             writes.push(Write::Delete(key, item.version));
+        }
+    }
+    // The unapplied merges of a leaver must not become those of an unknown account.
+    if let Some(old) = old {
+        for account in old.forge.iter().filter(|one| !kept.contains(&forge_identity_key(&one.host, one.user))) {
+            let key = former_forge_identity_key(&account.host, account.user);
+            let version = store.get(&key).await?.map_or(0, |item| item.version);
+            let identity =
+                Identity { principal: id.to_owned(), person: old.person.clone(), bot: old.bot, role_id: None };
+            writes.push(Write::Put(Item { version, ..Item::new(key, rows::write("an identity", &identity)?) }));
         }
     }
     Ok(writes)

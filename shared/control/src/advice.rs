@@ -128,10 +128,20 @@ pub async fn statuses(
     let mut all = followed(store).await?;
     all.sort_by_key(|(record, _)| record.newest.as_ref().map(|newest| newest.since));
     for (record, _) in all.into_iter().filter(|(record, _)| record.merged) {
-        for (workspace, why) in record.unapplied.iter().filter(|(_, why)| **why != Unapplied::InProgress {}) {
-            if let (Some(status), Some(run)) = (statuses.get_mut(workspace), record.runs.get(workspace)) {
-                let merge = UnappliedMerge { pull_request: record.id.clone(), run: run.clone(), why: why.clone() };
-                status.unapplied.push(merge);
+        let waiting = record.unapplied.iter().filter(|(_, why)| **why != Unapplied::InProgress {});
+        let planned =
+            waiting.filter_map(|(workspace, why)| Some((workspace, record.runs.get(workspace)?, why.clone(), false)));
+        let unplanned = record.unplanned.iter().map(|(workspace, run)| (workspace, run, Unapplied::HeldBack {}, true));
+        for (workspace, run, why, is_unplanned) in planned.chain(unplanned) {
+            if let Some(status) = statuses.get_mut(workspace) {
+                let pull_request = record.id.clone();
+                status.unapplied.push(UnappliedMerge {
+                    pull_request,
+                    run: run.clone(),
+                    why,
+                    is_unplanned,
+                    was_rolled_back: false,
+                });
             }
         }
     }
@@ -168,12 +178,13 @@ async fn look_closer(
         status.last_approver = last_approver(store, candidates, &current).await?;
     }
     let expired = status.last_run.iter().filter(|last| last.status == Status::Expired).map(|last| &last.id);
-    for id in expired.chain(status.unapplied.iter().map(|merge| &merge.run)) {
-        if let Some(row) = RunRow::find(store, id).await?
-            && renewals::is_possible(store, &row.run, now).await?
-        {
-            status.renewable = Some(row.run.id);
-            break;
+    for id in Vec::from_iter(expired.chain(status.unapplied.iter().map(|merge| &merge.run)).cloned()) {
+        let Some(RunRow { run, .. }) = RunRow::find(store, &id).await? else { continue };
+        for merge in status.unapplied.iter_mut().filter(|merge| merge.run == id) {
+            merge.was_rolled_back = run.was_fully_applied();
+        }
+        if status.renewable.is_none() && renewals::is_possible(store, &run, now).await? {
+            status.renewable = Some(id);
         }
     }
     Ok(())

@@ -14,6 +14,7 @@ pub mod steps;
 pub mod access;
 pub mod approvals;
 mod cached;
+pub mod conditions;
 pub mod configuration;
 mod context;
 pub mod credentials;

@@ -236,8 +236,12 @@ async fn require_proposable(store: &dyn Store, run: &Run, now: Timestamp) -> Res
     if let Some(person) = proposer.people().find(|person| is_needed(*person) && !principals.contains_key(*person)) {
         return refuse(format!("`{person}` is a proposer of {}, and has no principal", run.id));
     }
-    let needs =
-        [(Action::Propose, true), (Action::Destroy, run.options.destroy), (Action::Target, run.options.is_partial())];
+    let is_bot_merge = run.pull_request().is_some() && principals.get(&proposer.person) == Some(&true);
+    let needs = [
+        (Action::Propose, !is_bot_merge),
+        (Action::Destroy, run.options.destroy),
+        (Action::Target, run.options.is_partial()),
+    ];
     for (action, is_needed) in needs {
         if is_needed && !person_may(store, &proposer.person, action, workspace, now).await? {
             return refuse(format!("`{}` has proposed {}, and may not do that any more", proposer.person, run.id));

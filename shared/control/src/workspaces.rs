@@ -1,11 +1,16 @@
 //! What is known of each workspace besides its documents: its last recorded state, its drift, its outputs and their readers, its objects, its stops, and an overview for lists.
 
 pub mod apply_history;
+pub mod branch_facts;
+pub mod creation;
 pub mod drift_results;
 pub mod last_applied;
 pub mod outputs;
 pub mod owned_objects;
+pub mod plan_comparison;
 pub(crate) mod readers;
+pub(crate) mod state_origin;
 pub mod state_tracker;
 pub mod stops;
+pub mod upstream;
 pub mod workspace_overview;

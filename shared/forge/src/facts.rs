@@ -111,7 +111,7 @@ pub struct Readiness {
     pub reviewers_unknown: bool,
     /// Whether the target branch has commits that the pull request lacks.
     pub is_behind: bool,
-    /// The other checks of the newest commit.
+    /// The other checks of the pull request's own newest commit, also after the merge.
     pub checks: Checks,
 }
 

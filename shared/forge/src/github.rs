@@ -1,6 +1,7 @@
 //! GitHub, as a GitHub App.
 
 mod app;
+mod branches;
 mod buttons;
 mod check_runs;
 mod comments;
@@ -23,11 +24,12 @@ use serde_json::json;
 use app::RepositoryToken;
 pub use app::{AppSigner, GitHubApp};
 pub(crate) use buttons::is_button;
-use known_answers::KnownAnswers;
 
 use crate::Forge;
+use crate::checks::{Check, sum_up};
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, Decision, PullRequestFacts, Readiness};
+use crate::history::{BranchUpdate, CommitNode};
 use crate::http::{Answer, Request, all_pages, now};
 use crate::status::{ShownStatus, Status};
 
@@ -43,7 +45,6 @@ pub struct GitHub {
     owner: String,
     name: String,
     token: Mutex<Option<RepositoryToken>>,
-    known: KnownAnswers,
 }
 
 #[derive(Deserialize)]
@@ -93,14 +94,14 @@ impl GitHub {
             owner: (*owner).to_owned(),
             name: (*name).to_owned(),
             token: Mutex::default(),
-            known: KnownAnswers::default(),
         })
     }
 
     /// Calls the API. The path follows that of the repository.
     async fn call(&self, request: Request) -> Result<Answer, CallError> {
-        let known = self.known.find(&request);
-        let sent = request.clone().below(&self.path).unless(known.as_ref());
+        let request = request.below(&self.path);
+        let known = self.app.known.find(&request);
+        let sent = request.clone().unless(known.as_ref());
         let answer = match self.app.api.send(&self.token().await?, sent.clone()).await {
             // Somebody has revoked the token, or has changed the permissions of the App.
             Err(error) if error.code() == "http_401" => {
@@ -112,7 +113,7 @@ impl GitHub {
         match known {
             Some(known) if answer.status == 304 => Ok(known),
             _ => {
-                self.known.keep(&request, &answer);
+                self.app.known.keep(&request, &answer);
                 Ok(answer)
             }
         }
@@ -153,8 +154,32 @@ impl Forge for GitHub {
             approved_by: reviews.approved_by,
             changes_requested: reviews.changes_requested,
             is_behind: self.is_behind(pull_request).await?,
-            checks: self.other_checks(pull_request.newest_commit()).await?,
+            checks: sum_up(self.other_checks(&pull_request.head).await?),
         })
+    }
+
+    async fn merge_checks(&self, _pull_request: &PullRequestFacts, commit: &CommitId) -> Result<Vec<Check>, CallError> {
+        self.other_checks(commit).await
+    }
+
+    async fn commits_between(&self, base: &CommitId, head: &CommitId) -> Result<Option<Vec<CommitNode>>, CallError> {
+        self.read_commits_between(base, head).await
+    }
+
+    async fn recent_commits(&self, head: &CommitId) -> Result<Vec<CommitNode>, CallError> {
+        self.read_recent_commits(head).await
+    }
+
+    async fn branch_updates(&self, branch: &str) -> Result<Vec<BranchUpdate>, CallError> {
+        self.read_branch_updates(branch).await
+    }
+
+    async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {
+        self.read_merges_with(commit).await
+    }
+
+    async fn commit_author(&self, commit: &CommitId) -> Result<Option<Account>, CallError> {
+        self.read_commit_author(commit).await
     }
 
     async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {

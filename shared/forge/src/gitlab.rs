@@ -1,5 +1,6 @@
 //! GitLab, with an access token. Its merge requests are called pull requests here, and its notes comments.
 
+mod branches;
 mod history;
 mod merge_requests;
 mod notes;
@@ -18,8 +19,10 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use crate::Forge;
+use crate::checks::Check;
 use crate::error::{CallError, ClientError};
 use crate::facts::{Account, Comment, PullRequestFacts, Readiness};
+use crate::history::{BranchUpdate, CommitNode};
 use crate::http::{Answer, Api, Request, all_pages};
 use crate::status::{ShownStatus, Status};
 
@@ -160,6 +163,30 @@ impl Forge for GitLab {
             is_behind: self.is_behind(pull_request).await?,
             checks: self.other_checks(pull_request).await?,
         })
+    }
+
+    async fn merge_checks(&self, pull_request: &PullRequestFacts, commit: &CommitId) -> Result<Vec<Check>, CallError> {
+        self.read_merge_checks(pull_request, commit).await
+    }
+
+    async fn commits_between(&self, base: &CommitId, head: &CommitId) -> Result<Option<Vec<CommitNode>>, CallError> {
+        self.read_commits_between(base, head).await
+    }
+
+    async fn recent_commits(&self, head: &CommitId) -> Result<Vec<CommitNode>, CallError> {
+        self.read_recent_commits(head).await
+    }
+
+    async fn branch_updates(&self, branch: &str) -> Result<Vec<BranchUpdate>, CallError> {
+        self.read_branch_updates(branch).await
+    }
+
+    async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {
+        self.read_merges_with(commit).await
+    }
+
+    async fn commit_author(&self, commit: &CommitId) -> Result<Option<Account>, CallError> {
+        self.read_commit_author(commit).await
     }
 
     async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {

@@ -6,15 +6,18 @@ mod error;
 mod facts;
 mod github;
 mod gitlab;
+mod history;
 mod http;
 mod moment;
 mod status;
 pub mod webhook;
 
+pub use checks::{Check, CheckState};
 pub use error::{CallError, ClientError, is_credential_refused};
 pub use facts::{Account, Checks, Comment, Pipeline, PullRequestFacts, Readiness};
 pub use github::{AppSigner, GitHub, GitHubApp};
 pub use gitlab::{GitLab, GitLabServer};
+pub use history::{BranchUpdate, CommitNode};
 pub use plangate_http::Token;
 pub use status::{ShownStatus, State, Status};
 
@@ -30,6 +33,24 @@ pub trait Forge: Send + Sync {
 
     /// What the requirements of a workspace need. It takes several requests, so it is read only where an apply can follow.
     async fn readiness(&self, pull_request: &PullRequestFacts) -> Result<Readiness, CallError>;
+
+    /// The checks of `commit`, which has brought the pull request to its target branch.
+    async fn merge_checks(&self, pull_request: &PullRequestFacts, commit: &CommitId) -> Result<Vec<Check>, CallError>;
+
+    /// The commits that `head` has and `base` lacks, newest first. `None` if one of the two is unknown. More than 2,000 are an error.
+    async fn commits_between(&self, base: &CommitId, head: &CommitId) -> Result<Option<Vec<CommitNode>>, CallError>;
+
+    /// The newest hundred commits up to `head`, newest first.
+    async fn recent_commits(&self, head: &CommitId) -> Result<Vec<CommitNode>, CallError>;
+
+    /// The newest updates of a branch.
+    async fn branch_updates(&self, branch: &str) -> Result<Vec<BranchUpdate>, CallError>;
+
+    /// The numbers of the merged pull requests that are related to a commit.
+    async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError>;
+
+    /// The account with the email address of a commit's author, if there is one.
+    async fn commit_author(&self, commit: &CommitId) -> Result<Option<Account>, CallError>;
 
     /// Who has written or pushed commits of the pull request. [`Account::unknown`] is among them if there are too many to read.
     async fn contributors(&self, pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError>;

@@ -68,6 +68,20 @@ pub fn are_recorded(policy: &Policy, findings: &[FindingRecord], recorded: &[Req
     of_found(policy, &found.collect::<Vec<_>>()).iter().all(covers)
 }
 
+/// Adds the approvals that `findings` require to those that a run has `recorded`.
+pub fn add_required_approvals(policy: &Policy, findings: &[Finding], recorded: &mut Vec<RequiredApproval>) {
+    for needed in required(None, policy, findings, &[]) {
+        let Some(known) = recorded.iter_mut().find(|known| known.group == needed.group) else {
+            recorded.push(needed);
+            continue;
+        };
+        known.people = known.people.max(needed.people);
+        known.reasons.extend(needed.reasons);
+        known.reasons.sort();
+        known.reasons.dedup();
+    }
+}
+
 fn of_found(policy: &Policy, found: &[Found<'_>]) -> Vec<RequiredApproval> {
     // Each person counts for every rule, so of several rules with the same group the highest number is enough.
     let mut groups: BTreeMap<Option<&DocumentId>, (u8, BTreeSet<&str>)> = BTreeMap::new();
@@ -161,27 +175,28 @@ const fn fails_the_run(reason: Reason) -> bool {
 }
 
 const fn is_about_the_plan(reason: Reason) -> bool {
-    matches!(
-        reason,
-        Reason::PlanIncomplete
-            | Reason::ManagesGate
-            | Reason::PolicyPatternUseless
-            | Reason::ProviderChanged
-            | Reason::ProviderRoleUnconfirmed
-            | Reason::ProviderVersionUnlocked
-            | Reason::ChangeCountExceeded
-            | Reason::ProjectionOverBudget
-            | Reason::OutputChanged
-            | Reason::OutputRemoved
-            | Reason::DestroyRequested
-            | Reason::Rollback
-            | Reason::StoppedChange
-            | Reason::MadeCurrent
-            | Reason::RefreshOnly
-            | Reason::PartialPlan
-            | Reason::CheckFailed
-            | Reason::UnlockRequested
-    )
+    reason.is_broken_condition()
+        || matches!(
+            reason,
+            Reason::PlanIncomplete
+                | Reason::ManagesGate
+                | Reason::PolicyPatternUseless
+                | Reason::ProviderChanged
+                | Reason::ProviderRoleUnconfirmed
+                | Reason::ProviderVersionUnlocked
+                | Reason::ChangeCountExceeded
+                | Reason::ProjectionOverBudget
+                | Reason::OutputChanged
+                | Reason::OutputRemoved
+                | Reason::DestroyRequested
+                | Reason::Rollback
+                | Reason::StoppedChange
+                | Reason::MadeCurrent
+                | Reason::RefreshOnly
+                | Reason::PartialPlan
+                | Reason::CheckFailed
+                | Reason::UnlockRequested
+        )
 }
 
 /// Whether a plan can have a finding with this reason for which the rule is meant.

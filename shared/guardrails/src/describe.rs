@@ -114,6 +114,8 @@ impl Described<'_> {
             (Some(Reason::SameObject), _) => 4,
             (Some(reason), _) if reason <= Reason::ProtectedChanged || reason.is_harm() => 5,
             (Some(Reason::ApplyMayFail | Reason::DestroyRequested | Reason::Rollback | Reason::OutputRemoved), _) => 5,
+            (Some(Reason::UpstreamChanged | Reason::MergeOutdated), _) => 5,
+            (Some(reason), _) if reason.is_broken_condition() => 6,
             (_, Some(_)) => 6,
             (_, None) => 7,
         }

@@ -79,6 +79,16 @@ coded_enum! {
         Rollback = "rollback" => None,
         /// This may bring back what was stopped. See docs/guides/stops.md.
         StoppedChange = "stopped-change" => None,
+        /// The state was written outside plangate, and this run may undo that. See docs/guides/merges.md.
+        StateWrittenOutside = "state-written-outside" => None,
+        /// An upstream workspace may no longer have this change. See docs/guides/merges.md.
+        UpstreamChanged = "upstream-changed" => None,
+        /// The target branch has changed since this merge. See docs/guides/merges.md.
+        MergeOutdated = "merge-outdated" => None,
+        /// This run may contain commits that did not meet the pull request requirements. See docs/guides/merges.md.
+        CommitUnreviewed = "commit-unreviewed" => None,
+        /// A bot opened and merged a pull request in this run. See docs/guides/merges.md.
+        MergedByBot = "merged-by-bot" => None,
         /// Nothing changes, and this configuration becomes the current one. Drift checks and break-glass then use it.
         MadeCurrent = "made-current" => None,
         /// The proposal asks to replace a resource.
@@ -209,5 +219,20 @@ impl From<&Finding> for FindingRecord {
             address: finding.address.as_ref().map(shorten),
             path: finding.path.as_ref().map(shorten),
         }
+    }
+}
+
+impl Reason {
+    /// Whether it is a broken condition of auto-approval. These follow from a workspace's history, and not from a plan.
+    #[must_use]
+    pub const fn is_broken_condition(self) -> bool {
+        matches!(
+            self,
+            Self::StateWrittenOutside
+                | Self::UpstreamChanged
+                | Self::MergeOutdated
+                | Self::CommitUnreviewed
+                | Self::MergedByBot
+        )
     }
 }

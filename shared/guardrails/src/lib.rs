@@ -44,7 +44,7 @@ use crate::resolved_policies::ResolvedPolicies;
 
 pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
-pub use approvals::{are_recorded, never_applies};
+pub use approvals::{add_required_approvals, are_recorded, never_applies};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
 pub use describe::{Described, Gravity, describe};
 pub use description::{Description, Grade};
@@ -61,7 +61,7 @@ const MAX_RECORDED_BYTES: usize = 64 * 1024;
 const MAX_RANKED_BYTES: usize = 4 * 1024 * 1024;
 
 /// The version of the rules. Increase it with each change that could affect the result for any plan.
-const VERSION: &str = "8";
+const VERSION: &str = "9";
 
 /// The identity of the built-in rules. The record of a run names the rules that evaluated it (`R33`).
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -301,10 +301,7 @@ impl Outcome {
     #[must_use]
     pub fn record(&self, policy: Digest, own_rules: Option<Digest>) -> GuardrailRecord {
         let mut findings: Vec<(usize, &Finding)> = self.findings().iter().enumerate().collect();
-        // These say most about a plan, so no number of other findings may displace them.
-        findings.sort_by_key(|(_, finding)| {
-            !matches!(finding.reason, Reason::DestroyRequested | Reason::Rollback | Reason::StoppedChange)
-        });
+        findings.sort_by_key(|(_, finding)| !is_always_recorded(finding.reason));
         let mut bytes = 0;
         let fits = |(_, finding): &(usize, FindingRecord)| {
             bytes += serde_json::to_string(finding).map_or(0, |text| text.len());
@@ -321,6 +318,30 @@ impl Outcome {
             findings: recorded.into_values().collect(),
             findings_total: findings.len() as u64,
         }
+    }
+}
+
+/// These say most about a plan, so no number of other findings may displace them.
+const fn is_always_recorded(reason: Reason) -> bool {
+    reason.is_broken_condition()
+        || matches!(reason, Reason::DestroyRequested | Reason::Rollback | Reason::StoppedChange)
+}
+
+impl GuardrailRecord {
+    /// Adds a finding that arose after the evaluation. It comes first, because summaries show only the first findings of each reason.
+    pub fn add_finding(&mut self, finding: &Finding) {
+        let record = FindingRecord::from(finding);
+        if self.findings.contains(&record) {
+            return;
+        }
+        if self.findings.len() >= MAX_RECORDED_FINDINGS {
+            let is_displaced = |one: &FindingRecord| !Reason::of_code(&one.reason).is_some_and(is_always_recorded);
+            self.findings.remove(self.findings.iter().rposition(is_displaced).unwrap_or(MAX_RECORDED_FINDINGS - 1));
+        }
+
+        self.findings.insert(0, record);
+        self.findings_total += 1;
+        self.eligible = false;
     }
 }
 

@@ -532,7 +532,7 @@ fn a_record_restores_eligibility_only_if_it_is_clean_and_of_the_current_rules() 
 fn a_changed_table_changes_the_digest_of_the_rule_set() {
     // If this test fails, the rules changed: increase their version, then write the new digest here.
     let rules = Guardrails::rule_set();
-    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "8"));
+    assert_eq!((rules.id, rules.version), ("plangate.guardrails", "9"));
     assert_eq!(rules.digest.to_string(), "sha256:0eb4f4ad13169e47467443f62bd219a1e546fae3556643b668f5621ceff47331");
 }
 

@@ -12,6 +12,7 @@ use plangate_guardrails::{Gravity, Reason, providers};
 use plangate_plan::projection::PlanDifference;
 use plangate_plan::provider_target::Setting;
 use plangate_records::protocol::approvers::ApproversSummary;
+use plangate_records::run::approval_rights::ApprovalRights;
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{CancelRecord, Run};
@@ -255,12 +256,24 @@ fn people(run: &Run) -> Vec<Fact> {
         let label = if run.agreed().next().is_some() { "still needs" } else { "must approve" };
         facts.push(Fact::new(label, in_words(&missing), Weight::Notice));
     }
+    facts.extend(merges(run));
     if let Some(approvers) = run.approvers().filter(|_| run.status == Status::AwaitingApproval) {
         facts.push(Fact::new("can sign", signers(approvers), Weight::Plain));
     }
     let agreed: Vec<String> = run.agreed().map(inert).collect();
     facts.extend((!agreed.is_empty()).then(|| Fact::new("approved by", agreed.join(", "), Weight::Plain)));
     facts
+}
+
+/// Whose approval does not count for which merge.
+fn merges(run: &Run) -> Option<Fact> {
+    let texts = run.merges().iter().filter(|merge| !merge.people.is_empty()).map(|merge| {
+        let people = Vec::from_iter(merge.people.iter().map(|person| person.as_str())).join(" and ");
+        format!("{} needs approval by others than {people}", inert(&merge.name))
+    });
+    let text = Vec::from_iter(texts).join("; ");
+    let matters = run.status == Status::AwaitingApproval && ApprovalRights::recorded(run).excludes_proposers();
+    (matters && !text.is_empty()).then(|| Fact::new("merges", text, Weight::Plain))
 }
 
 /// What waits for the decision, how long is left, and what a yes does.

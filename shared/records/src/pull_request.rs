@@ -78,7 +78,7 @@ pub enum Unapplied {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         last_approver: Option<plangate_base::ids::Person>,
     },
-    /// An earlier merge has to be applied first, because its authors are the only approvers of this one.
+    /// An earlier merge has to be applied first, because its authors are the only approvers of this one. Only release 0.4 records it.
     Behind {
         /// The number of that pull request.
         number: u64,

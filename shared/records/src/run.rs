@@ -9,6 +9,7 @@ pub mod freeze;
 pub mod lifecycle;
 mod lineage;
 pub mod lock;
+pub mod merges;
 pub mod provenance;
 pub mod shadow_review;
 pub mod state_lock;
@@ -710,6 +711,12 @@ impl Run {
         self.guardrails.as_ref().map_or(&[], |outcome| &outcome.findings)
     }
 
+    /// The number of all findings. It grows if one arises while the run waits for approval.
+    #[must_use]
+    pub fn findings_total(&self) -> u64 {
+        self.guardrails.as_ref().map_or(0, |outcome| outcome.findings_total)
+    }
+
     /// How many findings were counted and not recorded, because there were too many.
     #[must_use]
     pub fn unrecorded_findings(&self) -> u64 {
@@ -767,6 +774,7 @@ impl Run {
             && Some(decision.projection) == projection
             && reviewed
             && self.required_approvals.is_empty()
+            && !self.proposer.has_unknown_author()
             && self.approvers().is_none()
             && !self.is_exception()
             && self.guardrails.as_ref().and_then(Eligible::recorded).is_some()

@@ -146,8 +146,18 @@ impl WorkspaceStatus {
     }
 
     fn unapplied(&self, merge: &UnappliedMerge, adviser: &Adviser<'_>) -> Problem {
-        let UnappliedMerge { pull_request, run, why } = merge;
+        let UnappliedMerge { pull_request, run, why, is_unplanned, was_rolled_back } = merge;
         let (remark, steps) = match why {
+            _ if *is_unplanned => {
+                (", because its CI job has not planned it; run that job again".to_owned(), Vec::new())
+            }
+            Unapplied::Ready { is_later, last_approver } if *was_rolled_back => {
+                // A later merge may be the revert.
+                let mut steps =
+                    Vec::from_iter((self.unapplied.last() == Some(merge)).then(|| adviser.open_pull_request()));
+                steps.extend(adviser.spare(last_approver.as_ref(), adviser.unapplied(pull_request, !is_later)));
+                (", because it was rolled back; revert it, or apply it again".to_owned(), steps)
+            }
             // A later merge that waits for this one would send people in a circle.
             Unapplied::MissesRequirement {} => match self.unapplied.last().filter(|last| can_be_applied(&last.why)) {
                 Some(last) => (format!("; the apply of #{} includes it", last.pull_request.number), Vec::new()),

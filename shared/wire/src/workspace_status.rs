@@ -88,6 +88,12 @@ pub struct UnappliedMerge {
     pub run: RunId,
     /// Why it is not applied.
     pub why: Unapplied,
+    /// Whether no job has planned the merged commit. `run` is then the plan before the merge.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub is_unplanned: bool,
+    /// Whether it was applied, and then rolled back.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub was_rolled_back: bool,
 }
 
 /// The last run of a workspace.

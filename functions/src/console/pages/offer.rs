@@ -38,7 +38,7 @@ impl Offer {
         let id = &run.id;
         let takes_decisions = visit.takes_decisions && visit.api.format.allows(Feature::Console);
         if takes_decisions && view.next_steps.iter().any(|step| step.action == StepKind::Renew) {
-            return Ok(Self::Renew { token: Token::issue(visit.session, id, None)? });
+            return Ok(Self::Renew { token: Token::issue(visit.session, run, None)? });
         }
         if run.status != Status::AwaitingApproval {
             return Ok(Self::Nothing);
@@ -56,7 +56,7 @@ impl Offer {
             _ if !takes_decisions => "This console takes no decisions. On the command line:",
             None => "The change is not on this page, so decide on the command line:",
             Some(_) => {
-                let (token, obstacle) = (Token::issue(visit.session, id, shown)?, obstacle(visit, view).await?);
+                let (token, obstacle) = (Token::issue(visit.session, run, shown)?, obstacle(visit, view).await?);
                 return Ok(Self::Decide { token, obstacle });
             }
         };

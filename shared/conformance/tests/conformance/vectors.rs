@@ -43,7 +43,8 @@ fn every_reason_has_a_case_that_gives_it() {
         .collect();
     // These follow from the history of a workspace, which the tests of the control plane have.
     for reason in Reason::ALL.iter().filter(|reason| {
-        !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent | Reason::OutputRemoved)
+        !reason.is_broken_condition()
+            && !matches!(reason, Reason::Rollback | Reason::StoppedChange | Reason::MadeCurrent | Reason::OutputRemoved)
     }) {
         let gives = |case: &serde_json::Value| {
             case["expected"]["findings"]

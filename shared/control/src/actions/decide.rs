@@ -134,7 +134,7 @@ pub(crate) async fn decide_with(
             return Err(refusal.into());
         }
         let signature = signed_approvals::write(&store, run, &decision, signed).await?;
-        if !row.run.required_approvals.is_empty() {
+        if row.run.counts_approvals() {
             let count = Count::of(&store, &row.run, &decision, rights).await?;
             if !count.missing.is_empty() {
                 let agreed = count.record(&store, row, signature, now).await?;

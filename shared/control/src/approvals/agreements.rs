@@ -6,7 +6,7 @@ use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
-use plangate_records::run::approvers::{MissingApproval, in_words, missing};
+use plangate_records::run::approvers::{MissingApproval, in_words};
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Agreement, DecisionRecord, Run};
 use plangate_wire::Reason;
@@ -52,7 +52,7 @@ impl Count {
             }
         }
         let approval = agreement(decision);
-        let missing = missing(&run.required_approvals, people(earlier.iter().chain([&approval])));
+        let missing = rights.missing(people(earlier.iter().chain([&approval])));
         Ok(Self { earlier, approval, missing })
     }
 
@@ -147,7 +147,7 @@ pub(crate) async fn are_enough(store: &dyn Store, run: &Run, now: Timestamp) -> 
     let persons: Vec<(&Person, Vec<DocumentId>)> =
         persons.into_iter().map(|person| (person, groups.of(person))).collect();
     let given = persons.iter().map(|(person, groups)| (*person, groups.as_slice()));
-    Ok(missing(&run.required_approvals, given).is_empty())
+    Ok(ApprovalRights::recorded(run).missing(given).is_empty())
 }
 
 /// The answer to an approval that was recorded and is not the decision. It names the people who can complete the number, if the
@@ -161,6 +161,8 @@ pub(crate) async fn refusal(
     let mut message = format!("your approval is recorded, and the run still needs approval by {}", in_words(missing));
     if run.proposer.has_unknown_author() {
         message += ", because somebody behind its pull request has no principal";
+    } else if !run.merges().is_empty() {
+        message += "; it contains several merges, and no approval counts for its author's own";
     }
     let mut details = serde_json::json!({ "missing": missing });
     if caller.may(Action::Read, Some(&run.workspace)) {

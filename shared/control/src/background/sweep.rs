@@ -19,6 +19,7 @@ use crate::approvals::agreements::drop_lapsed;
 use crate::approvals::candidates::{can_be_approved, shortage};
 use crate::background::notices::needs_reminder;
 use crate::background::open_run_stats::OpenRunStats;
+use crate::conditions::show_late_findings;
 use crate::configuration::configure::retirement::DELETED;
 use crate::context::StepContext;
 use crate::documents::was_deleted;
@@ -248,6 +249,9 @@ async fn sweep_run(
             }
             if let Some(ended) = end_if_unapprovable(context, &row).await? {
                 return Ok(SweptRun::Concluded(Box::new(ended)));
+            }
+            if !run.plan_expired(now) && show_late_findings(context, run, "sweep").await?.is_some() {
+                return Ok(SweptRun::Unchanged);
             }
             if needs_reminder(store, run, now).await? {
                 // `notify` follows the table's stream, so the next version of the record wakes it. So does that of another writer.

@@ -142,7 +142,7 @@ async fn attempt(
     }
 
     let mut writes = match &spec {
-        Some(spec) => related::of_change(store, &change, spec).await?,
+        Some(spec) => related::of_change(store, &change, spec, context.format).await?,
         None => related::of_deletion(store, &change, writer.actor(), now).await?,
     };
     writes.extend(indexes(store, rules, &change, writer.actor()).await?);

@@ -7,8 +7,8 @@ use plangate_records::pull_request::PullRequestId;
 use serde::{Deserialize, Serialize};
 
 use crate::error::Error;
-use crate::ports::store::{Item, Store, Write};
-use crate::table::keys::{PRESSES, press_key, pull_request_event_key};
+use crate::ports::store::{Item, Key, Store, Write};
+use crate::table::keys::{PRESSES, check_event_key, press_key, pull_request_event_key};
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
@@ -40,9 +40,20 @@ pub struct Press {
 /// # Errors
 /// The table does not answer.
 pub async fn wake(store: &dyn Store, id: &PullRequestId, now: Timestamp) -> Result<(), Error> {
-    let key = pull_request_event_key(id);
+    put_event(store, pull_request_event_key(id), now).await
+}
+
+/// Asks for another look at the pull requests that wait for a check of `commit`.
+///
+/// # Errors
+/// The table does not respond.
+pub async fn wake_for_check(store: &dyn Store, commit: &CommitId, now: Timestamp) -> Result<(), Error> {
+    put_event(store, check_event_key(commit), now).await
+}
+
+async fn put_event(store: &dyn Store, key: Key, now: Timestamp) -> Result<(), Error> {
     let mut first = None;
-    commit(store, &id.to_string(), async || {
+    commit(store, &key.pk, async || {
         let version = store.get(&key).await?.map_or(0, |item| item.version);
         // Another event was stored since this call began, and the look that it causes serves this one, too.
         if *first.get_or_insert(version) < version {

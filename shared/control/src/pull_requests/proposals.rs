@@ -160,7 +160,7 @@ async fn propose_bundle_of(
     provenance: Provenance,
 ) -> Result<Run, Error> {
     permit(caller, &basis.workspace, &basis.options)?;
-    if caller.is_bot() {
+    if caller.is_bot() && !caller.proposes_own_merge(&basis.workspace) {
         let message = format!("`{}` is a bot, and only people propose runs in a pull request", caller.person());
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
@@ -173,7 +173,11 @@ async fn propose_bundle_of(
     let needs_second_person = workspace.distinct_approver && !workspace.approves_automatically();
     if kind == Kind::Applicable && (needs_second_person || provenance.urgent.is_some()) {
         let people = Candidates::load(context.store, context.now).await?.of(context.store, &basis.workspace).await?;
-        if people.iter().all(|person| proposer.includes(person)) {
+        let lacks_approver = match provenance.pull_request.as_ref().filter(|source| !source.merges.is_empty()) {
+            Some(source) => source.merges.iter().any(|merge| people.is_subset(&merge.people)),
+            None => people.iter().all(|person| proposer.includes(person)),
+        };
+        if lacks_approver {
             let commands_only = people.contains(caller.person()) && !proposer.changed_by.contains(caller.person());
             let way_out = match commands_only {
                 true => "Somebody else has to give the command, such as an author",

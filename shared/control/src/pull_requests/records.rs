@@ -50,6 +50,12 @@ pub struct PullRequestRecord {
     /// The workspaces in which a later merge or commit, such as `#43`, has taken the change back. This needs record format 4.
     #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
     pub reverted: BTreeMap<WorkspaceId, String>,
+    /// The workspaces that no job has planned since the merge, with the plan before it. This needs record format 5.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub unplanned: BTreeMap<WorkspaceId, RunId>,
+    /// The commits whose checks it waits for. This needs record format 5.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
+    pub awaited_checks: BTreeSet<CommitId>,
     /// The number of the last comment that was read for commands.
     #[serde(default)]
     pub seen_comment: u64,
@@ -108,6 +114,8 @@ impl StoredPullRequest {
             merged: false,
             unapplied: BTreeMap::new(),
             reverted: BTreeMap::new(),
+            unplanned: BTreeMap::new(),
+            awaited_checks: BTreeSet::new(),
             seen_comment: 0,
             seen_presses: Vec::new(),
             accepted: None,

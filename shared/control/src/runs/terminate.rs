@@ -10,14 +10,15 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_records::run::{Actor, Run};
 
+use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::error::Error;
 use crate::limits;
 use crate::ports::store::{Item, Store, Write};
 use crate::runs::confirmations::ConfirmationRow;
 use crate::table::keys::{
-    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, state_tracker_key,
-    stops_key,
+    UNCHECKED_READERS, apply_history_key, chain_head_key, lock_key, queue_key_of, readers_key, shown_reasons_key,
+    state_tracker_key, stops_key,
 };
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::Attempt;
@@ -40,13 +41,15 @@ pub(crate) struct Termination {
     pub(crate) events: Vec<EventKind>,
     /// Further writes of the same transaction.
     pub(crate) writes: Vec<Write>,
+    /// The upstream workspace whose rollback ends the run.
+    pub(crate) rolled_back_in: Option<String>,
     /// The person or function that ends the run.
     pub(crate) actor: Actor,
 }
 
 impl Termination {
     pub(crate) const fn new(status: Status, actor: Actor) -> Self {
-        Self { status, failure: None, note: None, events: Vec::new(), writes: Vec::new(), actor }
+        Self { status, failure: None, note: None, events: Vec::new(), writes: Vec::new(), rolled_back_in: None, actor }
     }
 
     pub(crate) fn failed(failure: PhaseFailure, actor: Actor) -> Self {
@@ -75,7 +78,7 @@ pub(crate) async fn terminate(
     context: &StepContext<'_>,
 ) -> Result<Attempt<TerminatedRun>, Error> {
     let now = context.now;
-    let Termination { status, failure, note, events, writes: further, actor } = termination;
+    let Termination { status, failure, note, events, writes: further, rolled_back_in, actor } = termination;
     let before = row.run.status;
     row.run.step(status, now)?;
     row.run.failure = failure.clone();
@@ -89,6 +92,8 @@ pub(crate) async fn terminate(
         keys.extend([state_tracker_key(&workspace), apply_history_key(&workspace)]);
     }
     keys.extend((row.run.kind == Kind::Applicable).then(|| stops_key(&workspace)));
+    let was_shown = matches!(before, Status::AwaitingApproval | Status::Approved | Status::Applying);
+    keys.extend(was_shown.then(|| shown_reasons_key(&id)));
     let store: &dyn Store = &PrefetchedStore::of(store, &keys).await?;
     let mut chain = ChainRow::load(store, run_chain).await?;
     for event in events {
@@ -124,7 +129,11 @@ pub(crate) async fn terminate(
     }
     let mut writes = vec![row.put()?];
     writes.extend(state.into_iter().chain(drift.writes));
-    writes.extend(stops::record_end(&StepContext { store, ..*context }, &row.run, &actor).await?);
+    let shown = if was_shown { ShownReasons::load(store, &id).await? } else { ShownReasons::default() };
+    let rolled_back_in = rolled_back_in.as_deref().or(shown.rolled_back_in());
+    writes.extend(
+        stops::record_end(&StepContext { store, ..*context }, &row.run, &actor, &shown.stops, rolled_back_in).await?,
+    );
     writes.extend(check.map(|check| check.put()).transpose()?);
     let has_readers = row.run.pinned.as_ref().is_some_and(|pinned| !pinned.spec.output_readers.is_empty());
     if before == Status::Applying && !row.run.unlocks() && (has_readers || context.format.allows(Feature::Objects)) {

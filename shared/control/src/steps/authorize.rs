@@ -18,6 +18,8 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, ApplyRecord, Choice, DecisionRecord, Run, Surface, failure};
 
 use crate::approvals::{agreements, signed_approvals};
+use crate::conditions::rule::Violation;
+use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::documents::{self, pinned_policy};
 use crate::error::Error;
@@ -27,7 +29,9 @@ use crate::ports::store::Store;
 use crate::runs::orders::{self, TaskParameters};
 use crate::runs::task_ahead;
 use crate::runs::terminate::{Termination, terminate};
-use crate::table::keys::{decision_key, lock_key, policy_key, stops_key};
+use crate::table::keys::{
+    apply_history_key, decision_key, lock_key, policy_key, shown_reasons_key, state_tracker_key, stops_key,
+};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{self, LockRow, write};
@@ -68,7 +72,9 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
                 let order = apply_order(objects, &policy_of(&store, &row.run).await?, &row.run, ordered_at).await?;
                 let approvals = signed_approvals::load(&store, &row.run).await?;
                 // The apply may have waited for Fargate. Its order is signed, so only `conclude` can end it, with the claim.
-                if lapsed(&store, &row.run, approvals.as_deref(), context).await?.is_some() {
+                if lapsed(&store, &row.run, approvals.as_deref(), context).await?.is_some()
+                    || broken_condition(context, &row.run).await?.is_some()
+                {
                     let is_unanswered = task_ahead::close(objects, &row.run).await?;
                     return Err(if is_unanswered { Error::ApprovalsLapsed } else { Error::TakenAhead });
                 }
@@ -82,7 +88,8 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
             status => return Err(Error::not_ready(status)),
         }
         // The transaction checks the lock; decisions and pinned policies never change.
-        let mut keys = vec![lock_key(&row.run.workspace)];
+        let mut keys = vec![lock_key(&row.run.workspace), shown_reasons_key(run)];
+        keys.extend([apply_history_key(&row.run.workspace), state_tracker_key(&row.run.workspace)]);
         keys.extend(row.run.decision.as_ref().map(|decision| decision_key(run, &decision.by)));
         keys.extend(row.run.pinned.as_ref().map(|pinned| policy_key(&pinned.policy)));
         keys.extend(row.run.automatically_approved().then(|| stops_key(&row.run.workspace)));
@@ -107,11 +114,14 @@ pub async fn authorize(context: &StepContext<'_>, signer: &dyn Signer, run: &Run
             let termination = Termination::failed(failure, Actor::gate("authorize"));
             return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
         }
+        if let Some(termination) = broken_condition(&StepContext { store: &store, ..*context }, &row.run).await? {
+            return Ok(terminate(&store, row, termination, context).await?.map(|_| Authorized::Ended(Status::Failed)));
+        }
         let mut unchanged_stops = None;
         if row.run.automatically_approved() {
             // The lock does not keep people from canceling a queued run, or from merging.
             let stops = Stops::load(&store, &row.run.workspace).await?;
-            if let Some(finding) = stops::findings(&store, objects, &stops, &row.run).await?.pop() {
+            if let Some(finding) = stops::compare(context, &stops, &row.run, &mut Vec::new()).await?.pop() {
                 let termination = Termination::failed(stopped_meanwhile(&finding), Actor::gate("authorize"));
                 return Ok(terminate(&store, row, termination, context)
                     .await?
@@ -197,14 +207,28 @@ async fn lapsed(
     let now = context.now;
     if !agreements::are_enough(store, run, now).await? {
         let detail = "an approver has lost a right, an identity or a group, and the other approvals are not enough";
-        let is_known = context.format.allows(Feature::LapsedApprovals);
-        return Ok(Some(failure(
-            if is_known { FailureReason::ApprovalsLapsed } else { FailureReason::ApplyNotStarted },
-            detail,
-        )));
+        return Ok(Some(failure(lapse_reason(context), detail)));
     }
     let problem = signed_approvals::problem(run, signed.unwrap_or_default(), now);
     Ok(problem.map(|problem| failure(FailureReason::ApprovalNotSigned, problem)))
+}
+
+/// How a run ends if a condition of auto-approval is broken, and no approver was shown that.
+async fn broken_condition(context: &StepContext<'_>, run: &Run) -> Result<Option<Termination>, Error> {
+    let unshown = ShownReasons::load(context.store, &run.id).await?.unshown(context, run).await?;
+    let Some(first) = unshown.first() else { return Ok(None) };
+
+    let failure = failure(lapse_reason(context), format!("a person has to decide, because {first}"));
+    let rolled_back_in = unshown.iter().find_map(Violation::rolled_back_in).map(str::to_owned);
+    Ok(Some(Termination { rolled_back_in, ..Termination::failed(failure, Actor::gate("authorize")) }))
+}
+
+fn lapse_reason(context: &StepContext<'_>) -> FailureReason {
+    if context.format.allows(Feature::LapsedApprovals) {
+        FailureReason::ApprovalsLapsed
+    } else {
+        FailureReason::ApplyNotStarted
+    }
 }
 
 /// The end of an automatically approved run that has the finding of a newer stop.

@@ -24,6 +24,7 @@ use plangate_records::run::{Actor, PinnedWorkspace, Run, failure};
 use serde::Serialize;
 
 use crate::access::person_may;
+use crate::conditions::shown::ShownReasons;
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
 use crate::error::Error;
@@ -100,7 +101,7 @@ pub async fn guard(
     let workspace = &row.run.workspace;
     store.prefetch(&[apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)]).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
-    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches } =
+    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown } =
         evaluate(&store, context, engine, installation, &row.run, &history).await?;
     add_people(&mut approvals, &row.run);
     let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
@@ -128,7 +129,7 @@ pub async fn guard(
             row.run.paths = paths.clone();
         }
         row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
-        let owners = Vec::from_iter(owned_objects::put_matches(run, &matches)?);
+        let beside = Vec::from_iter(owned_objects::put_matches(run, &matches)?.into_iter().chain(shown.put(run)?));
         let mut events = Vec::new();
         if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
             row.run.providers = targets.clone();
@@ -139,12 +140,12 @@ pub async fn guard(
             let mut termination = Termination::new(Status::Planned, actor.clone());
             termination.events.extend(events);
             let ended = terminate(&store, row, termination, context).await?;
-            return Ok(ended.with(owners).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
+            return Ok(ended.with(beside).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
         if let Some(failure) = refusal.clone() {
             let termination = Termination { events, ..Termination::failed(failure, actor.clone()) };
             let ended = terminate(&store, row, termination, context).await?;
-            return Ok(ended.with(owners).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
+            return Ok(ended.with(beside).map(|ended| Guarded::by(Route::Planned, &ended.run, now)));
         }
         let mut route = Route::Ask;
         if row.run.is_to_be_reviewed(row.run.kind, &outcome) {
@@ -152,7 +153,7 @@ pub async fn guard(
             route = Route::Review;
         }
         let writes = row.put_with_events(&store, now, &actor, events).await?;
-        Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)).with(owners))
+        Ok(Attempt::Write(writes, Guarded::by(route, &row.run, now)).with(beside))
     })
     .await?;
     if refusal.is_some() { Err(Error::Ended { status: Status::Failed }) } else { Ok(guarded) }
@@ -208,6 +209,7 @@ struct Evaluation {
     paths: Option<CheckoutPaths>,
     readers: Option<Readers>,
     matches: Vec<Match>,
+    shown: ShownReasons,
 }
 
 async fn evaluate(
@@ -258,8 +260,12 @@ async fn evaluate(
         if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
     provider_findings.extend(providers::version_findings(&setup.providers, context.format));
     let mut history_findings = history.findings(store, run, context.format).await?;
-    let stops = Stops::load(store, &run.workspace).await?;
-    history_findings.extend(stops::findings(store, context.objects, &stops, run).await?);
+    let mut shown = ShownReasons::default();
+    if run.kind == Kind::Applicable {
+        let stops = Stops::load(store, &run.workspace).await?;
+        let stops = Box::pin(stops::end_recovered(context, &run.workspace, stops, "guard")).await?;
+        history_findings.extend(shown.update(context, run, &stops).await?);
+    }
     history_findings.extend(impact.findings);
     // The code of a plan can write its document, so this does not depend on the options that the runner has put there.
     if run.options.is_partial() {
@@ -294,6 +300,7 @@ async fn evaluate(
         targets,
         readers: impact.readers,
         matches,
+        shown,
     })
 }
 
@@ -308,5 +315,6 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         paths,
         readers: None,
         matches: Vec::new(),
+        shown: ShownReasons::default(),
     }
 }

@@ -157,6 +157,21 @@ pub(crate) fn stops_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "STOPS")
 }
 
+/// The key of the release that created a workspace. Releases before 0.5 neither write nor read it.
+pub(crate) fn creation_key(workspace: &WorkspaceId) -> Key {
+    Key::new(workspace_partition(workspace), "CREATED")
+}
+
+/// The key of what is known about the branch around a commit. Releases before 0.5 never read it.
+pub(crate) fn branch_facts_key(workspace: &WorkspaceId, commit: &CommitId) -> Key {
+    Key::new(workspace_partition(workspace), format!("BRANCH#{}", commit.as_str()))
+}
+
+/// The key of the stops and broken conditions that a run shows. Releases before 0.5 never read it.
+pub(crate) fn shown_reasons_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "SHOWN")
+}
+
 /// The key of the drift that was found in a workspace.
 pub(crate) fn drift_key(workspace: &WorkspaceId) -> Key {
     Key::new(workspace_partition(workspace), "DRIFT")
@@ -346,6 +361,11 @@ pub(crate) fn forge_identity_key(host: &str, user: u64) -> Key {
     Key::new(format!("IDENTITY#forge/{}/{user}", host.to_ascii_lowercase()), "USER")
 }
 
+/// The key of the person who had such an account until it left their principal.
+pub(crate) fn former_forge_identity_key(host: &str, user: u64) -> Key {
+    Key::new(forge_identity_key(host, user).pk, "FORMER")
+}
+
 /// The key of a user of an OpenID Connect provider. An issuer has no space, so no two users share a key.
 pub(crate) fn oidc_identity_key(issuer: &str, subject: &str) -> Key {
     Key::new(format!("IDENTITY#oidc/{issuer} {subject}"), "USER")
@@ -458,6 +478,17 @@ pub fn pushed_commit_of_key(key: &Key) -> Option<CommitId> {
 /// The key of the last event of a pull request. IAM allows only `webhook` to write it.
 pub(crate) fn pull_request_event_key(id: &PullRequestId) -> Key {
     Key::new(pull_request_partition(PULL_REQUEST_EVENTS, id), "LAST")
+}
+
+/// The key of the event that a check of a commit has ended. IAM allows only `webhook` to write it.
+pub(crate) fn check_event_key(commit: &CommitId) -> Key {
+    Key::new(format!("{PULL_REQUEST_EVENTS}@{}", commit.as_str()), "LAST")
+}
+
+/// The commit, if this is such a key.
+#[must_use]
+pub fn checked_commit_of_key(key: &Key) -> Option<CommitId> {
+    key.pk.strip_prefix(PULL_REQUEST_EVENTS)?.strip_prefix('@')?.parse().ok()
 }
 
 /// What the sort keys of pressed buttons begin with.

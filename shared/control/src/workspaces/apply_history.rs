@@ -96,6 +96,16 @@ impl ApplyHistory {
         Ok(RunRow::find(store, latest).await?.is_some_and(|row| row.run.options.is_partial()))
     }
 
+    /// The remembered applies, newest first.
+    pub fn newest_first(&self) -> impl Iterator<Item = &RunId> {
+        self.stored.applies.iter().rev().map(|one| &one.run)
+    }
+
+    /// Whether older applies may have been forgotten.
+    pub(crate) const fn is_truncated(&self) -> bool {
+        self.stored.applies.len() >= REMEMBERED
+    }
+
     /// The applies that are known to have come after that of `run`, the oldest first.
     #[must_use]
     pub fn applied_after(&self, run: &RunId) -> Vec<&RunId> {
@@ -193,6 +203,7 @@ pub(crate) fn recorded_findings(run: &Run) -> Vec<Finding> {
     let known = run.findings().iter().filter_map(|one| Some((Reason::of_code(&one.reason)?, one)));
     let ours = known.filter(|(reason, one)| {
         matches!(reason, Reason::Rollback | Reason::MadeCurrent | Reason::StoppedChange | Reason::OutputRemoved)
+            || reason.is_broken_condition()
             || plangate_guardrails::objects::is_of_other_workspace(one)
     });
     ours.map(|(reason, one)| Finding { reason, address: one.address.clone(), path: one.path.clone() }).collect()

@@ -3,19 +3,18 @@
 
 mod changes;
 mod findings;
-mod reverts;
+mod run_end;
 mod stop;
-mod touched;
 
 use plangate_base::ids::WorkspaceId;
 use plangate_base::purpose::PullRequestId;
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::changes::record_end;
-pub use self::changes::{dismiss, end_absent, note_merge};
-pub(crate) use self::findings::findings;
-pub use self::reverts::{Revert, revert};
-pub use self::stop::{Cause, Stop, StoppedMerge};
+pub(crate) use self::changes::end_overruled;
+pub use self::changes::{dismiss, end_absent, end_recovered, note_merge};
+pub(crate) use self::findings::{ComparedStop, compare};
+pub(crate) use self::run_end::record_end;
+pub use self::stop::{Cause, Stop, StoppedMerge, UpstreamGap};
 use crate::error::Error;
 use crate::ports::store::{Item, MOST_KEYS, Store, Write};
 use crate::table::keys::stops_key;
@@ -49,7 +48,11 @@ impl Stops {
         Ok(Self { stored, version: item.map_or(0, |item| item.version) })
     }
 
-    pub(crate) async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
+    /// Reads the stops of a workspace.
+    ///
+    /// # Errors
+    /// The table does not respond, or the item is corrupt.
+    pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Self::of(store.get(&stops_key(workspace)).await?.as_ref())
     }
 
@@ -74,7 +77,7 @@ impl Stops {
         &self.stored.open
     }
 
-    /// Beyond the limit, the oldest two become one stop that concerns every resource. So none is forgotten.
+    /// Beyond the limit, the oldest two become one stop. So none is forgotten.
     fn add(&mut self, stop: Stop) {
         let open = &mut self.stored.open;
         open.push(stop);

@@ -107,7 +107,9 @@ pub(crate) async fn statuses(
             failed_check,
             stops: stops
                 .iter()
-                .flat_map(|all| all.open().iter().map(|stop| view(stop, all, workspace, caller)))
+                .flat_map(|all| {
+                    all.open().iter().filter(|stop| !stop.is_corrected()).map(|stop| view(stop, all, workspace, caller))
+                })
                 .collect(),
             stops_unreadable: stops.is_none(),
             refused_credentials: credentials.for_workspace(workspace),

@@ -10,6 +10,7 @@ use plangate_http::Token;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::known_answers::KnownAnswers;
 use crate::error::{CallError, ClientError};
 use crate::http::{Api, Request, now};
 use crate::moment::Moment;
@@ -28,6 +29,7 @@ pub trait AppSigner: Send + Sync {
 /// A GitHub App. All clients of repositories share it.
 #[derive(Clone)]
 pub struct GitHubApp {
+    pub(super) known: Arc<KnownAnswers>,
     pub(super) id: u64,
     pub(super) api: Api,
     /// Where `/graphql` is: on GitHub Enterprise Server, it is beside the REST API.
@@ -64,7 +66,13 @@ impl GitHubApp {
         let version = Some(("x-github-api-version", "2022-11-28"));
         let at = |base| Api::new(base, "application/vnd.github+json", version, within);
         let rest = api.trim().trim_end_matches('/');
-        Ok(Self { id, api: at(rest)?, graphql: at(rest.strip_suffix("/v3").unwrap_or(rest))?, signer })
+        Ok(Self {
+            known: Arc::default(),
+            id,
+            api: at(rest)?,
+            graphql: at(rest.strip_suffix("/v3").unwrap_or(rest))?,
+            signer,
+        })
     }
 
     /// A token that reaches only this repository, with only these permissions.

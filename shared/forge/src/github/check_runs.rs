@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 
 use super::GitHub;
 use super::buttons::BUTTONS;
-use crate::checks::{Outcome, sum_up};
+use crate::checks::{Check, CheckState};
 use crate::error::CallError;
-use crate::facts::{Checks, PullRequestFacts};
+use crate::facts::PullRequestFacts;
 use crate::http::{Request, all_pages};
 use crate::status::{ShownStatus, State, Status, newest};
 
@@ -86,7 +86,7 @@ struct CommitStatus {
 
 impl GitHub {
     /// The checks of all other Apps and programs.
-    pub(super) async fn other_checks(&self, commit: &CommitId) -> Result<Checks, CallError> {
+    pub(super) async fn other_checks(&self, commit: &CommitId) -> Result<Vec<Check>, CallError> {
         let path = format!("/commits/{}/check-runs?filter=latest", commit.as_str());
         let mut runs = BTreeMap::<(u64, String), CheckRun>::new();
         for run in self.list(&path, |page: CheckRuns| page.check_runs).await? {
@@ -100,7 +100,7 @@ impl GitHub {
             }
         }
         let is_repeated = |old: &CheckRun| runs.values().any(|new| new.name == old.name && new.id > old.id);
-        if runs.values().any(|run| run.outcome() != Outcome::Passed && is_repeated(run)) {
+        if runs.values().any(|run| run.outcome() != CheckState::Passed && is_repeated(run)) {
             // Each run of a workflow has a check suite of its own.
             let workflows = self.workflows(commit).await?;
             let all: Vec<_> =
@@ -112,18 +112,16 @@ impl GitHub {
         }
         let path = format!("/commits/{}/status", commit.as_str());
         let statuses = self.list(&path, |page: CombinedStatus| page.statuses).await?;
-        let runs = runs.into_values().map(|run| {
-            let outcome = run.outcome();
-            (run.name, outcome)
-        });
-        Ok(sum_up(runs.chain(statuses.into_iter().map(|status| {
-            let outcome = match status.state.as_str() {
-                "success" => Outcome::Passed,
-                "pending" => Outcome::Pending,
-                _ => Outcome::Failed,
+        let runs = runs.into_values().map(|run| Check { state: run.outcome(), name: run.name });
+        let statuses = statuses.into_iter().map(|status| {
+            let state = match status.state.as_str() {
+                "success" => CheckState::Passed,
+                "pending" => CheckState::Pending,
+                _ => CheckState::Failed,
             };
-            (status.context, outcome)
-        }))))
+            Check { name: status.context, state }
+        });
+        Ok(runs.chain(statuses).collect())
     }
 
     /// The workflow and the event of each check suite. Empty if the App may not read Actions, which release 0.2 did not ask for.
@@ -199,20 +197,20 @@ impl<'a> Described<'a> {
 }
 
 impl CheckRun {
-    fn outcome(&self) -> Outcome {
+    fn outcome(&self) -> CheckState {
         match (self.status.as_str(), self.conclusion.as_deref()) {
-            ("completed", Some("success" | "neutral" | "skipped")) => Outcome::Passed,
-            ("completed", _) => Outcome::Failed,
-            _ => Outcome::Pending,
+            ("completed", Some("success" | "neutral" | "skipped")) => CheckState::Passed,
+            ("completed", _) => CheckState::Failed,
+            _ => CheckState::Pending,
         }
     }
 
     fn state(&self) -> State {
         match (self.outcome(), self.conclusion.as_deref()) {
             (_, Some("action_required")) => State::Waiting,
-            (Outcome::Passed, _) => State::Passed,
-            (Outcome::Pending, _) => State::Running,
-            (Outcome::Failed, _) => State::Failed,
+            (CheckState::Passed, _) => State::Passed,
+            (CheckState::Pending, _) => State::Running,
+            (CheckState::Failed, _) => State::Failed,
         }
     }
 }

@@ -22,10 +22,11 @@ struct Commit {
 
 /// A change of a branch: <https://docs.github.com/en/rest/repos/repos#list-repository-activities>.
 #[derive(Deserialize)]
-struct Activity {
-    after: CommitId,
-    activity_type: String,
-    actor: Option<User>,
+pub(super) struct Activity {
+    pub(super) before: Option<CommitId>,
+    pub(super) after: CommitId,
+    pub(super) activity_type: String,
+    pub(super) actor: Option<User>,
 }
 
 #[derive(Deserialize)]
@@ -43,17 +44,13 @@ impl GitHub {
         if pull_request.is_from_fork {
             return Ok(people);
         }
-        let path = format!(
-            "/activity?ref={}&direction=desc&per_page={PAGE}",
-            encoded(&format!("refs/heads/{}", pull_request.branch))
-        );
-        let activities: Vec<Activity> = self.call(Request::get(path)).await?.json()?;
+        let activities = self.activities(&pull_request.branch).await?;
         let is_cut = activities.len() >= PAGE;
         // The list begins with the newest. A branch can serve other pull requests before and after this one.
         let newest = activities.iter().position(|one| one.after == pull_request.head);
         people.extend(newest.is_none().then(Account::unknown));
         let mut was_rewritten = false;
-        for Activity { after, activity_type, actor } in activities.into_iter().skip(newest.unwrap_or(0)) {
+        for Activity { after, activity_type, actor, .. } in activities.into_iter().skip(newest.unwrap_or(0)) {
             if !was_rewritten && after != pull_request.head && commits.iter().all(|commit| commit.sha != after) {
                 return Ok(people);
             }
@@ -65,6 +62,12 @@ impl GitHub {
         }
         people.extend(is_cut.then(Account::unknown));
         Ok(people)
+    }
+
+    /// The newest changes of a branch, newest first.
+    pub(super) async fn activities(&self, branch: &str) -> Result<Vec<Activity>, CallError> {
+        let name = encoded(&format!("refs/heads/{branch}"));
+        self.call(Request::get(format!("/activity?ref={name}&direction=desc&per_page={PAGE}"))).await?.json()
     }
 
     pub(super) async fn read_branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {

@@ -7,28 +7,48 @@ use std::sync::{Mutex, PoisonError};
 
 use crate::http::{Answer, Request};
 
-/// The most answers that are kept, and the greatest size of one in bytes.
-const MOST: usize = 20;
-const LARGEST: usize = 64 * 1024;
+/// The size of one generation of the cache.
+const MAX_GENERATION_BYTES: usize = 16 * 1024 * 1024;
+const MAX_BODY_BYTES: usize = 256 * 1024;
+/// An estimate for the headers and the path of a response.
+const OVERHEAD_BYTES: usize = 4 * 1024;
 
-/// The answers for one repository, by path.
+/// The responses for all repositories of an App, by path. Those that a whole generation has not used are dropped.
 #[derive(Debug, Default)]
-pub(super) struct KnownAnswers(Mutex<HashMap<String, Answer>>);
+pub(super) struct KnownAnswers(Mutex<Generations>);
+
+#[derive(Debug, Default)]
+struct Generations {
+    current: HashMap<String, Answer>,
+    current_bytes: usize,
+    previous: HashMap<String, Answer>,
+}
+
+impl Generations {
+    fn insert(&mut self, path: &str, answer: Answer) {
+        if self.current_bytes > MAX_GENERATION_BYTES {
+            *self = Self { previous: std::mem::take(&mut self.current), ..Self::default() };
+        }
+        self.current_bytes += answer.body.len() + OVERHEAD_BYTES;
+        self.previous.remove(path);
+        self.current.insert(path.to_owned(), answer);
+    }
+}
 
 impl KnownAnswers {
     pub(super) fn find(&self, request: &Request) -> Option<Answer> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).get(request.read_path()?).cloned()
+        let path = request.read_path()?;
+        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(answer) = known.previous.remove(path) {
+            known.insert(path, answer);
+        }
+        known.current.get(path).cloned()
     }
 
     pub(super) fn keep(&self, request: &Request, answer: &Answer) {
         let Some(path) = request.read_path() else { return };
-        if answer.status != 200 || !answer.has_tag() || answer.body.len() > LARGEST {
-            return;
+        if answer.status == 200 && answer.has_tag() && answer.body.len() <= MAX_BODY_BYTES {
+            self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(path, answer.clone());
         }
-        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if known.len() >= MOST {
-            known.clear();
-        }
-        known.insert(path.to_owned(), answer.clone());
     }
 }

@@ -53,7 +53,7 @@ impl GitLab {
 }
 
 /// The id is like `gid://gitlab/User/7`.
-fn author(commit: &Value) -> Option<Account> {
+pub(super) fn author(commit: &Value) -> Option<Account> {
     let id = commit.pointer("/author/id")?.as_str()?.rsplit('/').next()?.parse().ok()?;
     Some(Account { id, login: commit.pointer("/author/username")?.as_str()?.to_owned() })
 }

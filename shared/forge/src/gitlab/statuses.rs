@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::GitLab;
-use crate::checks::{Outcome, sum_up};
+use crate::checks::{Check, CheckState, sum_up};
 use crate::error::CallError;
 use crate::facts::{Checks, PullRequestFacts};
 use crate::http::Request;
@@ -57,25 +57,16 @@ struct ListedPipeline {
 }
 
 impl GitLab {
-    /// The jobs, and the statuses of other programs.
     pub(super) async fn other_checks(&self, pull_request: &PullRequestFacts) -> Result<Checks, CallError> {
-        let statuses = match &pull_request.merged_as {
-            Some(commit) => self.statuses_of_merge(pull_request, commit).await?,
-            None => self.statuses_in(pull_request).await?,
-        };
-        let others = statuses.into_iter().filter(|status| status.own_name().is_none());
-        Ok(sum_up(others.map(|status| {
-            let outcome = status.outcome();
-            (status.name, outcome)
-        })))
+        Ok(sum_up(to_checks(self.statuses_in(pull_request).await?)))
     }
 
     /// The newest status of each name in the pipelines that check the merged commit.
-    async fn statuses_of_merge(
+    pub(super) async fn read_merge_checks(
         &self,
         pull_request: &PullRequestFacts,
         commit: &CommitId,
-    ) -> Result<Vec<CommitStatus>, CallError> {
+    ) -> Result<Vec<Check>, CallError> {
         let path = format!("/pipelines?sha={}&ref={}", commit.as_str(), encoded(&pull_request.target_branch));
         let mut listed: Vec<ListedPipeline> = self.list(&path).await?;
         listed.retain(|pipeline| pipeline.source.as_deref().is_none_or(|source| CHECKING_SOURCES.contains(&source)));
@@ -87,7 +78,7 @@ impl GitLab {
         }
         statuses.sort_by_key(|status| status.id);
         let by_name: BTreeMap<_, _> = statuses.into_iter().map(|status| (status.name.clone(), status)).collect();
-        Ok(by_name.into_values().collect())
+        Ok(to_checks(by_name.into_values()))
     }
 
     async fn statuses_in(&self, pull_request: &PullRequestFacts) -> Result<Vec<CommitStatus>, CallError> {
@@ -162,6 +153,12 @@ impl GitLab {
     }
 }
 
+/// The jobs, and the statuses of other programs.
+fn to_checks(statuses: impl IntoIterator<Item = CommitStatus>) -> Vec<Check> {
+    let others = statuses.into_iter().filter(|status| status.own_name().is_none());
+    others.map(|status| Check { state: status.outcome(), name: status.name }).collect()
+}
+
 impl CommitStatus {
     /// The name, if it is a status of plangate. Jobs have no description.
     fn own_name(&self) -> Option<&str> {
@@ -173,12 +170,12 @@ impl CommitStatus {
         (!workspace.is_empty()).then_some(&self.name)
     }
 
-    fn outcome(&self) -> Outcome {
+    fn outcome(&self) -> CheckState {
         match self.status.as_str() {
-            "success" | "skipped" => Outcome::Passed,
-            "failed" | "canceled" | "manual" if self.allow_failure => Outcome::Passed,
-            "failed" | "canceled" => Outcome::Failed,
-            _ => Outcome::Pending,
+            "success" | "skipped" => CheckState::Passed,
+            "failed" | "canceled" | "manual" if self.allow_failure => CheckState::Passed,
+            "failed" | "canceled" => CheckState::Failed,
+            _ => CheckState::Pending,
         }
     }
 

@@ -13,6 +13,8 @@ pub const BODY_LIMIT: usize = 5 * 1024 * 1024;
 pub enum Event {
     /// Something about these pull requests may have changed. Without any, the message is of no interest.
     Changed(Vec<PullRequestId>),
+    /// A check of this commit has ended. After a merge, the message names no pull request.
+    CheckEnded(CommitId),
     /// A person has pressed a button.
     Pressed {
         /// The pull request.

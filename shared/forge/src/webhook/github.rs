@@ -67,6 +67,13 @@ struct CheckRun {
     name: String,
     head_sha: CommitId,
     external_id: Option<String>,
+    app: Option<App>,
+}
+
+#[derive(Deserialize)]
+struct CommitStatus {
+    sha: CommitId,
+    state: String,
 }
 
 #[derive(Deserialize)]
@@ -132,8 +139,16 @@ impl GitHubMessage<'_> {
                 let payload = serde_json::from_slice(self.body).map_err(|_| WebhookError::Invalid)?;
                 self.event_of(payload, host).ok_or(WebhookError::Invalid)
             }
+            Some("status") => {
+                let status: CommitStatus = serde_json::from_slice(self.body).map_err(|_| WebhookError::Invalid)?;
+                Ok(if status.state == "pending" { Event::nothing() } else { Event::CheckEnded(status.sha) })
+            }
             _ => Ok(Event::nothing()),
         }
+    }
+
+    fn is_own(self, app: Option<App>) -> bool {
+        app.is_some_and(|app| self.app == Some(app.id.to_string().as_str()))
     }
 
     /// `None` if a field is missing that this event has.
@@ -164,12 +179,16 @@ impl GitHubMessage<'_> {
                 let pull_request = id(run.external_id?.parse().ok()?);
                 is_button(&press.command).then_some(Event::Pressed { pull_request, press })?
             }
+            ("check_run", "completed") => {
+                let run = payload.check_run?;
+                if self.is_own(run.app) { Event::nothing() } else { Event::CheckEnded(run.head_sha) }
+            }
             ("merge_group", "checks_requested") => {
                 changed(payload.merge_group?.head_ref.rsplit_once("/pr-")?.1.split('-').next()?.parse().ok()?)
             }
             ("check_suite", "completed") => {
                 let suite = payload.check_suite?;
-                let is_own = suite.app.is_some_and(|app| self.app == Some(app.id.to_string().as_str()));
+                let is_own = self.is_own(suite.app);
                 let here = suite.pull_requests.into_iter().filter(|each| each.base.repo.id == payload.repository.id);
                 Event::Changed(here.filter(|_| !is_own).map(|each| id(each.number)).collect())
             }

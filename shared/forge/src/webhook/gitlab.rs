@@ -1,5 +1,6 @@
 //! Messages of GitLab: <https://docs.gitlab.com/user/project/integrations/webhook_events>. They are not signed, but contain a fixed token.
 
+use plangate_base::purpose::CommitId;
 use plangate_records::pull_request::PullRequestId;
 use serde::Deserialize;
 
@@ -45,6 +46,7 @@ struct Attributes {
     iid: Option<u64>,
     /// Of a pipeline.
     status: Option<String>,
+    sha: Option<CommitId>,
 }
 
 #[derive(Deserialize)]
@@ -79,7 +81,10 @@ impl GitLabMessage<'_> {
             {
                 None
             }
-            // Comments and pipelines can also belong to something else.
+            "pipeline" if payload.merge_request.is_none() => {
+                return Ok(payload.object_attributes.sha.map_or_else(Event::nothing, Event::CheckEnded));
+            }
+            // Comments can also belong to something else.
             _ => payload.merge_request.map(|merge_request| merge_request.iid),
         };
         let Some(number) = number else { return Ok(Event::nothing()) };

@@ -18,6 +18,10 @@ pub struct PullRequestRules {
     /// commit of the target branch, and that all other checks have passed.
     #[serde(default = "everything")]
     pub require: Vec<Requirement>,
+    /// The checks on the merged commit that `checks-passed` requires besides those of the pull request. Default: none, but all in
+    /// workspaces created before release 0.5 (docs/guides/merges.md#checks).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub merge_checks: Option<Vec<Label>>,
     /// Whether people may also approve and reject runs in a comment. Whoever controls the forge can then approve in their names.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[schemars(!skip_serializing_if)]
@@ -62,7 +66,7 @@ pub enum Requirement {
     ApprovedReview,
     /// The pull request contains the newest commit of its target branch.
     UpToDate,
-    /// All other checks of the newest commit have passed.
+    /// All other checks of the pull request have passed, and those in `merge_checks`.
     ChecksPassed,
 }
 

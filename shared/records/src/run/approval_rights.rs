@@ -7,8 +7,9 @@
 use plangate_base::ids::{DocumentId, Person};
 
 use crate::config::workspace::WorkspaceSpec;
-use crate::run::Run;
-use crate::run::approvers::missing;
+use crate::run::approvers::{MissingApproval, missing_for_run};
+use crate::run::lifecycle::Status;
+use crate::run::{Choice, Run};
 
 /// A principal with a grant for `approve` in the workspace of the run.
 #[derive(Debug, Clone, Copy)]
@@ -72,7 +73,9 @@ impl<'a> ApprovalRights<'a> {
         if approver.is_bot {
             return Some(Obstacle::Bot);
         }
-        if self.excludes_proposers && self.run.proposer.includes(approver.person) {
+        let is_behind_all = self.run.proposer.includes(approver.person)
+            && self.run.merges().iter().all(|merge| merge.people.contains(approver.person));
+        if self.excludes_proposers && is_behind_all {
             return Some(Obstacle::Proposer);
         }
         if self.run.approvers().is_some_and(|signers| !signers.people().contains(approver.person)) {
@@ -123,7 +126,27 @@ impl<'a> ApprovalRights<'a> {
     pub fn are_enough(&self, people: &[(Person, Vec<DocumentId>)]) -> bool {
         let allowed = || people.iter().filter(|(person, _)| self.allow(Approver::human(person)));
         let approvals = allowed().map(|(person, groups)| (person, groups.as_slice()));
-        allowed().next().is_some() && missing(&self.run.required_approvals, approvals).is_empty()
+        allowed().next().is_some() && self.missing(approvals).is_empty()
+    }
+
+    /// Who is missing after the persons in `given` have approved. Each comes with their groups.
+    #[must_use]
+    pub fn missing<'p>(&self, given: impl Iterator<Item = (&'p Person, &'p [DocumentId])>) -> Vec<MissingApproval> {
+        missing_for_run(self.run, &Vec::from_iter(given), self.excludes_proposers)
+    }
+}
+
+impl Run {
+    /// Who has to approve the run, as far as its record shows: the groups of a person are those at the time of the last approval.
+    /// `None` if one person decides, or if the run does not wait for a decision.
+    #[must_use]
+    pub fn missing_approvals(&self) -> Option<Vec<MissingApproval>> {
+        if !self.counts_approvals() || self.status != Status::AwaitingApproval {
+            return None;
+        }
+        let given = self.agreements.iter().filter(|one| one.decision.choice == Choice::Approve);
+        let given = given.filter_map(|one| Some((one.decision.by.person()?, one.groups.as_slice())));
+        Some(ApprovalRights::recorded(self).missing(given))
     }
 }
 
@@ -132,7 +155,6 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::*;
-    use crate::run::lifecycle::Status;
 
     fn person(name: &str) -> Person {
         name.parse().unwrap()

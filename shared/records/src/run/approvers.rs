@@ -10,8 +10,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::approvers::ApproversSummary;
-use crate::run::lifecycle::Status;
-use crate::run::{Choice, Run};
+use crate::run::Run;
+use crate::run::merges::IncludedMerge;
 
 /// People who still have to approve a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -31,7 +31,8 @@ const FOR_UNKNOWN_AUTHOR: u8 = 2;
 
 /// How many people must approve a run, whatever its policy says.
 fn least_people(run: &Run) -> u8 {
-    let for_author = if run.proposer.has_unknown_author() { FOR_UNKNOWN_AUTHOR } else { 1 };
+    // Among several merges, only that of the unknown author needs the second person.
+    let for_author = if run.proposer.has_unknown_author() && run.merges().is_empty() { FOR_UNKNOWN_AUTHOR } else { 1 };
     run.approvers().map_or(for_author, |approvers| approvers.required.max(for_author))
 }
 
@@ -76,6 +77,38 @@ pub fn missing<'a>(
     missing
 }
 
+/// Who is missing for each of `merges`, taken together. Without `excludes_authors`, people may approve their own merges.
+fn missing_for_merges(
+    required: &[RequiredApproval],
+    merges: &[IncludedMerge],
+    given: &[(&Person, &[DocumentId])],
+    excludes_authors: bool,
+) -> Vec<MissingApproval> {
+    let mut by_group = BTreeMap::new();
+    for merge in merges {
+        let people = if merge.unknown_person { FOR_UNKNOWN_AUTHOR } else { 1 };
+        let required = [required, &[RequiredApproval { group: None, people, reasons: Vec::new() }]].concat();
+        let counted = given.iter().copied().filter(|(person, _)| !excludes_authors || !merge.people.contains(person));
+        for MissingApproval { group, people } in missing(&required, counted) {
+            let most = by_group.entry(group).or_insert(people);
+            *most = people.max(*most);
+        }
+    }
+    by_group.into_iter().map(|(group, people)| MissingApproval { group, people }).collect()
+}
+
+/// Who is missing for `run` after the persons in `given` have approved.
+pub(super) fn missing_for_run(
+    run: &Run,
+    given: &[(&Person, &[DocumentId])],
+    excludes_authors: bool,
+) -> Vec<MissingApproval> {
+    match run.merges() {
+        [] => missing(&run.required_approvals, given.iter().copied()),
+        merges => missing_for_merges(&run.required_approvals, merges, given, excludes_authors),
+    }
+}
+
 /// The missing people in words: `2 people, among them one from security`.
 #[must_use]
 pub fn in_words(missing: &[MissingApproval]) -> String {
@@ -104,19 +137,6 @@ impl Run {
     /// The persons who have approved the run, without the one whose approval was the decision.
     pub fn agreed(&self) -> impl Iterator<Item = &str> {
         self.agreements.iter().map(|one| one.decision.by.name())
-    }
-
-    /// Who has to approve the run, as far as its record shows: the groups of a person are those at the time of the last approval.
-    /// `None` if one person decides, or if the run does not wait for a decision.
-    #[must_use]
-    pub fn missing_approvals(&self) -> Option<Vec<MissingApproval>> {
-        let required = &self.required_approvals;
-        if required.is_empty() || self.status != Status::AwaitingApproval {
-            return None;
-        }
-        let given = self.agreements.iter().filter(|one| one.decision.choice == Choice::Approve);
-        let given = given.filter_map(|one| Some((one.decision.by.person()?, one.groups.as_slice())));
-        Some(missing(required, given))
     }
 }
 

@@ -159,9 +159,13 @@ impl Run {
     #[must_use]
     pub fn was_applied_with_second_person(&self) -> bool {
         let decisions = self.decision.iter().chain(self.agreements.iter().map(|one| &one.decision));
-        let mut approvers = decisions.filter_map(|decision| decision.by.person());
+        let approvers = decisions.filter_map(|decision| decision.by.person());
         // Somebody without a principal could be any approver.
-        let has_second_person = !self.proposer.unknown_person && approvers.any(|one| !self.proposer.includes(one));
+        let has_second_person = !self.proposer.unknown_person
+            && match self.merges() {
+                [] => approvers.clone().any(|one| !self.proposer.includes(one)),
+                merges => merges.iter().all(|merge| approvers.clone().any(|one| !merge.people.contains(one))),
+            };
         self.was_fully_applied() && !self.options.destroy && !self.options.refresh_only && has_second_person
     }
 

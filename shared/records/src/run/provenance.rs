@@ -8,6 +8,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::run::lifecycle::Status;
+use crate::run::merges::IncludedMerge;
 
 /// Where a run comes from.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -71,6 +72,9 @@ pub struct PullRequestSource {
     pub merged: bool,
     /// The last apply of the workspace and those in progress, as far as the commit contains theirs.
     pub includes: Vec<RunId>,
+    /// The merges in the run, if different people are behind them. Each needs the required approvals from other people than its own.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub merges: Vec<IncludedMerge>,
     /// The plan that the pull request showed to its reviewers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reviewed: Option<RunId>,

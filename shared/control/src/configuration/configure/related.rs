@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{DocumentId, WorkspaceId};
+use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_guardrails::policy::Policy;
 use plangate_records::config::DocumentKind;
@@ -21,9 +22,15 @@ use crate::documents::{list_workspace, parse_spec};
 use crate::error::{Error, Refusal};
 use crate::ports::store::{Store, Write};
 use crate::table::keys::{config_key, grant_key, state_value};
+use crate::workspaces::creation;
 
 /// The writes for a document that becomes `spec`.
-pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -> Result<Vec<Write>, Error> {
+pub(super) async fn of_change(
+    store: &dyn Store,
+    change: &Change,
+    spec: &Spec,
+    format: RecordFormat,
+) -> Result<Vec<Write>, Error> {
     let (id, before) = (change.id.as_str(), change.before().map(|document| &document.spec));
     match spec {
         Spec::Workspace(new) => {
@@ -38,7 +45,8 @@ pub(super) async fn of_change(store: &dyn Store, change: &Change, spec: &Spec) -
                     writes.extend(retirement::leave_state(store, &workspace, &old).await?);
                 }
                 None if change.stored.is_some() => writes.extend(retirement::bring_back(store, &workspace).await?),
-                _ => {}
+                None => writes.extend(creation::record(store, &workspace, format).await?),
+                Some(_) => {}
             }
             Ok(writes)
         }

@@ -1,49 +1,22 @@
-//! How stops begin and end.
+//! How stops begin and end between runs: by merges, by applies upstream, and by dismissal.
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::PullRequestId;
 use plangate_base::record_format::Feature;
-use plangate_base::types::Kind;
-use plangate_guardrails::record::FindingRecord;
 use plangate_records::audit::EventKind;
-use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
 
 use super::Stops;
-use super::findings::finding_of_whole;
-use super::stop::{Cause, Stop, StoppedMerge, is_full, permit_approver};
-use super::touched::Touched;
+use super::findings::{ComparedStop, Overlap, shown_overlap, touched_by};
+use super::run_end::overrules;
+use super::stop::{Cause, Stop, StoppedMerge, permit_approver};
 use crate::access::{Caller, hide_missing_run};
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
-use crate::ports::store::Write;
 use crate::table::retry::{Attempt, commit};
 use crate::table::rows::{ChainRow, RunRow};
-use crate::workspaces::apply_history::ApplyHistory;
-
-/// The write for the transaction in which `by` ends `run`. The run can end stops that it has shown, and can make one.
-pub(crate) async fn record_end(context: &StepContext<'_>, run: &Run, by: &Actor) -> Result<Option<Write>, Error> {
-    let StepContext { store, format, now, .. } = *context;
-    if run.kind != Kind::Applicable || run.unlocks() || !format.allows(Feature::Stops) {
-        return Ok(None);
-    }
-    let mut stops = Stops::load(store, &run.workspace).await?;
-    let is_approved_by_people = run.decision.as_ref().is_some_and(|decision| decision.by.person().is_some());
-    let overrules = run.status == Status::Applied && is_approved_by_people && is_full(run);
-    let has_shown = |stop: &Stop| run.findings().contains(&FindingRecord::from(&finding_of_whole(stop)));
-    let ended = stops.end(|stop| overrules && has_shown(stop) || run.has_succeeded() && stop.is_renewed_by(run));
-    let Some(cause) = Cause::of(run, by) else {
-        return if ended.is_empty() { Ok(None) } else { stops.put(&run.workspace).map(Some) };
-    };
-    let mut undone = None;
-    if cause == Cause::RolledBack
-        && let Some(latest) = ApplyHistory::load(store, &run.workspace).await?.latest()
-    {
-        undone = RunRow::find(store, latest).await?.map(|row| row.run);
-    }
-    stops.add(Stop::of_run(run, cause, by, undone.as_ref(), now));
-    stops.put(&run.workspace).map(Some)
-}
+use crate::workspaces::plan_comparison::Touched;
+use crate::workspaces::upstream::{UpstreamState, upstream_state};
 
 /// Notes that the merge `id` is held back in a workspace by `cause`, or with `None` that it no longer is.
 ///
@@ -60,10 +33,19 @@ pub async fn note_merge(
     if !format.allows(Feature::Stops) {
         return Ok(());
     }
+    let mut stop = merge.map(|merge| Stop::of_merge(id, cause, merge, now));
+    if let Some(stop) = &mut stop {
+        if has_recovered(context, stop).await? {
+            return Ok(());
+        }
+        if !format.allows(Feature::CleanMerges) {
+            stop.upstream.clear();
+        }
+    }
     commit(store, workspace.as_str(), async || {
         let mut stops = Stops::load(store, workspace).await?;
-        let has_changed = match merge {
-            Some(merge) => stops.add_merge(Stop::of_merge(id, cause, merge, now)),
+        let has_changed = match &stop {
+            Some(stop) => stops.add_merge(stop.clone()),
             None => stops.withdraw_merge(id, cause),
         };
         Ok(if has_changed { Attempt::Write(vec![stops.put(workspace)?], ()) } else { Attempt::Done(()) })
@@ -76,11 +58,10 @@ pub async fn note_merge(
 /// # Errors
 /// The table does not answer.
 pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&Stop]) -> Result<(), Error> {
-    let StepContext { store, objects, .. } = *context;
-    let touched = Touched::by_run(objects, plan).await;
+    let touched = Touched::by_run(context.objects, plan).await;
     let mut absent = Vec::new();
     for stop in candidates.iter().copied().filter(|stop| stop.can_end_by(plan)) {
-        if !touched.may_overlap(&Touched::by_stop(store, objects, stop).await?) {
+        if !touched.may_overlap(&touched_by(context, stop).await?) {
             absent.push(stop.clone());
         }
     }
@@ -88,7 +69,69 @@ pub async fn end_absent(context: &StepContext<'_>, plan: &Run, candidates: &[&St
         return Ok(());
     }
     let note = format!("{}, the plan of the target branch, does not have the stopped change", plan.id);
-    end(context, &plan.workspace, &Actor::gate("pull-requests"), &note, |_| Ok(absent.clone())).await.map(drop)
+    end(context, &plan.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, |_| Ok(absent.clone()))
+        .await
+        .map(drop)
+}
+
+/// Ends those of `candidates` that people were shown in `run`, which has the configuration of the branch's newest commit.
+pub(crate) async fn end_overruled(
+    context: &StepContext<'_>,
+    run: &Run,
+    compared: &[ComparedStop],
+    candidates: &[&Stop],
+) -> Result<(), Error> {
+    let shown = candidates
+        .iter()
+        .copied()
+        .filter(|stop| overrules(run) && *shown_overlap(run, compared, stop) != Overlap::Nothing);
+    let shown: Vec<Stop> = shown.cloned().collect();
+    let note = format!("people approved {}, which has the newest configuration of the target branch", run.id);
+    end(context, &run.workspace, &Actor::gate("pull-requests"), &note, Recurs::Never, |_| Ok(shown.clone()))
+        .await
+        .map(drop)
+}
+
+/// Ends the stops of changes that were missing upstream and are applied there now. Returns the stops that are left.
+///
+/// # Errors
+/// The table does not respond.
+pub async fn end_recovered(
+    context: &StepContext<'_>,
+    workspace: &WorkspaceId,
+    stops: Stops,
+    function: &str,
+) -> Result<Stops, Error> {
+    let mut recovered = Vec::new();
+    for stop in stops.open() {
+        if has_recovered(context, stop).await? {
+            recovered.push(stop.clone());
+        }
+    }
+    if recovered.is_empty() {
+        return Ok(stops);
+    }
+
+    let note = "the upstream workspaces have applied the change";
+    end(context, workspace, &Actor::gate(function), note, Recurs::WithItsCause, |_| Ok(recovered.clone())).await?;
+    Stops::load(context.store, workspace).await
+}
+
+async fn has_recovered(context: &StepContext<'_>, stop: &Stop) -> Result<bool, Error> {
+    let upstream = match stop.cause {
+        _ if stop.has_older => return Ok(false),
+        Cause::EarlierRunFailed => {
+            let row = RunRow::find(context.store, &stop.run).await?;
+            row.into_iter().flat_map(|row| row.run.after).map(|earlier| earlier.run).collect()
+        }
+        _ => stop.upstream.clone(),
+    };
+    for run in &upstream {
+        if Box::pin(upstream_state(context.store, context.objects, run)).await? != UpstreamState::Applied {
+            return Ok(false);
+        }
+    }
+    Ok(!upstream.is_empty())
 }
 
 /// Ends the stops that `run` names on behalf of `caller`. Returns whether one was open.
@@ -104,7 +147,14 @@ pub async fn dismiss(context: &StepContext<'_>, caller: &Caller, run: &RunId, re
         named.iter().try_for_each(|stop| stop.permit_dismissal(caller, &workspace))?;
         Ok(named)
     };
-    end(context, &workspace, caller.actor(), reason, named).await
+    end(context, &workspace, caller.actor(), reason, Recurs::Never, named).await
+}
+
+/// Whether the stop of a merge can be recorded again after its end.
+#[derive(Clone, Copy)]
+enum Recurs {
+    Never,
+    WithItsCause,
 }
 
 /// Ends the chosen stops with an event in the ledger. Returns whether one was open.
@@ -113,13 +163,17 @@ async fn end(
     workspace: &WorkspaceId,
     by: &Actor,
     note: &str,
+    recurs: Recurs,
     choose: impl Fn(&Stops) -> Result<Vec<Stop>, Refusal>,
 ) -> Result<bool, Error> {
     let StepContext { store, now, .. } = *context;
     commit(store, workspace.as_str(), async || {
         let mut stops = Stops::load(store, workspace).await?;
         let chosen = choose(&stops)?;
-        let ended = stops.end(|stop| chosen.contains(stop));
+        let ended = match recurs {
+            Recurs::Never => stops.end(|stop| chosen.contains(stop)),
+            Recurs::WithItsCause => stops.stored.open.extract_if(.., |stop| chosen.contains(stop)).collect(),
+        };
         if ended.is_empty() {
             return Ok(Attempt::Done(false));
         }

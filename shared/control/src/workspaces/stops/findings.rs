@@ -1,52 +1,140 @@
 //! Which stops a run has to show to a person.
 
+use std::collections::BTreeSet;
+
+use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
 use plangate_guardrails::{Finding, Reason};
 use plangate_records::run::Run;
+use serde::{Deserialize, Serialize};
 
 use super::Stops;
-use super::stop::{Cause, Stop};
-use super::touched::Touched;
+use super::stop::{Cause, Stop, can_be_stored};
+use crate::context::StepContext;
 use crate::error::Error;
-use crate::ports::objects::Objects;
 use crate::ports::store::Store;
+use crate::table::rows::RunRow;
+use crate::workspaces::plan_comparison::Touched;
 
-/// A finding for each open stop, unless `run` is known to change nothing that the stopped change has touched.
-pub(crate) async fn findings(
-    store: &dyn Store,
-    objects: &dyn Objects,
+/// How much of a stopped change a run may bring back.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Overlap {
+    Nothing,
+    /// With the addresses that the run leaves alone, unless they are too many.
+    Part(Option<BTreeSet<String>>),
+    Whole,
+}
+
+/// A stop that a run was compared with.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ComparedStop {
+    run: RunId,
+    pull_request: Option<u64>,
+    cause: Cause,
+    has_older: bool,
+    overlap: Overlap,
+}
+
+impl ComparedStop {
+    fn is_about(&self, stop: &Stop) -> bool {
+        self.run == stop.run
+            && self.pull_request == stop.pull_request.as_ref().map(|id| id.number)
+            && self.cause == stop.cause
+            && self.has_older == stop.has_older
+    }
+}
+
+/// Compares `run` with each open stop that is not in `compared` yet. Returns a finding for each, unless the run is known to change
+/// nothing that the stopped change has touched.
+pub(crate) async fn compare(
+    context: &StepContext<'_>,
     stops: &Stops,
     run: &Run,
+    compared: &mut Vec<ComparedStop>,
 ) -> Result<Vec<Finding>, Error> {
-    if run.kind != Kind::Applicable || run.unlocks() || stops.open().is_empty() {
+    compared.retain(|known| stops.open().iter().any(|stop| known.is_about(stop)));
+    let is_new = |stop: &&Stop| !compared.iter().any(|known| known.is_about(stop));
+    let new: Vec<&Stop> = stops
+        .open()
+        .iter()
+        .filter(is_new)
+        .filter(|stop| !contains_fix(run, stop) && !stop.is_renewed_by(run))
+        .collect();
+    if run.kind != Kind::Applicable || run.unlocks() || new.is_empty() {
         return Ok(Vec::new());
     }
-    let touched = Touched::by_run(objects, run).await;
+
+    let touched = Touched::by_run(context.objects, run).await;
     let mut findings = Vec::new();
-    for stop in stops.open().iter().filter(|stop| !contains_fix(run, stop) && !stop.is_renewed_by(run)) {
-        let stopped = Touched::by_stop(store, objects, stop).await?;
-        if !touched.may_overlap(&stopped) {
-            continue;
-        }
+    for stop in new {
+        let stopped = touched_by(context, stop).await?;
+        let remaining = stopped.without(&touched);
         // Other runs may have applied the rest since, and the pull request itself has all that is left of its change.
         let is_own = !stop.has_older
             && run.pull_request().zip(stop.pull_request.as_ref()).is_some_and(|(own, id)| own.id.is_same(id));
-        let is_part = !is_own && touched.is_part_of(&stopped);
-        findings.push(if is_part { finding(format!("a part of {stop}")) } else { finding_of_whole(stop) });
+
+        let overlap = if !touched.may_overlap(&stopped) {
+            Overlap::Nothing
+        } else if is_own || remaining.is_empty() {
+            findings.push(finding(stop.to_string()));
+            Overlap::Whole
+        } else {
+            findings.push(finding(format!("a part of {stop}")));
+            Overlap::Part(Some(remaining).filter(can_be_stored))
+        };
+        let pull_request = stop.pull_request.as_ref().map(|id| id.number);
+        compared.push(ComparedStop {
+            run: stop.run.clone(),
+            pull_request,
+            cause: stop.cause,
+            has_older: stop.has_older,
+            overlap,
+        });
     }
     Ok(findings)
 }
 
-/// Whether the forge has confirmed that a pull request contains the urgent fix of another one. A fix from the command line can have
-/// values that are in no commit.
-fn contains_fix(run: &Run, stop: &Stop) -> bool {
-    let is_fix_of_pull_request = stop.cause == Cause::UrgentFix && !stop.has_older && stop.pull_request.is_some();
-    is_fix_of_pull_request && run.pull_request().is_some_and(|source| source.includes.contains(&stop.run))
+/// How much of `stop` the approvers of `run` were shown.
+pub(super) fn shown_overlap<'a>(run: &Run, compared: &'a [ComparedStop], stop: &Stop) -> &'a Overlap {
+    match compared.iter().find(|known| known.is_about(stop)) {
+        Some(known) => &known.overlap,
+        // Release 0.4 recorded only the text.
+        None if run.findings().contains(&(&finding(stop.to_string())).into()) => &Overlap::Whole,
+        None => &Overlap::Nothing,
+    }
 }
 
-/// The finding whose approval ends the stop.
-pub(super) fn finding_of_whole(stop: &Stop) -> Finding {
-    finding(stop.to_string())
+pub(super) async fn touched_by(context: &StepContext<'_>, stop: &Stop) -> Result<Touched, Error> {
+    if let Some(addresses) = &stop.remaining {
+        return Ok(Touched::These(addresses.clone()));
+    }
+    let planned = if stop.has_older { None } else { planned(context.store, &stop.run).await? };
+    Ok(match planned {
+        Some(run) => Touched::by_run(context.objects, &run).await,
+        None => Touched::Unknown,
+    })
+}
+
+/// The run, if it has a projection, or else the plan of the same bundle that it was proposed from.
+async fn planned(store: &dyn Store, id: &RunId) -> Result<Option<Run>, Error> {
+    let Some(RunRow { run, .. }) = RunRow::find(store, id).await? else { return Ok(None) };
+    if run.projection.is_some() {
+        return Ok(Some(run));
+    }
+    let Some(source) = &run.derived_from else { return Ok(None) };
+    let source = RunRow::find(store, source).await?.map(|row| row.run);
+    let is_alike = |one: &Run| one.bundle.digest == run.bundle.digest && one.options == run.options;
+    // An older applicable run has planned against another state, such as the one to which a rollback returns.
+    Ok(source.filter(|one| one.kind == Kind::PlanOnly && one.projection.is_some() && is_alike(one)))
+}
+
+/// Whether the forge has confirmed that a pull request contains the urgent fix of another one. A fix from the command line can have
+/// values that are in no commit.
+pub(super) fn contains_fix(run: &Run, stop: &Stop) -> bool {
+    let is_fix_of_pull_request = stop.cause == Cause::UrgentFix && !stop.has_older && stop.pull_request.is_some();
+    is_fix_of_pull_request && run.pull_request().is_some_and(|source| source.includes.contains(&stop.run))
 }
 
 const fn finding(what: String) -> Finding {

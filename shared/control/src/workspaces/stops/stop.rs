@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::access::{Caller, not_permitted};
 use crate::error::Refusal;
+use crate::workspaces::plan_comparison::is_full;
 
 /// How a change was stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,8 +65,34 @@ pub struct StoppedMerge {
     pub plan: RunId,
     /// The people behind it. `None` has no principal.
     pub people: BTreeSet<Option<Person>>,
-    /// The workspace in which it has not succeeded, if that is the cause.
-    pub failed_in: Option<String>,
+    /// The upstream workspaces that lack it, if that is the cause.
+    pub gaps: Vec<UpstreamGap>,
+}
+
+/// An upstream workspace that lacks a change.
+#[derive(Debug, Clone)]
+pub struct UpstreamGap {
+    /// The name of the workspace.
+    pub name: String,
+    /// The newest run of the change there, if it has one.
+    pub run: Option<RunId>,
+    /// Whether it was applied there, and then rolled back.
+    pub was_rolled_back: bool,
+}
+
+impl fmt::Display for UpstreamGap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "`{}`{}", self.name, if self.was_rolled_back { ", where it was rolled back" } else { "" })
+    }
+}
+
+/// The most bytes of addresses that a stop stores. All stops of a workspace share one item.
+const MAX_ADDRESS_BYTES: usize = 8 * 1024;
+/// The most upstream runs that a stop stores.
+const MAX_UPSTREAM_RUNS: usize = 100;
+
+pub(super) fn can_be_stored(addresses: &BTreeSet<String>) -> bool {
+    serde_json::to_vec(addresses).is_ok_and(|bytes| bytes.len() <= MAX_ADDRESS_BYTES)
 }
 
 /// Something that people have stopped.
@@ -81,11 +108,17 @@ pub struct Stop {
     /// What a team calls the stopped change: `#42`, or `a change by ana`.
     change: String,
     /// The person who has stopped it, or the workspaces in which it has not succeeded.
-    by: String,
+    pub(super) by: String,
     /// Who cannot dismiss the stop. `None` is somebody without a principal, who could be anybody.
     proposers: BTreeSet<Option<Person>>,
     /// Whether it also stands for older stops, so that it concerns every resource.
     pub(super) has_older: bool,
+    /// The addresses that it still concerns, after people have approved changes of the others. This needs record format 5.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(super) remaining: Option<BTreeSet<String>>,
+    /// The upstream runs whose change has to be applied for the stop of a merge to end. This needs record format 5.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub(super) upstream: Vec<RunId>,
 }
 
 impl Stop {
@@ -110,19 +143,24 @@ impl Stop {
             by,
             proposers: people_behind(run).chain(people_behind(stopped)).collect(),
             has_older: false,
+            remaining: None,
+            upstream: Vec::new(),
         }
     }
 
     pub(super) fn of_merge(id: &PullRequestId, cause: Cause, merge: &StoppedMerge, now: Timestamp) -> Self {
+        let upstream: Option<Vec<RunId>> = merge.gaps.iter().map(|gap| gap.run.clone()).collect();
         Self {
             run: merge.plan.clone(),
             pull_request: Some(id.clone()),
             cause,
             at: now,
             change: format!("#{}", id.number),
-            by: merge.failed_in.as_ref().map(|name| format!("`{name}`")).unwrap_or_default(),
+            by: merge.gaps.first().map(ToString::to_string).unwrap_or_default(),
             proposers: merge.people.clone(),
             has_older: false,
+            remaining: None,
+            upstream: upstream.filter(|runs| runs.len() <= MAX_UPSTREAM_RUNS).unwrap_or_default(),
         }
     }
 
@@ -141,7 +179,15 @@ impl Stop {
 
     pub(super) fn absorb(&mut self, older: Self) {
         self.proposers.extend(older.proposers);
+        self.remaining =
+            self.remaining.take().zip(older.remaining).map(|(own, older)| &own | &older).filter(can_be_stored);
         self.has_older = true;
+    }
+
+    /// Whether people have approved a correction. What is left of such a stop needs no attention, unless a run touches it.
+    #[must_use]
+    pub const fn is_corrected(&self) -> bool {
+        self.remaining.is_some()
     }
 
     /// Requires that `caller` is an approver who is not behind the stopped change.
@@ -171,11 +217,6 @@ impl Stop {
 pub(crate) fn permit_approver(caller: &Caller, workspace: &WorkspaceId) -> Result<(), Refusal> {
     let may = !caller.is_bot() && caller.may(Action::Approve, Some(workspace));
     if may { Ok(()) } else { Err(not_permitted()) }
-}
-
-/// Whether a run brings the whole configuration.
-pub(super) fn is_full(run: &Run) -> bool {
-    !run.options.refresh_only && !run.options.destroy && !run.options.is_partial()
 }
 
 /// For example `#42, which ben rejected (2026-12-01, run-01…)`.

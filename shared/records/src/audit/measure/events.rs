@@ -33,6 +33,8 @@ pub fn measured(event: &AuditEvent, run: Option<&Run>) -> Vec<Measurement> {
             let ordered = run.plan_ordered_at.map(|ordered| seconds(ordered, plan.received_at));
             ordered.map(|took| of(M::TimeInPhase, took, Phase::Plan.code())).into_iter().collect()
         }
+        // A late finding is no second evaluation.
+        EventKind::GuardrailsEvaluated { .. } if run.status == Status::AwaitingApproval => Vec::new(),
         EventKind::GuardrailsEvaluated { outcome, .. } => {
             let word = if outcome.eligible { ELIGIBLE } else { INELIGIBLE };
             let received = run.plan.as_ref().map(|plan| seconds(plan.received_at, event.at));

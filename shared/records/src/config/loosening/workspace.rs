@@ -245,6 +245,7 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
         repository,
         apply,
         require,
+        merge_checks,
         decide,
         branch,
         only,
@@ -260,10 +261,16 @@ fn weaker_pull_requests(before: Option<&PullRequestRules>, after: &PullRequestRu
     }
     let earlier = after.apply == ApplyTime::BeforeMerge && *apply == ApplyTime::AfterMerge;
     let fewer = !require.iter().all(|one| after.require.contains(one));
+    let fewer_checks = match merge_checks {
+        Some(names) => names.iter().any(|name| !after.merge_checks.iter().flatten().any(|kept| kept == name)),
+        // Without a list, an older workspace counts every check.
+        None => after.merge_checks.is_some(),
+    };
     let decides = after.decide && !decide;
     let parts = [
         (earlier, "be applied before their merge"),
         (fewer, "be applied with fewer requirements"),
+        (fewer_checks, "be applied with other checks of the merged commit"),
         (decides, "be approved in comments"),
         (after.branch != *branch, "be applied with another target branch"),
         (

@@ -2,31 +2,25 @@
 
 use std::collections::BTreeSet;
 
-use plangate_base::ids::RunId;
-use plangate_base::types::Kind;
 use plangate_plan::projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 
-use super::stop::Stop;
-use crate::error::Error;
 use crate::ports::objects::{Objects, read_to_compare};
-use crate::ports::store::Store;
-use crate::table::rows::RunRow;
 
 /// A key that a projection hides. Each projection numbers them anew.
 const HIDDEN_KEY: &str = "[\"(sensitive";
 
 /// The resources, outputs and actions that a plan changes.
 #[derive(Debug)]
-pub(super) enum Touched {
+pub(crate) enum Touched {
     These(BTreeSet<String>),
     /// There is no plan, or it cannot be read.
     Unknown,
 }
 
 impl Touched {
-    pub(super) async fn by_run(objects: &dyn Objects, run: &Run) -> Self {
+    pub(crate) async fn by_run(objects: &dyn Objects, run: &Run) -> Self {
         let bytes = match &run.projection {
             Some(projection) => read_to_compare(objects, &projection.object).await,
             None if run.status == Status::NoChanges => return Self::These(BTreeSet::new()),
@@ -36,21 +30,21 @@ impl Touched {
         view.map_or(Self::Unknown, |view| Self::These(addresses(&view)))
     }
 
-    pub(super) async fn by_stop(store: &dyn Store, objects: &dyn Objects, stop: &Stop) -> Result<Self, Error> {
-        let planned = if stop.has_older { None } else { planned(store, &stop.run).await? };
-        Ok(match planned {
-            Some(run) => Self::by_run(objects, &run).await,
-            None => Self::Unknown,
-        })
+    /// Whether `other` is known to change something that this does not.
+    pub(crate) fn is_part_of(&self, other: &Self) -> bool {
+        !other.without(self).is_empty()
     }
 
-    /// Whether `other` is known to change something that this does not.
-    pub(super) fn is_part_of(&self, other: &Self) -> bool {
-        matches!((self, other), (Self::These(these), Self::These(those)) if !those.iter().all(|one| has(these, one)))
+    /// The addresses that are known to be only in this plan.
+    pub(crate) fn without(&self, other: &Self) -> BTreeSet<String> {
+        match (self, other) {
+            (Self::These(these), Self::These(those)) => these.iter().filter(|one| !has(those, one)).cloned().collect(),
+            _ => BTreeSet::new(),
+        }
     }
 
     /// Whether both may change the same thing. Even an unknown change is not in a plan without changes.
-    pub(super) fn may_overlap(&self, other: &Self) -> bool {
+    pub(crate) fn may_overlap(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::These(these), Self::These(those)) => {
                 these.iter().any(|one| has(those, one)) || those.iter().any(|one| has(these, one))
@@ -59,19 +53,6 @@ impl Touched {
             (Self::Unknown, Self::Unknown) => true,
         }
     }
-}
-
-/// The run, if it has a projection, or else the plan of the same bundle that it was proposed from.
-async fn planned(store: &dyn Store, id: &RunId) -> Result<Option<Run>, Error> {
-    let Some(RunRow { run, .. }) = RunRow::find(store, id).await? else { return Ok(None) };
-    if run.projection.is_some() {
-        return Ok(Some(run));
-    }
-    let Some(source) = &run.derived_from else { return Ok(None) };
-    let source = RunRow::find(store, source).await?.map(|row| row.run);
-    let is_alike = |one: &Run| one.bundle.digest == run.bundle.digest && one.options == run.options;
-    // An older applicable run has planned against another state, such as the one to which a rollback returns.
-    Ok(source.filter(|one| one.kind == Kind::PlanOnly && one.projection.is_some() && is_alike(one)))
 }
 
 fn addresses(view: &ProjectionView<'_>) -> BTreeSet<String> {

@@ -1,0 +1,162 @@
+//! The rule itself: a pure function over recorded facts.
+
+use std::fmt;
+
+use plangate_base::ids::RunId;
+use plangate_base::record_format::{Feature, RecordFormat};
+use plangate_guardrails::{Finding, Reason};
+use serde::{Deserialize, Serialize};
+
+use crate::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
+use crate::workspaces::state_origin::StateOrigin;
+use crate::workspaces::upstream::UpstreamState;
+
+/// One violation is enough to require a person, so further ones would only crowd out other findings.
+const MAX_VIOLATIONS_PER_CONDITION: usize = 10;
+
+/// What the rule is evaluated on.
+#[derive(Debug)]
+pub(crate) struct RecordedFacts {
+    pub(crate) state: StateOrigin,
+    /// The workspaces that the run waited for, by name.
+    pub(crate) upstream: Vec<(String, UpstreamState)>,
+    /// `None` if no pull request proposed the run.
+    pub(crate) branch: Option<BranchFacts>,
+    /// Whether the apply waits until running checks and plans have ended. The rule is evaluated again then.
+    pub(crate) is_waiting: bool,
+}
+
+/// A condition that is not known to hold.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum Violation {
+    OutsideWrite(RunId),
+    StateOfUnknownOrigin,
+    Upstream(String, UpstreamState),
+    /// This later change of the branch was not reviewed.
+    Superseded(BranchChange),
+    /// As of this later change, the branch reverts something.
+    Reverted(Option<BranchChange>),
+    UnknownHead,
+    Included(BranchChange),
+    UnknownHistory,
+}
+
+/// Returns why a run cannot be auto-approved. Empty only if all four conditions hold.
+pub(crate) fn violations(facts: &RecordedFacts) -> Vec<Violation> {
+    // 1. plangate wrote the state.
+    let mut found = match &facts.state {
+        StateOrigin::Plangate => Vec::new(),
+        StateOrigin::Outside(noticed_by) => vec![Violation::OutsideWrite(noticed_by.clone())],
+        StateOrigin::Unknown => vec![Violation::StateOfUnknownOrigin],
+    };
+
+    // 2. Each upstream workspace still has the change.
+    let lacking = facts.upstream.iter().filter(|(_, state)| *state != UpstreamState::Applied);
+    found.extend(
+        lacking
+            .take(MAX_VIOLATIONS_PER_CONDITION)
+            .map(|(name, state)| Violation::Upstream(name.clone(), state.clone())),
+    );
+
+    let Some(branch) = &facts.branch else { return found };
+
+    // 3. The run has the newest configuration, apart from reviewed merges that do not revert it.
+    let is_unreviewed = |change: &&BranchChange| matches!(change.arrival, Arrival::Pushed | Arrival::RequirementMissed);
+    if branch.head != BranchHead::Same {
+        found.extend(
+            branch
+                .later
+                .iter()
+                .filter(is_unreviewed)
+                .take(MAX_VIOLATIONS_PER_CONDITION)
+                .cloned()
+                .map(Violation::Superseded),
+        );
+    }
+    found.extend(match branch.head {
+        BranchHead::Unmerged | BranchHead::Same | BranchHead::Ahead => None,
+        BranchHead::Reverts => Some(Violation::Reverted(branch.later.first().cloned())),
+        BranchHead::Planning if facts.is_waiting => None,
+        BranchHead::Planning | BranchHead::Unknown => {
+            branch.later.first().filter(is_unreviewed).is_none().then_some(Violation::UnknownHead)
+        }
+    });
+
+    // 4. Every commit since the last full apply came through a pull request that met its requirements.
+    let is_clean = |change: &BranchChange| {
+        change.arrival == Arrival::Reviewed || change.arrival == Arrival::ChecksRunning && facts.is_waiting
+    };
+    let unclean = branch.included.iter().filter(|change| !is_clean(change));
+    found.extend(unclean.take(MAX_VIOLATIONS_PER_CONDITION).cloned().map(Violation::Included));
+    found.extend((!branch.is_complete).then_some(Violation::UnknownHistory));
+    found
+}
+
+impl Violation {
+    /// Whether somebody who was shown `self` knows of `other`. A revert stays the same when further merges follow it.
+    pub(crate) fn covers(&self, other: &Self) -> bool {
+        self == other || matches!((self, other), (Self::Reverted(_), Self::Reverted(_)))
+    }
+
+    /// The upstream workspace that has rolled the change back, if that is the violation.
+    pub(crate) fn rolled_back_in(&self) -> Option<&str> {
+        match self {
+            Self::Upstream(name, UpstreamState::RolledBack(_)) => Some(name),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn to_finding(&self, format: RecordFormat) -> Finding {
+        let reason = match self {
+            // Older releases do not know the codes below.
+            _ if !format.allows(Feature::CleanMerges) => Reason::DriftPresent,
+            Self::OutsideWrite(_) | Self::StateOfUnknownOrigin => Reason::StateWrittenOutside,
+            Self::Upstream(..) => Reason::UpstreamChanged,
+            Self::Superseded(_) | Self::Reverted(_) | Self::UnknownHead => Reason::MergeOutdated,
+            Self::Included(change) if change.arrival == Arrival::ByBot => Reason::MergedByBot,
+            Self::Included(_) | Self::UnknownHistory => Reason::CommitUnreviewed,
+        };
+        Finding { reason, address: None, path: Some(self.to_string()) }
+    }
+}
+
+impl fmt::Display for Violation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OutsideWrite(run) => write!(f, "{run} found a state that plangate did not write"),
+            Self::StateOfUnknownOrigin => f.write_str("no full run has been applied to this state yet"),
+            Self::Upstream(name, state) => match state {
+                UpstreamState::RolledBack(run) => write!(f, "the change was rolled back in `{name}` by {run}"),
+                UpstreamState::Overwritten(run) => write!(f, "{run} has since changed the same resources in `{name}`"),
+                UpstreamState::WrittenOutside(_) => {
+                    write!(f, "the state of `{name}` has since been written outside plangate")
+                }
+                UpstreamState::Applied | UpstreamState::Unconfirmed => {
+                    write!(f, "`{name}` has had too many applies since to tell")
+                }
+            },
+            Self::Superseded(change) => write!(f, "the later {change} {}", describe(change.arrival)),
+            Self::Reverted(Some(change)) => {
+                write!(f, "as of {change}, the branch reverts at least a part of this change")
+            }
+            Self::Reverted(None) | Self::UnknownHead => {
+                f.write_str("the branch's newest configuration cannot be compared with this run")
+            }
+            Self::Included(change) => write!(f, "{change} {}", describe(change.arrival)),
+            Self::UnknownHistory => {
+                f.write_str("no recent commit of the branch is known to be applied, so older commits were not checked")
+            }
+        }
+    }
+}
+
+const fn describe(arrival: Arrival) -> &'static str {
+    match arrival {
+        Arrival::Reviewed => "was merged",
+        Arrival::ByBot => "was merged by a bot",
+        Arrival::ChecksRunning => "has checks that are still running",
+        Arrival::RequirementMissed => "was merged without a required review or check",
+        Arrival::Pushed => "was pushed without a pull request",
+    }
+}

@@ -1,0 +1,76 @@
+//! The violations and stops behind the findings of a run. Later decisions read these, and never the text of a finding.
+
+use plangate_base::ids::RunId;
+use plangate_guardrails::Finding;
+use plangate_records::run::Run;
+use serde::{Deserialize, Serialize};
+
+use super::facts::current_violations;
+use super::rule::Violation;
+use crate::context::StepContext;
+use crate::error::Error;
+use crate::ports::store::{Item, Store, Write};
+use crate::table::keys::shown_reasons_key;
+use crate::table::rows;
+use crate::workspaces::stops::{self, ComparedStop, Stop, Stops};
+
+/// What the approvers of a run are shown besides its plan.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct ShownReasons {
+    violations: Vec<Violation>,
+    pub(crate) stops: Vec<ComparedStop>,
+    #[serde(skip)]
+    version: u64,
+}
+
+impl ShownReasons {
+    pub(crate) async fn load(store: &dyn Store, run: &RunId) -> Result<Self, Error> {
+        let Some(item) = store.get(&shown_reasons_key(run)).await? else { return Ok(Self::default()) };
+        Ok(Self { version: item.version, ..rows::read(&item)? })
+    }
+
+    /// The write for the transaction that records the findings. Most runs need none.
+    pub(crate) fn put(&self, run: &RunId) -> Result<Option<Write>, Error> {
+        if *self == Self::default() {
+            return Ok(None);
+        }
+        let item = Item::new(shown_reasons_key(run), rows::write("the reasons of findings", self)?);
+        Ok(Some(Write::Put(Item { version: self.version, ..item })))
+    }
+
+    /// Returns the present violations that are not shown.
+    pub(crate) async fn unshown(&self, context: &StepContext<'_>, run: &Run) -> Result<Vec<Violation>, Error> {
+        let mut violations = current_violations(context, run).await?;
+        violations.retain(|new| !self.violations.iter().any(|shown| shown.covers(new)));
+        Ok(violations)
+    }
+
+    /// Adds the violations and stops that are new, and returns their findings.
+    pub(crate) async fn update(
+        &mut self,
+        context: &StepContext<'_>,
+        run: &Run,
+        stops: &Stops,
+    ) -> Result<Vec<Finding>, Error> {
+        let mut findings = stops::compare(context, stops, run, &mut self.stops).await?;
+        let violations = self.unshown(context, run).await?;
+        findings.extend(violations.iter().map(|violation| violation.to_finding(context.format)));
+        self.violations.extend(violations);
+        Ok(findings)
+    }
+
+    /// An upstream workspace that has rolled the run's change back.
+    pub(crate) fn rolled_back_in(&self) -> Option<&str> {
+        self.violations.iter().find_map(Violation::rolled_back_in)
+    }
+}
+
+/// Ends those of `candidates` that the approvers of `run` were shown. The caller knows that the run, which no pull request proposed,
+/// has applied the newest configuration of the branch.
+///
+/// # Errors
+/// The table does not respond.
+pub async fn end_shown_stops(context: &StepContext<'_>, run: &Run, candidates: &[&Stop]) -> Result<(), Error> {
+    stops::end_overruled(context, run, &ShownReasons::load(context.store, &run.id).await?.stops, candidates).await
+}

@@ -1,0 +1,153 @@
+//! What GitHub or GitLab said about the target branch around the commit of a run. The reconciler records it before it proposes the run
+//! and until the apply, so that the steps of the run make no network call (`R30`).
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::{CommitId, PullRequestId};
+use plangate_base::time::Timestamp;
+use plangate_records::run::Run;
+use serde::{Deserialize, Serialize};
+
+use crate::error::Error;
+use crate::ports::store::{Item, Store, Write};
+use crate::table::keys::branch_facts_key;
+use crate::table::retry::{Attempt, commit};
+use crate::table::rows;
+
+const RETENTION_SECONDS: i64 = 90 * 24 * 3600;
+
+/// How long an apply waits for a running check, or for the plan of a later merge. After that, a person decides.
+const MAX_PENDING_SECONDS: u32 = 30 * 60;
+
+/// How a change came to the branch.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Arrival {
+    /// Through a pull request that meets the workspace's requirements.
+    Reviewed,
+    /// The same, but a bot opened it and no person merged it.
+    ByBot,
+    /// Through a pull request that only waits for checks.
+    ChecksRunning,
+    /// Through a pull request that lacks a review, or has a failed check.
+    RequirementMissed,
+    /// Without a pull request.
+    Pushed,
+}
+
+/// A merge or a direct push that is not known to leave the workspace untouched.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BranchChange {
+    /// Its newest commit on the branch.
+    pub commit: CommitId,
+    /// The number of its pull request.
+    pub pull_request: Option<u64>,
+    /// How it came to the branch.
+    pub arrival: Arrival,
+}
+
+/// `#42`, or `commit 1a2b3c4d`.
+impl fmt::Display for BranchChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.pull_request {
+            Some(number) => write!(f, "#{number}"),
+            None => write!(f, "commit {}", self.commit.short()),
+        }
+    }
+}
+
+/// How the workspace's newest configuration on the branch relates to that of the run.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum BranchHead {
+    /// The run's pull request is not merged.
+    Unmerged,
+    /// It is the same.
+    Same,
+    /// It has further changes, and reverts nothing of the run.
+    Ahead,
+    /// It reverts at least a part of the run.
+    Reverts,
+    /// The pipeline has not planned it yet.
+    Planning,
+    /// The two cannot be compared.
+    #[default]
+    Unknown,
+}
+
+/// The branch around one commit, for one workspace. The default knows nothing.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct BranchFacts {
+    /// The changes from the workspace's last full apply up to the commit, newest first.
+    pub included: Vec<BranchChange>,
+    /// Whether `included` has all of them.
+    pub is_complete: bool,
+    /// The changes after the commit, newest first.
+    pub later: Vec<BranchChange>,
+    /// What these do to the run's change.
+    pub head: BranchHead,
+    /// Which pull requests of the workspace's stops and of its last apply are merged or closed.
+    pub ended_pull_requests: BTreeSet<PullRequestId>,
+    /// Since when a check or a plan has been awaited. [`Self::record`] sets it.
+    pub pending_since: Option<Timestamp>,
+}
+
+impl BranchFacts {
+    /// Reads the facts for a run that a pull request has proposed.
+    ///
+    /// # Errors
+    /// The table does not respond, or the item is corrupt.
+    pub async fn find(store: &dyn Store, run: &Run) -> Result<Option<Self>, Error> {
+        let Some(commit) = run.commit().filter(|_| run.is_from_forge()) else { return Ok(None) };
+        Ok(store.get(&branch_facts_key(&run.workspace, commit)).await?.as_ref().map(rows::read).transpose()?)
+    }
+
+    /// Stores the facts for the runs of the commit `at`, and returns them as stored.
+    ///
+    /// # Errors
+    /// The table does not respond.
+    pub async fn record(
+        self,
+        store: &dyn Store,
+        workspace: &WorkspaceId,
+        at: &CommitId,
+        now: Timestamp,
+    ) -> Result<Self, Error> {
+        let key = branch_facts_key(workspace, at);
+        commit(store, workspace.as_str(), async || {
+            let item = store.get(&key).await?;
+            let known: Option<Self> = item.as_ref().and_then(|item| rows::read(item).ok());
+            let same_wait = known.as_ref().filter(|known| known.pending() == self.pending());
+            let since = same_wait.and_then(|known| known.pending_since).unwrap_or(now);
+            let facts = Self { pending_since: self.pending().map(|_| since), ..self.clone() };
+            if known.as_ref() == Some(&facts) {
+                return Ok(Attempt::Done(facts));
+            }
+
+            let mut new = Item::new(key.clone(), rows::write("the facts about a branch", &facts)?);
+            new.version = item.map_or(0, |item| item.version);
+            new.ttl = Some(now.unix_seconds() + RETENTION_SECONDS);
+            Ok(Attempt::Write(vec![Write::Put(new)], facts))
+        })
+        .await
+    }
+
+    fn pending(&self) -> Option<&BranchChange> {
+        let running = self.included.iter().find(|change| change.arrival == Arrival::ChecksRunning);
+        running.or(self
+            .later
+            .first()
+            .filter(|change| self.head == BranchHead::Planning && change.arrival != Arrival::Pushed))
+    }
+
+    /// The change for whose checks or plan the apply of `run` waits. An urgent run waits for none.
+    #[must_use]
+    pub fn awaited(&self, run: &Run, now: Timestamp) -> Option<&BranchChange> {
+        let is_in_time = self.pending_since.is_some_and(|since| since.seconds_until(now) < MAX_PENDING_SECONDS);
+        self.pending().filter(|_| is_in_time && run.urgent().is_none())
+    }
+}

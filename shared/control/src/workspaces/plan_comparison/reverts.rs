@@ -1,0 +1,136 @@
+//! Whether a later plan takes the change of an earlier one back.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::actions::Actions;
+use plangate_plan::projection::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+
+use super::touched::Touched;
+use crate::ports::objects::{Objects, read_to_compare};
+
+/// How much of a change is taken back.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Revert {
+    /// The later plan changes only some of its resources.
+    Part,
+    /// The later plan changes none of them.
+    Whole,
+}
+
+/// Compares the plan of a change with that of a later commit. They have to start from the same state and the same outputs of other
+/// workspaces, because otherwise the later one may lack the change for another reason.
+pub async fn revert(objects: &dyn Objects, plan: &Run, later: &Run) -> Option<Revert> {
+    let has_ended = matches!(later.status, Status::Planned | Status::NoChanges);
+    if !has_ended
+        || !is_full(later)
+        || plan.options.is_partial()
+        || plan.plan.as_ref()?.state != later.plan.as_ref()?.state
+        || !has_same_inputs(plan, later)
+    {
+        return None;
+    }
+    let (wanted, left) = (Touched::by_run(objects, plan).await, Touched::by_run(objects, later).await);
+    left.is_part_of(&wanted).then(|| if left.may_overlap(&wanted) { Revert::Part } else { Revert::Whole })
+}
+
+/// Whether a run brings the whole configuration.
+pub(crate) fn is_full(run: &Run) -> bool {
+    !run.options.refresh_only && !run.options.destroy && !run.options.is_partial()
+}
+
+fn has_same_inputs(one: &Run, other: &Run) -> bool {
+    let inputs =
+        |run: &Run| Vec::from_iter(run.reads().iter().map(|read| (read.workspace.clone(), read.outputs.digest)));
+    inputs(one) == inputs(other)
+}
+
+/// Whether the plan of a `later` commit also changes every attribute that `plan` changes, and none of them back to its old value.
+/// Neither is applied. `None` if the two cannot be compared.
+pub async fn keeps(objects: &dyn Objects, plan: &Run, later: &Run) -> Option<bool> {
+    if !is_full(later) || !has_same_inputs(plan, later) {
+        return None;
+    }
+    compare(objects, plan, later, |plan, later| {
+        let resources = by_address(&later.resources);
+        let outputs: BTreeSet<&str> =
+            later.outputs.iter().filter(|one| !one.actions.is_no_op()).map(|one| one.name.as_ref()).collect();
+        let mut changed = plan.resources.iter().filter(|one| !one.actions.only_reads());
+        changed.all(|one| resources.get(one.address.as_ref()).is_some_and(|later| keeps_resource(one, later)))
+            && plan.outputs.iter().all(|one| one.actions.is_no_op() || outputs.contains(one.name.as_ref()))
+    })
+    .await
+}
+
+/// Whether `later`, which was applied after `earlier`, sets something back to what it was before. If a plan is unreadable, it may.
+pub(crate) async fn undoes(objects: &dyn Objects, earlier: &Run, later: &Run) -> bool {
+    if earlier.projection.is_none() {
+        return false;
+    }
+    let compared = compare(objects, earlier, later, |earlier, later| {
+        let resources = by_address(&later.resources);
+        earlier
+            .resources
+            .iter()
+            .any(|one| resources.get(one.address.as_ref()).is_some_and(|later| undoes_resource(one, later)))
+    });
+    compared.await.unwrap_or(true)
+}
+
+async fn compare(
+    objects: &dyn Objects,
+    one: &Run,
+    other: &Run,
+    test: for<'a> fn(&ProjectionView<'a>, &ProjectionView<'a>) -> bool,
+) -> Option<bool> {
+    let one = read(objects, one).await?;
+    let other = read(objects, other).await?;
+    Some(test(&parse(&one)?, &parse(&other)?))
+}
+
+/// A plan without changes has no bytes.
+async fn read(objects: &dyn Objects, run: &Run) -> Option<Vec<u8>> {
+    match &run.projection {
+        Some(projection) => read_to_compare(objects, &projection.object).await,
+        None => (run.status == Status::NoChanges).then(Vec::new),
+    }
+}
+
+fn parse(bytes: &[u8]) -> Option<ProjectionView<'_>> {
+    if bytes.is_empty() {
+        Some(ProjectionView::without_changes(Default::default()))
+    } else {
+        ProjectionView::parse(bytes).ok()
+    }
+}
+
+fn by_address<'r, 'a, V>(resources: &'r [ResourceChange<'a, V>]) -> BTreeMap<&'r str, &'r ResourceChange<'a, V>> {
+    resources.iter().map(|one| (one.address.as_ref(), one)).collect()
+}
+
+fn attribute<'r, V>(resource: &'r ResourceChange<'_, V>, path: &str) -> Option<&'r Attribute<V>> {
+    resource.attributes.get(resource.attributes.binary_search_by(|one| one.path.as_str().cmp(path)).ok()?)
+}
+
+fn keeps_resource<V: PartialEq>(wanted: &ResourceChange<'_, V>, later: &ResourceChange<'_, V>) -> bool {
+    if matches!(wanted.actions, Actions::Create | Actions::Delete) {
+        return later.actions == wanted.actions;
+    }
+    wanted.attributes.iter().all(|one| match (&one.after, attribute(later, &one.path)) {
+        // A computed value follows from the others.
+        (Some(Shown::Unknown), _) => true,
+        (Some(Shown::Sensitive), later) => later.is_some(),
+        (after, later) => *after == one.before || later.is_some_and(|later| later.after != one.before),
+    })
+}
+
+fn undoes_resource<V: PartialEq>(earlier: &ResourceChange<'_, V>, later: &ResourceChange<'_, V>) -> bool {
+    match earlier.actions {
+        Actions::Create => later.actions == Actions::Delete,
+        Actions::Delete => later.actions == Actions::Create,
+        _ => earlier.attributes.iter().filter(|one| one.before != one.after).any(|one| {
+            attribute(later, &one.path).is_some_and(|later| later.before != later.after && later.after == one.before)
+        }),
+    }
+}

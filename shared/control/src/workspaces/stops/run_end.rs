@@ -1,0 +1,92 @@
+//! What the end of a run does to the stops: it can end or narrow those that it has shown, and can make one.
+
+use plangate_base::record_format::Feature;
+use plangate_base::types::Kind;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{Actor, Run};
+
+use super::Stops;
+use super::findings::{ComparedStop, Overlap, contains_fix, shown_overlap};
+use super::stop::{Cause, Stop, UpstreamGap};
+use crate::context::StepContext;
+use crate::error::Error;
+use crate::ports::store::Write;
+use crate::table::rows::RunRow;
+use crate::workspaces::apply_history::ApplyHistory;
+use crate::workspaces::branch_facts::{BranchFacts, BranchHead};
+use crate::workspaces::plan_comparison::is_full;
+
+/// The write for the transaction in which `by` ends `run`. `rolled_back_in` is an upstream workspace that has rolled its change back.
+pub(crate) async fn record_end(
+    context: &StepContext<'_>,
+    run: &Run,
+    by: &Actor,
+    compared: &[ComparedStop],
+    rolled_back_in: Option<&str>,
+) -> Result<Option<Write>, Error> {
+    let StepContext { store, format, now, .. } = *context;
+    if run.kind != Kind::Applicable || run.unlocks() || !format.allows(Feature::Stops) {
+        return Ok(None);
+    }
+    let before = Stops::load(store, &run.workspace).await?;
+    let mut stops = before.clone();
+
+    if run.has_succeeded() {
+        let is_merged = run.pull_request().is_some_and(|source| source.merged);
+        stops.end(|stop| stop.is_renewed_by(run) || is_merged && contains_fix(run, stop));
+    }
+
+    let mut approved_head = None;
+    if overrules(run) {
+        approved_head = BranchFacts::find(store, run).await?.filter(|facts| facts.head == BranchHead::Same);
+        stops.end(|stop| match shown_overlap(run, compared, stop) {
+            Overlap::Nothing => false,
+            Overlap::Part(_) => approved_head.as_ref().is_some_and(|facts| has_ended_pull_request(facts, stop)),
+            Overlap::Whole => true,
+        });
+        for stop in stops
+            .stored
+            .open
+            .iter_mut()
+            .filter(|stop| stop.pull_request.is_none() && format.allows(Feature::CleanMerges))
+        {
+            if let Overlap::Part(Some(remaining)) = shown_overlap(run, compared, stop) {
+                stop.remaining = Some(remaining.clone());
+            }
+        }
+    }
+
+    match (Cause::of(run, by), rolled_back_in) {
+        (Some(Cause::RolledBack), _) => {
+            let undone = match ApplyHistory::load(store, &run.workspace).await?.latest() {
+                Some(latest) => RunRow::find(store, latest).await?.map(|row| row.run),
+                None => None,
+            };
+            let stop = Stop::of_run(run, Cause::RolledBack, by, undone.as_ref(), now);
+            // What the head of the branch has undone is not on the branch, so only an open pull request can bring it back.
+            if !approved_head.is_some_and(|facts| stop.pull_request.is_none() || has_ended_pull_request(&facts, &stop))
+            {
+                stops.add(stop);
+            }
+        }
+        (Some(cause), _) => stops.add(Stop::of_run(run, cause, by, None, now)),
+        (None, Some(name)) if !run.has_succeeded() => {
+            let mut stop = Stop::of_run(run, Cause::EarlierRunFailed, by, None, now);
+            stop.by = UpstreamGap { name: name.to_owned(), run: None, was_rolled_back: true }.to_string();
+            stops.add(stop);
+        }
+        (None, _) => {}
+    }
+    if stops == before { Ok(None) } else { stops.put(&run.workspace).map(Some) }
+}
+
+/// Whether people approved the whole configuration, and it was applied.
+pub(super) fn overrules(run: &Run) -> bool {
+    run.status == Status::Applied
+        && is_full(run)
+        && run.decision.as_ref().is_some_and(|decision| decision.by.person().is_some())
+}
+
+fn has_ended_pull_request(facts: &BranchFacts, stop: &Stop) -> bool {
+    stop.pull_request.as_ref().is_some_and(|id| facts.ended_pull_requests.contains(id))
+}

@@ -1,0 +1,30 @@
+//! The history of a branch.
+
+use plangate_base::purpose::CommitId;
+
+use crate::facts::Account;
+
+/// The most commits that [`Forge::commits_between`](crate::Forge::commits_between) lists.
+pub(crate) const MAX_COMMITS: usize = 2_000;
+
+/// A commit with its parents.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CommitNode {
+    /// The commit.
+    pub id: CommitId,
+    /// The first parent comes first.
+    pub parents: Vec<CommitId>,
+}
+
+/// An update of a branch, by a push or a merge.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BranchUpdate {
+    /// The head before, unless the update created the branch.
+    pub before: Option<CommitId>,
+    /// The head afterwards.
+    pub after: CommitId,
+    /// Who pushed or merged.
+    pub by: Account,
+    /// Whether it is known to be a `git push`. GitLab does not distinguish those from merges.
+    pub is_push: bool,
+}
