@@ -19,6 +19,7 @@ from collections.abc import Mapping
 
 from . import github_forms as forms
 from . import traffic
+from .branch_history import record_update
 from .git_repository import MAIN, GitRepository, MergeConflict
 from .github_api import GitHubApi
 from .github_data import JSON, Account, CheckRun, Comment, PullRequest, Repository, Review, now
@@ -64,6 +65,7 @@ class GitHub(GitHubApi):
         git = GitRepository(self.folder / f"{owner}+{short}.git")
         git.commit(f"refs/heads/{MAIN}", files, "Begin", by)
         repository = Repository(1000 + 10 * len(self.repositories), self.host, owner, short, git)
+        record_update(repository.updates, MAIN, git.resolve(MAIN), by)
         self.repositories[name] = repository
         return repository
 
@@ -78,6 +80,7 @@ class GitHub(GitHubApi):
         """Lets the pull requests follow a branch that has a new commit."""
         with self.server.lock:
             commit = repository.git.resolve(branch)
+            record_update(repository.updates, branch, commit, by)
             for pull in repository.pulls.values():
                 if pull.state == "open" and not pull.fork and pull.branch == branch:
                     before = pull.head
@@ -172,6 +175,7 @@ class GitHub(GitHubApi):
             message = pull.title if squash else f"Merge pull request #{pull.number} from {pull.author.login}/{pull.branch}\n\n{pull.title}"
             commit = git.merge(pull.base, pull.ref, message, by, squash)
             git.move(f"refs/heads/{pull.base}", commit)
+            record_update(pull.repository.updates, pull.base, commit, by, is_merge=True)
             pull.merge_commit, pull.merged_by, pull.merged_at, pull.state = commit, self.account(by), now(), "closed"
             for other in pull.repository.pulls.values():
                 if other.state == "open":
@@ -197,12 +201,12 @@ class GitHub(GitHubApi):
             self.moved[old] = repository.full_name
             self.repositories[repository.full_name] = self.repositories.pop(old)
 
-    def report(self, pull: PullRequest, check: str, conclusion: str | None, workflow: int = 1) -> None:
-        """Starts a job of GitHub Actions for the newest commit, unless it runs already, and ends it with this conclusion."""
+    def report(self, pull: PullRequest, check: str, conclusion: str | None, workflow: int = 1, commit: str | None = None) -> None:
+        """Starts a job of GitHub Actions for the newest commit or for `commit`, unless it runs already, and ends it with this conclusion."""
         with self.server.lock:
-            run = self.checks(pull).get(check)
+            run = self.checks(pull, commit).get(check)
             if run is None or run.fields["status"] == "completed":
-                run = CheckRun(self.jobs, pull.head, {"name": check, "status": "in_progress"}, [pull.minimal], workflow=workflow)
+                run = CheckRun(self.jobs, commit or pull.head, {"name": check, "status": "in_progress"}, [] if commit else [pull.minimal], workflow=workflow)
                 pull.repository.check_runs.append(run)
                 self.checked(pull.repository, run, "created")
             if conclusion:

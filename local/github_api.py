@@ -22,7 +22,7 @@ from cryptography.hazmat.primitives.asymmetric import padding, rsa
 from deploy.github_app import PERMISSIONS
 
 from . import github_forms as forms
-from . import traffic
+from . import github_history, traffic
 from .forge_server import Answer, ForgeServer, Refused, Request, links, page
 from .github_data import ACTIONS, ACTIONS_USER, JSON, Account, App, CheckRun, Comment, PullRequest, Repository, now, numbers
 
@@ -208,6 +208,10 @@ class GitHubApi:
             ("POST", rf"{at}/issues/(\d+)/comments", comments, self._comment),
             ("PATCH", rf"{at}/issues/comments/(\d+)", comments, self._edit_comment),
             ("POST", rf"{at}/issues/comments/(\d+)/reactions", comments, self._react),
+            ("GET", f"{at}/commits", {"contents": "read"},
+             lambda request, repository: Answer(200, page(github_history.commits(repository, request.query["sha"], self.accounts), request, PAGE))),
+            ("GET", rf"{at}/commits/(.+)/pulls", {"pull_requests": "read"},
+             lambda request, repository, ref: Answer(200, page(github_history.pulls_with(repository, self._commit(repository, ref)), request, PAGE))),
             ("GET", rf"{at}/commits/(.+)/check-runs", {"checks": "read"}, self._check_runs),
             ("GET", rf"{at}/commits/(.+)/status", {"statuses": "read"}, self._statuses),
             ("POST", f"{at}/check-runs", {"checks": "write"}, self._check),
@@ -268,6 +272,7 @@ class GitHubApi:
         pushes = [push for pull in repository.pulls.values() if f"refs/heads/{pull.branch}" == request.query["ref"] for push in pull.pushes]
         told = [{"id": at, **forms.node("PSH", at), "ref": request.query["ref"], "before": pushes[at - 1][0] if at else "0" * 40, "after": commit,
                  "timestamp": forms.LONG_AGO, "actor": by.json, "activity_type": "push" if at else "branch_creation"} for at, (commit, by) in enumerate(pushes)]
+        told = told or github_history.activity(repository, request.query["ref"], self.account)
         return Answer(200, page(told[::-1], request, PAGE))
 
     def _workflow_runs(self, request: Request, repository: Repository) -> Answer:
@@ -301,7 +306,8 @@ class GitHubApi:
             raise Refused(404, "Not Found")
         ahead, behind = git.distance(one, other)
         status = "diverged" if ahead and behind else "ahead" if ahead else "behind" if behind else "identical"
-        return Answer(200, {"status": status, "ahead_by": ahead, "behind_by": behind, "total_commits": ahead, "commits": page([], request, PAGE),
+        commits = github_history.commits(repository, f"{one}..{other}", self.accounts)[::-1]
+        return Answer(200, {"status": status, "ahead_by": ahead, "behind_by": behind, "total_commits": ahead, "commits": page(commits, request, PAGE),
                             **forms.place(f"repos/{repository.full_name}/compare/{one}...{other}", "diff", "patch", "permalink"),
                             "base_commit": forms.commit(repository.full_name, one),
                             "merge_base_commit": forms.commit(repository.full_name, git.base(one, other))})

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from . import github_forms as forms
+from .branch_history import BranchUpdate
 from .git_repository import MAIN, GitRepository
 
 JSON = dict[str, Any]
@@ -234,6 +235,7 @@ class Repository:
     permissions: dict[str, str] = field(default_factory=dict)  # of people who may not write
     code_owners: set[str] = field(default_factory=set)  # one of them has to approve
     rules: list[JSON] = field(default_factory=list)  # of rulesets, for all branches
+    updates: list[BranchUpdate] = field(default_factory=list)
 
     @property
     def full_name(self) -> str:

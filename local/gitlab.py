@@ -9,6 +9,7 @@ import secrets
 import uuid
 from collections.abc import Mapping
 
+from .branch_history import record_update
 from .git_repository import MAIN, GitRepository
 from .gitlab_api import JSON, GitLabApi, MergeRequest, Note, Project, Status, User, now, numbers
 from .webhooks import Delivery, Webhooks
@@ -54,12 +55,14 @@ class GitLab(GitLabApi):
         git = GitRepository(self.folder / f"{path.replace('/', '+')}.git")
         git.commit(f"refs/heads/{MAIN}", files, "Begin", by)
         self.projects[path] = Project(34 + len(self.projects), self.url, path, git)
+        record_update(self.projects[path].updates, MAIN, git.resolve(MAIN), by)
         return self.projects[path]
 
     def push(self, project: Project, by: str, files: Mapping[str, str | None], branch: str = MAIN, message: str = "Change") -> str:
         """Commits changes of files to a branch; gives the commit."""
         with self.server.lock:
             commit = project.git.commit(f"refs/heads/{branch}", files, message, by, project.git.resolve(MAIN))
+            record_update(project.updates, branch, commit, by)
             for merge_request in project.merge_requests.values():
                 if merge_request.state == "opened" and merge_request.branch == branch and merge_request.source_project == project.id:
                     self._follow(merge_request, commit)
@@ -114,6 +117,7 @@ class GitLab(GitLabApi):
             git = merge_request.project.git
             commit = git.merge(MAIN, merge_request.head, f"Merge branch '{merge_request.branch}' into '{MAIN}'\n\n{merge_request.title}", by)
             git.move(f"refs/heads/{MAIN}", commit)
+            record_update(merge_request.project.updates, MAIN, commit, by, is_merge=True)
             merge_request.merge_commit, merge_request.merged_by, merge_request.state = commit, self.account(by), "merged"
             self._told(merge_request, "merge", merge_request.merged_by)
             return commit
@@ -124,9 +128,15 @@ class GitLab(GitLabApi):
             merge_request.state = "closed"
             self._told(merge_request, "close", self.account(by))
 
-    def report(self, merge_request: MergeRequest, job: str, status: str) -> None:
-        """A job of the newest pipeline has this status."""
+    def report(self, merge_request: MergeRequest, job: str, status: str, commit: str | None = None) -> None:
+        """A job of the newest pipeline, or of that for `commit` on the target branch, has this status."""
         with self.server.lock:
+            if commit:
+                project, pipeline = merge_request.project, self._pipeline(merge_request.project, commit)
+                project.statuses.append(Status(commit, job, status, pipeline, is_job=True))
+                attributes = {"id": pipeline, "sha": commit, "status": status, "source": "push"}
+                self._send("pipeline", "Pipeline Hook", project, merge_request.author, {"object_attributes": attributes, "merge_request": None})
+                return
             merge_request.pipeline = merge_request.pipeline or next(numbers)
             project, pipeline = merge_request.project, merge_request.pipeline
             project.statuses.append(Status(merge_request.head, job, status, pipeline, is_job=True))

@@ -12,6 +12,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
+from . import gitlab_history
+from .branch_history import BranchUpdate
 from .forge_server import Answer, ForgeServer, Refused, Request, links, page
 from .git_repository import MAIN, GitRepository
 
@@ -143,6 +145,7 @@ class Project:
     git: GitRepository
     merge_requests: dict[int, MergeRequest] = field(default_factory=dict)
     statuses: list[Status] = field(default_factory=list)
+    updates: list[BranchUpdate] = field(default_factory=list)
 
     @property
     def url(self) -> str:
@@ -199,6 +202,12 @@ class GitLabApi:
             ("POST", f"{one}/notes", self._note),
             ("PUT", rf"{one}/notes/(\d+)", self._edit_note),
             ("POST", rf"{one}/notes/(\d+)/award_emoji", self._award),
+            ("GET", "/events", lambda request, project: Answer(200, page(
+                gitlab_history.push_events(project.updates, lambda login: self.account(login).json), request, PAGE))),
+            ("GET", "/repository/commits", lambda request, project: Answer(200, page(
+                gitlab_history.commits(project.git, request.query["ref_name"]), request, PAGE))),
+            ("GET", "/repository/commits/([^/]+)/merge_requests", lambda request, project, commit: Answer(200, page(
+                [each.json for each in project.merge_requests.values() if commit in (each.merge_commit, *dict(each.versions))], request, PAGE))),
             ("GET", "/pipelines", self._pipelines),
             ("GET", "/repository/branches/([^/]+)", self._branch),
             ("GET", "/repository/commits/([^/]+)", self._commit),
@@ -227,6 +236,9 @@ class GitLabApi:
 
     def _authors(self, asked: JSON) -> Answer:
         """GraphQL, as far as it is asked for the authors of commits."""
+        if "ref" in asked:
+            user_ids = {login: user.id for login, user in self.accounts.items()}
+            return Answer(200, gitlab_history.last_commit(self.projects[asked["project"]].git, asked["ref"], user_ids))
         merge_request = self._find(self.projects[asked["project"]], asked["iid"])
         author = {"id": f"gid://gitlab/User/{merge_request.author.id}", "username": merge_request.author.username}
         commits = {"pageInfo": {"hasNextPage": False}, "nodes": [{"author": author} for _ in merge_request.versions]}

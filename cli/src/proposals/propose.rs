@@ -31,7 +31,8 @@ use crate::runs::waiting;
 /// The folder cannot be bundled, the API refuses, or the upload fails.
 pub(crate) fn propose(api: &Api<'_>, console: &Console, args: Propose) -> Result<Exit, CliError> {
     let until = if args.until_queued { Some(Until::Queued) } else { Until::from_flags(args.watch, args.follow.to_end) };
-    let followed = until.map(|until| (until, args.follow.interval));
+    let interval = args.follow.interval;
+    let followed = until.map(|until| (until, interval));
     let search = args.reassemble.then(|| (args.folder.clone(), args.values.clone()));
     let message = message(args.message.as_deref())?;
     let after =

@@ -21,6 +21,8 @@ fn workspace() -> Document {
         source: None,
         profile: None,
         status: Some(WorkspaceStatus {
+            refused_credentials: Vec::new(),
+            stops_unreadable: false,
             failed_apply: None,
             partial_apply: None,
             last_apply: None,

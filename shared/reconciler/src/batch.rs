@@ -51,7 +51,7 @@ impl Worker<'_> {
         }
 
         let mut retry_from = None;
-        for (position, id) in wakes::concerned(self.store, changed.iter().copied()).await? {
+        for (position, id) in wakes::concerned(self.store, self.format, changed.iter().copied()).await? {
             if Instant::now() >= deadline || !self.try_reconcile(&id, false, clock()).await {
                 retry_from.get_or_insert(position);
             }

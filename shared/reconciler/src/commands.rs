@@ -21,7 +21,7 @@ use serde_json::json;
 use crate::situation::{Situation, is_open};
 
 /// An older command has no effect, because its author may not expect it any more.
-const LATEST_SECONDS: u32 = 15 * 60;
+const MAX_COMMAND_AGE_SECONDS: u32 = 15 * 60;
 
 /// Why pull requests from forks are not planned.
 pub(crate) const FORK: &str = "Pull requests from forks get no plan, because a plan runs their code with access to the infrastructure. \
@@ -36,7 +36,7 @@ const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` propose
 
 /// A comment or a pressed button that is a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Message {
+pub(crate) struct CommandMessage {
     pub(crate) source: Source,
     pub(crate) author: Account,
     /// The command, as `command_line` returns it.
@@ -47,7 +47,7 @@ pub(crate) struct Message {
     pub(crate) commit: Option<CommitId>,
 }
 
-impl Message {
+impl CommandMessage {
     /// Whether the command may need to know reviews and checks.
     pub(crate) fn is_apply(&self) -> bool {
         Command::parse(&self.line).is_ok_and(|command| matches!(command.verb, Verb::Apply | Verb::Accept | Verb::Renew))
@@ -56,7 +56,7 @@ impl Message {
 
 /// What becomes of a command.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) enum Response {
+pub(crate) enum CommandResponse {
     /// There is nothing to do.
     Answer {
         /// Whether its author has what they want.
@@ -71,7 +71,7 @@ pub(crate) enum Response {
     },
 }
 
-impl Response {
+impl CommandResponse {
     fn refuse(text: impl Into<String>) -> Self {
         Self::Answer { done: false, text: text.into() }
     }
@@ -101,7 +101,7 @@ fn nothing_to_do(text: &str) -> Obstacle {
 }
 
 /// What a command is judged by.
-pub(crate) struct Judge<'a> {
+pub(crate) struct CommandInterpreter<'a> {
     pub(crate) situation: &'a Situation,
     /// The host of the forge.
     pub(crate) host: &'a str,
@@ -113,23 +113,23 @@ pub(crate) struct Judge<'a> {
     pub(crate) has_decisions: bool,
 }
 
-impl Judge<'_> {
-    pub(crate) fn respond(&self, message: &Message) -> Response {
-        let Some(caller) = self.caller else { return Response::refuse(unknown(self.host, &message.author)) };
+impl CommandInterpreter<'_> {
+    pub(crate) fn respond(&self, message: &CommandMessage) -> CommandResponse {
+        let Some(caller) = self.caller else { return CommandResponse::refuse(unknown(self.host, &message.author)) };
         match self.judge(caller, message) {
             Ok(response) => response,
-            Err(text) => Response::refuse(text),
+            Err(text) => CommandResponse::refuse(text),
         }
     }
 
-    fn judge(&self, caller: &Caller, message: &Message) -> Result<Response, String> {
+    fn judge(&self, caller: &Caller, message: &CommandMessage) -> Result<CommandResponse, String> {
         let newest = self.situation.facts.newest_commit();
         if message.is_edited {
             return Err(
                 "The comment was edited, and other people can do that. Write the command in a new one.".to_owned()
             );
         }
-        if message.at.seconds_until(self.situation.now) > LATEST_SECONDS {
+        if message.at.seconds_until(self.situation.now) > MAX_COMMAND_AGE_SECONDS {
             return Err("plangate has read this command only after more than 15 minutes. Repeat it.".to_owned());
         }
         // After the merge, the buttons are still those of the last commit before it.
@@ -139,7 +139,7 @@ impl Judge<'_> {
         }
         let command = Command::parse(&message.line)?;
         if command.verb == Verb::Help {
-            return Ok(Response::Answer { done: true, text: HELP.to_owned() });
+            return Ok(CommandResponse::Answer { done: true, text: HELP.to_owned() });
         }
         self.format.require(Feature::PullRequestCommands).map_err(|error| sentence(&error.to_string()))?;
         if self.situation.is_from_fork() {
@@ -155,7 +155,7 @@ impl Judge<'_> {
             self.format.require(Feature::PartialPlans).map_err(|error| sentence(&error.to_string()))?;
         }
         let known = self.known();
-        let one = |workspace: &Named<'_>, action: Action| Response::Accept {
+        let one = |workspace: &Named<'_>, action: Action| CommandResponse::Accept {
             actions: BTreeMap::from([(workspace.id.clone(), action)]),
             refused: BTreeMap::new(),
         };
@@ -184,12 +184,12 @@ impl Judge<'_> {
     }
 
     /// Judges a command in the workspaces that it names, or in all that the commit affects.
-    fn in_each(&self, caller: &Caller, command: &Command, named: &[Named<'_>], known: &[Named<'_>]) -> Response {
+    fn in_each(&self, caller: &Caller, command: &Command, named: &[Named<'_>], known: &[Named<'_>]) -> CommandResponse {
         let is_affected = |one: &&Named<'_>| self.situation.is_affected(one.id) || self.situation.holds(one.id);
         let meant: Vec<&Named<'_>> =
             if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
         if command.options.is_partial() && meant.len() > 1 {
-            return Response::refuse("Addresses belong to one workspace. Name it before the options.");
+            return CommandResponse::refuse("Addresses belong to one workspace. Name it before the options.");
         }
         let mut actions = BTreeMap::new();
         let (mut refused, mut done) = (BTreeMap::<String, Vec<String>>::new(), BTreeMap::new());
@@ -206,13 +206,17 @@ impl Judge<'_> {
         }
         if actions.is_empty() && refused.is_empty() {
             let text = if done.is_empty() { self.nothing_affected() } else { with_names(&done) };
-            return Response::Answer { done: !done.is_empty(), text };
+            return CommandResponse::Answer { done: !done.is_empty(), text };
         }
         // Who means all workspaces does not want to hear of those with nothing to do.
         if !named.is_empty() {
             refused.extend(done);
         }
-        if actions.is_empty() { Response::refuse(with_names(&refused)) } else { Response::Accept { actions, refused } }
+        if actions.is_empty() {
+            CommandResponse::refuse(with_names(&refused))
+        } else {
+            CommandResponse::Accept { actions, refused }
+        }
     }
 
     fn nothing_affected(&self) -> String {

@@ -2,11 +2,11 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::purpose::CommitId;
+use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_forge as forge;
 use plangate_records::advice::NextStep;
-use plangate_records::config::pull_requests::Requirement;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::requirements::Stage;
@@ -20,6 +20,11 @@ use crate::situation::Situation;
 
 /// How long the pipeline has for its first report, in seconds. Then the pull request says what is missing.
 pub(crate) const REPORT_SECONDS: u32 = 15 * 60;
+
+/// Whether the pipeline has had that time for the newest commit.
+pub(crate) fn is_report_due(record: &PullRequestRecord, now: Timestamp) -> bool {
+    record.newest.as_ref().is_some_and(|newest| newest.since.seconds_until(now) >= REPORT_SECONDS)
+}
 
 /// The status for all workspaces together, and what those of the workspaces begin with.
 const OVERALL: &str = "plangate";
@@ -58,7 +63,7 @@ impl Row<'_> {
 
 /// What a pull request shows.
 #[derive(Debug)]
-pub(crate) struct Display<'a> {
+pub(crate) struct PullRequestView<'a> {
     pub(crate) commit: &'a CommitId,
     pub(crate) stage: Stage,
     /// The workspaces, by name.
@@ -88,13 +93,13 @@ pub(crate) struct WantedStatus<'a> {
 
 /// What the installation lets people do in pull requests.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Allowed {
+pub(crate) struct EnabledFeatures {
     pub(crate) commands: bool,
     pub(crate) decisions: bool,
 }
 
-impl<'a> Display<'a> {
-    pub(crate) fn of(situation: &'a Situation, record: &'a PullRequestRecord, allowed: Allowed) -> Self {
+impl<'a> PullRequestView<'a> {
+    pub(crate) fn new(situation: &'a Situation, record: &'a PullRequestRecord, allowed: EnabledFeatures) -> Self {
         let (stage, is_from_fork) = (situation.stage(), situation.is_from_fork());
         let mut steps = situation.next_steps(&record.id);
         let mut rows: Vec<Row<'_>> = situation
@@ -106,8 +111,12 @@ impl<'a> Display<'a> {
                 let mut summary = of_workspace(outcome, rules.apply, stage);
                 let is_ready = situation.is_unapplied(id) && situation.obstacles(id).is_empty();
                 if stage == Stage::Open && summary.state == State::Passed && situation.is_unapplied(id) && !is_ready {
-                    summary =
-                        Summary::new(State::Passed, format!("{}. Do not merge yet: see the comment", summary.text));
+                    // A green status would let people merge what cannot be applied.
+                    let blocks = situation.misses_requirement(id) && situation.other_target(id).is_none();
+                    summary = Summary::new(
+                        if blocks { State::Waiting } else { State::Passed },
+                        format!("{}. Do not merge yet: see the comment", summary.text),
+                    );
                 }
                 if situation.survey.overtaken.contains(id) && situation.is_unapplied(id) {
                     summary =
@@ -129,8 +138,7 @@ impl<'a> Display<'a> {
             })
             .collect();
         rows.sort_by_key(|row| row.name);
-        let since = record.newest.as_ref().map_or(situation.now, |newest| newest.since);
-        let has_waited = since.seconds_until(situation.now) >= REPORT_SECONDS;
+        let has_waited = is_report_due(record, situation.now);
         let is_reported = situation.report.is_some();
         let unknown: Vec<&str> =
             situation.report.iter().flat_map(|report| &report.unknown_folders).map(|one| one.as_str()).collect();
@@ -149,7 +157,7 @@ impl<'a> Display<'a> {
             }
             Stage::Open | Stage::Merged => mismatch.map(|mismatch| mismatch.explain(&situation.facts)),
         };
-        let overall = if is_from_fork && situation.unmet(&[Requirement::ApprovedReview]).is_empty() {
+        let overall = if is_from_fork && situation.is_reviewed() {
             Summary::new(State::Passed, "A reviewed pull request from a fork: it is planned after the merge")
         } else if is_from_fork {
             Summary::new(State::Waiting, "Pull requests from forks get no plan, and pass with a review")

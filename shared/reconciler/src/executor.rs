@@ -1,10 +1,11 @@
 //! Carrying out an accepted command. Each of its actions can be repeated: a crash leads to no second run and no second decision.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
+use plangate_base::record_format::Feature;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::cancel::cancel;
@@ -19,6 +20,7 @@ use plangate_records::pull_request::accepted::{AcceptedCommand, Action, Source};
 use plangate_records::pull_request::command::{Command, Verb, listed};
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::merges::{IncludedMerge, counted_separately};
 use plangate_records::run::provenance::{Provenance, PullRequestSource, RepeatedRun};
 use plangate_records::run::{Choice, Run, Surface};
 use plangate_wire::{CancelRequest, DecisionRequest, Reason, ReportedResult};
@@ -35,10 +37,12 @@ pub(crate) struct CommandExecutor<'a> {
     pub(crate) id: &'a PullRequestId,
     /// What each apply of the command brings.
     pub(crate) contents: &'a BTreeMap<WorkspaceId, Contents>,
+    /// Where the facts of the branch make a person decide about the merge of a bot.
+    pub(crate) merged_by_bot: BTreeSet<WorkspaceId>,
 }
 
 /// An apply that a command asks for.
-struct Wanted<'a> {
+struct RequestedApply<'a> {
     basis: Basis,
     /// Whether a plan has found no changes in it.
     has_no_changes: bool,
@@ -61,6 +65,7 @@ impl CommandExecutor<'_> {
         let mut refused = command.refused.clone();
         let host = self.id.repository.host();
         let caller = match identify_forge(self.context.store, host, command.user, self.context.now).await {
+            Ok(caller) if command.source == (Source::Merge {}) => Ok(caller.for_own_merge(self.merged_by_bot.clone())),
             Ok(caller) => Ok(caller),
             Err(Error::Refused(refusal)) => Err(refusal),
             Err(error) => return Err(error),
@@ -146,18 +151,22 @@ impl CommandExecutor<'_> {
             }
             Action::Apply { bundle_of } => {
                 let plan = self.plan(bundle_of, command, situation).await?;
-                let wanted = Wanted {
+                let wanted = RequestedApply {
                     basis: Basis::to_apply(&plan)?,
                     has_no_changes: plan.status == Status::NoChanges,
                     earlier,
                     request,
                 };
-                apply(context, bucket, caller, &self.apply_request(wanted, command, situation)?).await
+                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation)?).await
             }
             Action::ApplyUpload { bundle } => {
-                let wanted =
-                    Wanted { basis: uploaded(situation, workspace, *bundle), has_no_changes: false, earlier, request };
-                apply(context, bucket, caller, &self.apply_request(wanted, command, situation)?).await
+                let wanted = RequestedApply {
+                    basis: uploaded(situation, workspace, *bundle),
+                    has_no_changes: false,
+                    earlier,
+                    request,
+                };
+                apply(context, bucket, caller, &self.apply_request(caller, wanted, command, situation)?).await
             }
             Action::Renew { run } => Box::pin(renew(context, caller, run)).await.map(|renewed| renewed.run),
             Action::Cancel { run } => {
@@ -182,14 +191,16 @@ impl CommandExecutor<'_> {
     /// Adds to an apply where it comes from, and who is behind it.
     fn apply_request(
         &self,
-        wanted: Wanted<'_>,
+        caller: &Caller,
+        wanted: RequestedApply<'_>,
         command: &AcceptedCommand,
         situation: &Situation,
     ) -> Result<ApplyRequest, Error> {
-        let Wanted { basis, has_no_changes, earlier, request } = wanted;
+        let RequestedApply { basis, has_no_changes, earlier, request } = wanted;
         let workspace = &basis.workspace;
         let commit = basis.purpose.as_ref().and_then(|purpose| purpose.commit.as_ref());
-        let Contents { people, includes, rejected, .. } = self.contents.get(workspace).ok_or(Error::Contended)?;
+        let Contents { people, earlier: earlier_merges, includes, rejected, .. } =
+            self.contents.get(workspace).ok_or(Error::Contended)?;
         let is_repeated = |run: &&Run| run.kind == Kind::Applicable && run.bundle.digest == basis.bundle;
         let first = situation.newest_run(workspace).filter(is_repeated);
         // A push or the merge can lie between an interrupted command and its completion.
@@ -198,7 +209,19 @@ impl CommandExecutor<'_> {
                 .filter_map(|(_, run)| situation.runs.get(run))
                 .any(|run| run.bundle.digest == basis.bundle);
         let merged = situation.facts.merged_as.is_some() && !is_outdated;
+
+        let mut own = IncludedMerge::new(format!("#{}", self.id.number), people.clone());
+        own.people.extend(first.map(|run| run.proposer.person.clone()));
+        let changed_by = earlier_merges.iter().chain([&own]).flat_map(|merge| merge.people.clone()).collect();
+        let has_unknown_person = earlier_merges.iter().chain([&own]).any(|merge| merge.unknown_person);
+        own.people.insert(caller.person().clone());
+        let merges = match self.context.format.allows(Feature::CleanMerges) {
+            true => counted_separately(earlier_merges.iter().cloned().chain([own]).collect()),
+            false => Vec::new(),
+        };
+
         let source = PullRequestSource {
+            merges,
             id: self.id.clone(),
             commit: if is_outdated { commit } else { None }.unwrap_or(situation.commit()).clone(),
             branch: situation.facts.target_branch.clone(),
@@ -222,9 +245,7 @@ impl CommandExecutor<'_> {
             urgent: urgency.map(|urgency| urgency.reason),
             renewal: None,
         };
-        let changed_by = people.iter().flatten().chain(first.map(|run| &run.proposer.person)).cloned().collect();
         let after = earlier.iter().filter_map(|one| Some(situation.awaitable(one)?.id.clone())).collect();
-        let has_unknown_person = people.contains(&None);
         Ok(ApplyRequest { basis, changed_by, has_unknown_person, request, provenance, after })
     }
 

@@ -11,8 +11,8 @@ use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;
 use plangate_records::pull_request::command::command_line;
 
-use crate::commands::Message;
-use crate::survey::Interruption;
+use crate::commands::CommandMessage;
+use crate::survey::ReconcileError;
 
 /// How far back comments are read, in seconds. Their authors get an answer even after hours without a reconciliation.
 const COMMENTS_SECONDS: u32 = 24 * 3600;
@@ -30,7 +30,7 @@ impl Inbox {
         forge: &dyn Forge,
         id: &PullRequestId,
         now: Timestamp,
-    ) -> Result<Self, Interruption> {
+    ) -> Result<Self, ReconcileError> {
         let comments = match forge.comments(id.number, now.minus_seconds(COMMENTS_SECONDS)).await {
             Err(error @ CallError::Later { .. }) => return Err(error.into()),
             comments => comments,
@@ -40,19 +40,19 @@ impl Inbox {
 }
 
 /// The command in a comment, if it has one.
-pub(crate) fn of_comment(comment: Comment) -> Option<Message> {
+pub(crate) fn from_comment(comment: Comment) -> Option<CommandMessage> {
     let source = Source::Comment { id: comment.id };
     let line = command_line(&comment.text)?;
     let (author, at, is_edited) = (comment.author, comment.at, comment.is_edited);
-    Some(Message { source, author, line, at, is_edited, commit: None })
+    Some(CommandMessage { source, author, line, at, is_edited, commit: None })
 }
 
 /// The command of a button.
-pub(crate) fn of_press(press: Press) -> Option<Message> {
+pub(crate) fn from_press(press: Press) -> Option<CommandMessage> {
     // The status for all workspaces has only the name of plangate.
     let workspace = press.status.split_once('/').map_or("", |(_, workspace)| workspace);
     let line = command_line(&format!("/plangate {} {workspace}", press.command))?;
     let source = Source::Button { delivery: press.delivery };
     let author = Account { id: press.user, login: press.login };
-    Some(Message { source, author, line, at: press.at, is_edited: false, commit: Some(press.commit) })
+    Some(CommandMessage { source, author, line, at: press.at, is_edited: false, commit: Some(press.commit) })
 }

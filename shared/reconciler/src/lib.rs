@@ -6,8 +6,9 @@
 //! # Data flow
 //!
 //! 1. `wakes` maps changed items of the table to pull requests, and `reconciler` leases the record of each.
-//! 2. `survey` reads GitHub or GitLab, the pipeline's report and the runs into a `Situation`.
-//! 3. `obstacles`, `order` and `commands` decide from that alone what is allowed.
+//! 2. `survey` reads GitHub or GitLab, the pipeline's report and the runs into a `Situation`. For an apply, it also records
+//!    how each commit came to the branch: the rule for auto-approval in `plangate_control::conditions` makes no network call.
+//! 3. `requirements`, `obstacles`, `order` and `commands` decide from that alone what is allowed.
 //! 4. `executor` proposes, cancels and decides runs, through `plangate-control`.
 //! 5. `display` computes the comment and the commit statuses, and `publish` writes those that changed.
 //!
@@ -31,6 +32,7 @@
 
 mod batch;
 mod commands;
+mod commit_graph;
 mod display;
 mod executor;
 mod forges;
@@ -42,6 +44,7 @@ mod publish;
 mod reconciler;
 mod repository_workspaces;
 mod requeue;
+mod requirements;
 mod reverts;
 mod situation;
 mod stops;

@@ -35,6 +35,9 @@ impl Situation {
     /// The step that the comment offers in each workspace that can be applied now.
     pub(crate) fn next_steps(&self, id: &PullRequestId) -> BTreeMap<&WorkspaceId, NextStep> {
         let later = self.later_workspaces();
+        // A merge that cannot be applied in one workspace cannot be in those after it, and their command is the one for all.
+        let is_any_blocked =
+            self.newest.keys().any(|workspace| self.is_blocked(workspace) || self.has_failed_plan(workspace));
         let mut steps = BTreeMap::new();
         for (workspace, spec) in &self.workspaces {
             if !self.is_time_for(workspace)
@@ -50,6 +53,7 @@ impl Situation {
                 self.is_renewable(workspace) || !is_alone && self.workspaces.keys().any(|one| self.is_renewable(one));
             let step = match can_renew {
                 _ if self.has_partial_plan(workspace) => Some(adviser.plan_in(id)),
+                _ if self.is_blocked(workspace) || !is_alone && is_any_blocked => None,
                 true => Some(adviser.renewable_in(id)),
                 false => adviser.spare(self.survey.last_approver.get(workspace), adviser.unapplied(id, is_alone)).pop(),
             };
@@ -61,25 +65,20 @@ impl Situation {
     /// The workspaces that lack the change, and in which it is time to apply it.
     pub(crate) fn unapplied(&self) -> BTreeMap<WorkspaceId, Unapplied> {
         let (later, mut found) = (self.later_workspaces(), BTreeMap::new());
-        let is_held_back = |workspace| self.is_unapplied(workspace) && !self.obstacles(workspace).is_empty();
         let is_stuck =
-            |workspace| is_held_back(workspace) || self.has_failed_plan(workspace) || self.is_renewable(workspace);
+            |workspace| self.is_blocked(workspace) || self.has_failed_plan(workspace) || self.is_renewable(workspace);
         let is_any_stuck = self.newest.keys().any(is_stuck);
         for workspace in self.newest.keys().filter(|workspace| self.is_time_for(workspace)) {
-            let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
-            let why = match self.survey.behind.get(workspace) {
-                _ if self.pending_apply(workspace).is_some() => Unapplied::InProgress {},
+            let why = match self.pending_apply(workspace) {
+                Some(_) => Unapplied::InProgress {},
                 // A merge into another branch is not meant for the workspace.
                 _ if self.other_target(workspace).is_some() => continue,
                 // The merge proposes it when an earlier one has ended.
                 _ if self.survey.ahead.contains_key(workspace) => Unapplied::InProgress {},
                 _ if self.has_failed_plan(workspace) => Unapplied::HeldBack {},
                 _ if !self.is_unapplied(workspace) => continue,
-                Some(number) => Unapplied::Behind { number: *number },
                 None if self.misses_requirement(workspace) => Unapplied::MissesRequirement {},
-                None if has_no_approver || is_held_back(workspace) || self.has_partial_plan(workspace) => {
-                    Unapplied::HeldBack {}
-                }
+                None if self.is_blocked(workspace) || self.has_partial_plan(workspace) => Unapplied::HeldBack {},
                 // The command for a later workspace is that for all.
                 None if later.contains(workspace) && is_any_stuck => Unapplied::HeldBack {},
                 None => Unapplied::Ready {
@@ -96,6 +95,12 @@ impl Situation {
     fn later_workspaces(&self) -> BTreeSet<WorkspaceId> {
         let order = self.order(std::iter::empty()).unwrap_or_default();
         order.into_iter().filter(|(_, earlier)| !earlier.is_empty()).map(|(workspace, _)| workspace).collect()
+    }
+
+    /// Whether `/plangate apply` would be refused.
+    fn is_blocked(&self, workspace: &WorkspaceId) -> bool {
+        let has_no_approver = self.survey.approvers.get(workspace).is_some_and(BTreeSet::is_empty);
+        self.is_unapplied(workspace) && (has_no_approver || !self.obstacles(workspace).is_empty())
     }
 
     fn has_failed_plan(&self, workspace: &WorkspaceId) -> bool {

@@ -1,32 +1,65 @@
 //! What keeps a pull request from being applied in a workspace, and what people should know before. It only computes.
 
-use plangate_base::display::inert;
 use plangate_base::ids::WorkspaceId;
-use plangate_forge::{CallError, Checks};
+use plangate_control::workspaces::branch_facts::Arrival;
 use plangate_guardrails::Reason;
 use plangate_records::advice::Adviser;
-use plangate_records::config::pull_requests::{ApplyTime, PullRequestRules, Requirement};
+use plangate_records::config::pull_requests::{ApplyTime, Requirement};
 use plangate_records::pull_request::command::listed;
-use plangate_records::pull_request::requirements::{Readiness, Stage, missing};
+use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::lifecycle::Status;
 
+use crate::requirements::{Requirements, UnmetRequirements};
 use crate::situation::Situation;
 
 impl Situation {
+    pub(crate) fn requirements(&self, workspace: &WorkspaceId) -> Requirements<'_> {
+        let counts_all_checks = self.survey.counting_all_checks.contains(workspace);
+        self.rules(workspace)
+            .map(|rules| Requirements::new(rules, &self.facts.target_branch, counts_all_checks))
+            .unwrap_or_default()
+    }
+
     /// All reasons against proposing an apply.
     pub(crate) fn obstacles(&self, workspace: &WorkspaceId) -> Vec<String> {
-        let require = self.rules(workspace).map(binding).unwrap_or_default();
-        let mut found = self.against(workspace, |one| require.contains(&one));
-        found.extend(self.survey.behind.get(workspace).map(|number| {
-            format!("#{number} has to be applied first: until then, its authors cannot approve this apply, and nobody else can.")
+        let requirements = self.requirements(workspace);
+        let mut found = self.against(workspace, &requirements);
+        found.extend(self.unmet(&requirements).running);
+        found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
+            let why = match merge.unknown_person {
+                true => "needs two approvers, because an account behind it has no principal. Add that account or another approver",
+                false => "no remaining approver is allowed to approve. Add an approver",
+            };
+            format!("The apply includes {0}, which {why}, or revert {0}.", merge.name)
         }));
         found
     }
 
-    /// Whether a review or a check is among these reasons.
+    /// Whether a missing review or a failed check is among these reasons.
     pub(crate) fn misses_requirement(&self, workspace: &WorkspaceId) -> bool {
-        self.rules(workspace).is_some_and(|rules| !self.unmet(&binding(rules)).is_empty())
+        !self.unmet(&self.requirements(workspace)).missed.is_empty()
+    }
+
+    /// Whether a running check is among them.
+    pub(crate) fn has_running_checks(&self, workspace: &WorkspaceId) -> bool {
+        !self.unmet(&self.requirements(workspace)).running.is_empty()
+    }
+
+    /// Whether the end of a check can allow an apply or change a status. An open pull request gets an event when its whole suite ends.
+    pub(crate) fn depends_on_checks(&self, workspace: &WorkspaceId) -> bool {
+        let unmet = self.unmet(&self.requirements(workspace).only(Requirement::ChecksPassed));
+        let has_apply = self.pending_apply(workspace).is_some();
+        let awaits_running = has_apply || self.stage() == Stage::Merged;
+        (has_apply || self.is_unapplied(workspace))
+            && (!unmet.missed.is_empty() || awaits_running && !unmet.running.is_empty())
+    }
+
+    /// Whether the newest commit has an approving review.
+    pub(crate) fn is_reviewed(&self) -> bool {
+        self.unmet(&Requirements { require: vec![Requirement::ApprovedReview], ..Requirements::default() })
+            .missed
+            .is_empty()
     }
 
     /// The reasons to end an apply that was proposed. Checks that run again, and merges elsewhere in the repository, are none.
@@ -39,11 +72,11 @@ impl Situation {
         }
         // Slack and the command line renew a run without the forge, so the checks of a proposal come here.
         let is_renewal = self.newest_run(workspace).is_some_and(|run| run.renewal().is_some());
-        let require = self.rules(workspace).filter(|_| is_renewal).map(binding).unwrap_or_default();
-        self.against(workspace, |one| one == Requirement::ApprovedReview || require.contains(&one))
+        let requirements = self.requirements(workspace);
+        self.against(workspace, &if is_renewal { requirements } else { requirements.only(Requirement::ApprovedReview) })
     }
 
-    fn against(&self, workspace: &WorkspaceId, counts: impl Fn(Requirement) -> bool) -> Vec<String> {
+    fn against(&self, workspace: &WorkspaceId, requirements: &Requirements<'_>) -> Vec<String> {
         let Some(rules) = self.rules(workspace) else { return Vec::new() };
         let mut found = Vec::from_iter(self.other_target(workspace).filter(|_| self.insists_on_target(workspace)));
         if self.facts.is_draft && self.facts.is_open {
@@ -55,10 +88,9 @@ impl Situation {
             let number = holder.number;
             found.push(format!("It is reserved for #{number}, which was applied and is not merged. Merge that, or write `/plangate unlock` there."));
         }
-        let require: Vec<Requirement> = rules.require.iter().copied().filter(|one| counts(*one)).collect();
-        found.extend(self.unmet(&require));
+        found.extend(self.unmet(requirements).missed);
         if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {
-            found.extend(self.until_merge(&require));
+            found.extend(self.until_merge(&requirements.require));
         }
         found
     }
@@ -68,7 +100,7 @@ impl Situation {
         let mut found = Vec::from_iter(self.facts.stacked_on.iter().map(|below| {
             format!("It is stacked on {}, whose changes its diff does not show. Merge that first.", listed(&[below]))
         }));
-        let is_unknown = matches!(&self.survey.readiness, Some(Ok(readiness)) if readiness.reviewers_unknown);
+        let is_unknown = matches!(&self.survey.reviews, Some(Ok(state)) if state.readiness.reviewers_unknown);
         if is_unknown && require.contains(&Requirement::ApprovedReview) {
             found.push(
                 "A ruleset requires teams or code owners, and the forge does not tell whether they have approved. It enforces that at the \
@@ -91,9 +123,8 @@ impl Situation {
         })
     }
 
-    /// The requirements among these that are not met.
-    pub(crate) fn unmet(&self, require: &[Requirement]) -> Vec<String> {
-        unmet(require, self.survey.readiness.as_ref(), &self.facts.target_branch)
+    fn unmet(&self, requirements: &Requirements<'_>) -> UnmetRequirements {
+        requirements.unmet(self.survey.reviews.as_ref())
     }
 
     /// What the comment says about a workspace besides its result.
@@ -102,6 +133,10 @@ impl Situation {
         if let Some(ahead) = self.survey.ahead.get(workspace) {
             advice.push(format!("It waits for {} by `{}`.", ahead.short_name(), ahead.proposer.person));
         }
+        advice.extend(self.survey.awaited.get(workspace).map(|change| match change.arrival {
+            Arrival::ChecksRunning => format!("The apply waits for the CI jobs of {change}."),
+            _ => format!("The apply waits for the plan of the later {change}, which may revert it."),
+        }));
         if let Some(spec) = self.workspaces.get(workspace).filter(|_| self.survey.quarantined.contains(workspace)) {
             let inspect = Adviser::of(workspace, spec).inspect();
             advice.push(format!(
@@ -122,6 +157,9 @@ impl Situation {
         if stage == Stage::Closed || !self.is_unapplied(workspace) {
             return advice;
         }
+        if stage == Stage::Merged && self.survey.undone_by.contains_key(workspace) {
+            advice.push("The branch still has this change. If it is not wanted, merge a revert.".to_owned());
+        }
         if self.survey.overtaken.contains(workspace) {
             advice.push("An earlier merge was applied after this plan, so there can be changes now.".to_owned());
         }
@@ -141,7 +179,7 @@ impl Situation {
             let first = if obstacles.is_empty() { "" } else { " Before you merge:" };
             advice.push(format!("It is applied after the merge.{first}"));
         }
-        let is_stuck = stage == Stage::Merged && !obstacles.is_empty() && !self.survey.behind.contains_key(workspace);
+        let is_stuck = stage == Stage::Merged && !self.against(workspace, &self.requirements(workspace)).is_empty();
         advice.extend(obstacles);
         advice.extend(is_stuck.then(|| "The apply of a later pull request also includes this one.".to_owned()));
         if let Some(text) = self.other_target(workspace).filter(|_| !self.insists_on_target(workspace)) {
@@ -166,45 +204,4 @@ impl Situation {
         }
         advice
     }
-}
-
-/// The requirements that an apply has to meet.
-pub(crate) fn binding(rules: &PullRequestRules) -> Vec<Requirement> {
-    // The merge itself brings the commits of the target branch.
-    let is_later = rules.apply == ApplyTime::AfterMerge;
-    rules.require.iter().copied().filter(|one| !(is_later && *one == Requirement::UpToDate)).collect()
-}
-
-/// The requirements among these that a pull request into `target` does not meet.
-pub(crate) fn unmet(
-    require: &[Requirement],
-    readiness: Option<&Result<plangate_forge::Readiness, CallError>>,
-    target: &str,
-) -> Vec<String> {
-    let unreadable = |code: &str| {
-        vec![format!(
-            "plangate cannot read the reviews and checks (`{}`). An administrator has to look at that.",
-            inert(code)
-        )]
-    };
-    let readiness = match readiness {
-        _ if require.is_empty() => return Vec::new(),
-        Some(Ok(readiness)) => readiness,
-        Some(Err(error)) => return unreadable(error.code()),
-        None => return unreadable("not_read"),
-    };
-    let (pending_checks, failed_checks): (&[String], &[String]) = match &readiness.checks {
-        Checks::Passed => (&[], &[]),
-        Checks::Pending(names) => (names, &[]),
-        Checks::Failed(names) => (&[], names),
-    };
-    let ready = Readiness {
-        is_approved: !readiness.approved_by.is_empty(),
-        changes_requested: readiness.changes_requested,
-        review_required: readiness.review_required,
-        is_behind: readiness.is_behind,
-        pending_checks,
-        failed_checks,
-    };
-    missing(require, &ready, target)
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
 use plangate_base::types::Kind;
+use plangate_control::workspaces::stops::UpstreamGap;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::status::Outcome;
@@ -104,18 +105,24 @@ impl Situation {
         found
     }
 
-    /// The name of a workspace that comes before `workspace`, directly or not, and whose apply has ended without success.
-    pub(crate) fn failed_before(&self, workspace: &WorkspaceId) -> Option<&str> {
-        let order = self.order([workspace].into_iter()).ok()?;
+    /// The workspaces before `workspace`, directly or not, whose apply has ended without success or was rolled back.
+    pub(crate) fn upstream_gaps(&self, workspace: &WorkspaceId) -> Vec<UpstreamGap> {
+        let order = self.order([workspace].into_iter()).unwrap_or_default();
         let mut before = BTreeSet::from([workspace]);
         for (one, earlier) in order.iter().rev() {
             if before.contains(one) {
                 before.extend(earlier);
             }
         }
-        let has_failed = |run: &&Run| run.kind == Kind::Applicable && !is_open(run) && !run.has_succeeded();
-        let mut runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
-        runs.find(has_failed).map(|run| self.name(&run.workspace))
+
+        let runs = before.into_iter().filter(|one| *one != workspace).filter_map(|one| self.newest_run(one));
+        let gaps = runs.filter_map(|run| {
+            let has_failed = run.kind == Kind::Applicable && !is_open(run) && !run.has_succeeded();
+            let was_rolled_back = self.survey.undone_by.contains_key(&run.workspace);
+            let name = self.name(&run.workspace).to_owned();
+            (has_failed || was_rolled_back).then(|| UpstreamGap { name, run: Some(run.id.clone()), was_rolled_back })
+        });
+        gaps.collect()
     }
 
     /// The apply of the newest commit that a later workspace can wait for.

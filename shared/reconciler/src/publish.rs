@@ -20,16 +20,16 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status as RunStatus;
 use plangate_wire::{QueueView, RunView};
 
-use crate::display::Display;
+use crate::display::PullRequestView;
 
 /// The largest change of which the comment has details, in bytes. A comment has room for much less.
-const CHANGE_LIMIT: u64 = 1_000_000;
+const MAX_PLAN_BYTES: u64 = 1_000_000;
 
 /// How many bytes of changes a comment is made of.
-const CHANGES_LIMIT: u64 = 10_000_000;
+const MAX_TOTAL_PLAN_BYTES: u64 = 10_000_000;
 
 /// After so many statuses that the forge refuses for good, it will refuse the others, too.
-const MOST_REFUSED: usize = 3;
+const MAX_REFUSED_STATUSES: usize = 3;
 
 /// A run whose plan was ordered later than this has been in the queue.
 const MAX_ADMISSION_SECONDS: u32 = 10;
@@ -47,13 +47,13 @@ pub(crate) struct Publisher<'a> {
 }
 
 /// A run with what the comment tells of it.
-struct Told {
+struct RunDetails {
     view: RunView,
     /// The bytes of its projection.
     change: Option<Vec<u8>>,
 }
 
-impl Told {
+impl RunDetails {
     fn change(&self) -> Option<ProjectionView<'_>> {
         ProjectionView::parse(self.change.as_ref()?).ok()
     }
@@ -64,7 +64,11 @@ impl Publisher<'_> {
     ///
     /// # Errors
     /// The forge wants to be called later.
-    pub(crate) async fn comment(&self, display: &Display<'_>, existing: Option<u64>) -> Result<Option<u64>, CallError> {
+    pub(crate) async fn comment(
+        &self,
+        display: &PullRequestView<'_>,
+        existing: Option<u64>,
+    ) -> Result<Option<u64>, CallError> {
         let text = self.text(display).await;
         match self.forge.write_comment(self.id.number, existing, &text).await {
             Ok(id) => Ok(Some(id)),
@@ -76,9 +80,9 @@ impl Publisher<'_> {
         }
     }
 
-    async fn text(&self, display: &Display<'_>) -> String {
+    async fn text(&self, display: &PullRequestView<'_>) -> String {
         let affected: Vec<_> = display.rows.iter().filter(|row| row.is_affected()).collect();
-        let (mut told, mut room) = (Vec::with_capacity(affected.len()), CHANGES_LIMIT);
+        let (mut told, mut room) = (Vec::with_capacity(affected.len()), MAX_TOTAL_PLAN_BYTES);
         for row in &affected {
             told.push(match row.run() {
                 Some(run) => Some(self.tell(run, &mut room).await),
@@ -98,7 +102,7 @@ impl Publisher<'_> {
                     (Outcome::AppliedWith(run), _) => SectionContent::AppliedWith(run),
                     (Outcome::Undone(run), _) => SectionContent::Undone(run),
                     (Outcome::Reverted(by), _) => SectionContent::Reverted(by),
-                    (_, Some(Told { view, .. })) => SectionContent::Run { view, change: change.as_ref() },
+                    (_, Some(RunDetails { view, .. })) => SectionContent::Run { view, change: change.as_ref() },
                     (_, None) => SectionContent::Waiting,
                 },
                 next: row.next.as_ref(),
@@ -118,7 +122,7 @@ impl Publisher<'_> {
     }
 
     /// Reads what the comment tells of a run. It is useful without what cannot be read. `room` is what is left for changes.
-    async fn tell(&self, run: &Run, room: &mut u64) -> Told {
+    async fn tell(&self, run: &Run, room: &mut u64) -> RunDetails {
         let mut view = RunView::from(run.clone());
         view.limits = judged_limits(self.store, run).await;
         view.page = self.page(run).await;
@@ -126,7 +130,7 @@ impl Publisher<'_> {
             view.apply_hours = apply_hours::view(self.store, &run.workspace, self.now).await.ok().flatten();
             view.queue = self.queue(run).await;
         }
-        Told { view, change: self.change(run, room).await }
+        RunDetails { view, change: self.change(run, room).await }
     }
 
     async fn queue(&self, run: &Run) -> Option<QueueView> {
@@ -146,10 +150,10 @@ impl Publisher<'_> {
     /// The bytes of the run's projection, if there is room for them.
     async fn change(&self, run: &Run, room: &mut u64) -> Option<Vec<u8>> {
         let stored = &run.projection.as_ref()?.object;
-        if stored.bytes > CHANGE_LIMIT.min(*room) {
+        if stored.bytes > MAX_PLAN_BYTES.min(*room) {
             return None;
         }
-        let object = self.objects.get(&stored.key, stored.version_id.as_deref(), CHANGE_LIMIT).await;
+        let object = self.objects.get(&stored.key, stored.version_id.as_deref(), MAX_PLAN_BYTES).await;
         let object =
             object.inspect_err(|error| tracing::warn!(run = %run.id, %error, "the change cannot be read")).ok()??;
         *room -= stored.bytes;
@@ -160,7 +164,11 @@ impl Publisher<'_> {
     ///
     /// # Errors
     /// The forge wants to be called later.
-    pub(crate) async fn statuses(&self, facts: &PullRequestFacts, display: &Display<'_>) -> Result<(), CallError> {
+    pub(crate) async fn statuses(
+        &self,
+        facts: &PullRequestFacts,
+        display: &PullRequestView<'_>,
+    ) -> Result<(), CallError> {
         let shown = self.forge.statuses(facts).await?;
         let mut refused = 0;
         for wanted in display.statuses() {
@@ -181,7 +189,7 @@ impl Publisher<'_> {
                 Err(CallError::Never { code }) => {
                     given_up(&code, "a status was not set");
                     refused += 1;
-                    if refused == MOST_REFUSED {
+                    if refused == MAX_REFUSED_STATUSES {
                         break;
                     }
                 }

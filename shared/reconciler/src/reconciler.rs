@@ -9,6 +9,7 @@ use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::access::{Caller, identify_forge};
+use plangate_control::conditions::show_late_findings;
 use plangate_control::credentials::{self, Service};
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{MOST_KEYS, Store};
@@ -20,6 +21,7 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::keys::run_key;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::branch_facts::{Arrival, BranchFacts};
 use plangate_control::workspaces::stops::note_merge;
 use plangate_control::{Error, StepContext};
 use plangate_forge::{Account, CallError, Forge, PullRequestFacts, is_credential_refused};
@@ -33,8 +35,8 @@ use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
 
-use crate::commands::{Judge, Message, Response};
-use crate::display::{Allowed, Display};
+use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
+use crate::display::{EnabledFeatures, PullRequestView, is_report_due};
 use crate::executor::CommandExecutor;
 use crate::forges::Forges;
 use crate::inbox::{self, Inbox};
@@ -45,27 +47,27 @@ use crate::requeue::requeue_at;
 use crate::reverts::notice_reverts;
 use crate::situation::{Situation, Survey, is_open, reported_runs};
 use crate::stops::StopKeeper;
-use crate::survey::{Interruption, Surveyor};
-use crate::targets::{Mismatch, seen};
+use crate::survey::{ReconcileError, Surveyor};
+use crate::targets::{ReportMismatch, seen};
 use crate::uploads;
 
 /// How long a record is leased, in seconds: longer than the function can run.
 const LEASE_SECONDS: u32 = 300;
 
 /// How long a merge can propose its apply, in seconds. A new setting must not apply old pull requests.
-const PROPOSES_SECONDS: u32 = 7 * 24 * 3600;
+const MAX_MERGE_AGE_SECONDS: u32 = 7 * 24 * 3600;
 
 /// How many answers are kept.
-const MOST_ANSWERS: usize = 10;
+const MAX_ANSWERS: usize = 10;
 
 /// When a forge is called again that does not say it, in seconds.
-const AFTER_FAILURE: u32 = 60;
+const RETRY_AFTER_FAILURE_SECONDS: u32 = 60;
 
 /// When a call is tried again that the forge refuses for good, in seconds. Somebody may have corrected the settings.
-const AFTER_REFUSAL: u32 = 3600;
+const RETRY_AFTER_REFUSAL_SECONDS: u32 = 3600;
 
 /// The longest pause that a forge can ask for within one reconciliation, in seconds.
-const SHORT_PAUSE: u32 = 5;
+const MAX_INLINE_BACKOFF_SECONDS: u32 = 5;
 
 /// What every reconciliation is made with.
 #[derive(Clone, Copy)]
@@ -113,16 +115,16 @@ impl Worker<'_> {
             let service = Service::Repository(&id.repository);
             let failed = match looked {
                 Ok(()) => credentials::record_accepted(self.store, service).await.err(),
-                Err(Interruption::Forge(error)) => {
+                Err(ReconcileError::Forge(error)) => {
                     let after = match &error {
                         CallError::Later { after, .. } => {
                             // Only the forge begins a pause. What is left of one is rounded up, so each reconciliation would prolong it.
                             if let (Some(after), None) = (after, paused) {
                                 pause.begin(Instant::now(), *after);
                             }
-                            after.unwrap_or(AFTER_FAILURE)
+                            after.unwrap_or(RETRY_AFTER_FAILURE_SECONDS)
                         }
-                        CallError::Never { .. } => AFTER_REFUSAL,
+                        CallError::Never { .. } => RETRY_AFTER_REFUSAL_SECONDS,
                     };
                     tracing::warn!(code = error.code(), after, "the forge does not answer as expected");
                     (record.next, record.ended) = (Some(now.plus_seconds(after)), false);
@@ -136,7 +138,7 @@ impl Worker<'_> {
                         None
                     }
                 }
-                Err(Interruption::Control(error)) => {
+                Err(ReconcileError::Control(error)) => {
                     (record.next, record.ended) = (Some(now), false);
                     Some(error)
                 }
@@ -158,11 +160,11 @@ impl Worker<'_> {
         leased: &mut LeasedPullRequest,
         workspaces: &BTreeMap<WorkspaceId, WorkspaceSpec>,
         now: Timestamp,
-    ) -> Result<(), Interruption> {
+    ) -> Result<(), ReconcileError> {
         for pause in self.pauses {
             match Box::pin(self.once(leased, workspaces, now)).await {
-                Err(Interruption::Forge(CallError::Later { after, code }))
-                    if after.is_none_or(|after| after <= SHORT_PAUSE) =>
+                Err(ReconcileError::Forge(CallError::Later { after, code }))
+                    if after.is_none_or(|after| after <= MAX_INLINE_BACKOFF_SECONDS) =>
                 {
                     tracing::info!(code, "the forge has failed for a moment");
                     let asked = Duration::from_secs(after.unwrap_or_default().into());
@@ -179,7 +181,7 @@ impl Worker<'_> {
         leased: &mut LeasedPullRequest,
         workspaces: &BTreeMap<WorkspaceId, WorkspaceSpec>,
         now: Timestamp,
-    ) -> Result<(), Interruption> {
+    ) -> Result<(), ReconcileError> {
         let id = leased.record.id.clone();
         let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
         let found = match &forge {
@@ -193,17 +195,13 @@ impl Worker<'_> {
             (leased.record.next, leased.record.ended) = (None, true);
             return Ok(());
         };
+        let context =
+            StepContext { store: self.store, objects: self.objects, workflow: self.workflow, format: self.format, now };
         let mut reconciler = Reconciler {
             worker: self,
-            context: StepContext {
-                store: self.store,
-                objects: self.objects,
-                workflow: self.workflow,
-                format: self.format,
-                now,
-            },
+            context,
             forge: forge.as_ref(),
-            surveyor: Surveyor::new(self.store, forge.as_ref(), &id),
+            surveyor: Surveyor::new(&context, forge.as_ref(), &id),
             situation: self.read(&leased.record, facts, workspaces.clone(), now).await?,
             leased,
             id: &id,
@@ -212,22 +210,15 @@ impl Worker<'_> {
         Box::pin(reconciler.complete_accepted()).await?;
         Box::pin(reconciler.end_replaced()).await?;
         Box::pin(reconciler.surveyor.survey(&mut reconciler.situation)).await?;
-        let Reconciler { context, leased, situation, .. } = &mut reconciler;
-        Box::pin(notice_reverts(context, forge.as_ref(), &mut leased.record, situation)).await?;
+        let Reconciler { context, surveyor, leased, situation, .. } = &mut reconciler;
+        Box::pin(notice_reverts(context, surveyor, &mut leased.record, situation)).await?;
         Box::pin(reconciler.follow_up()).await?;
         Box::pin(reconciler.update_stops()).await?;
         Box::pin(reconciler.answer_commands(inbox)).await?;
         Box::pin(reconciler.propose_uploaded()).await?;
         Box::pin(reconciler.propose_merged()).await?;
         Box::pin(reconciler.publish()).await?;
-        let record = &mut reconciler.leased.record;
-        if self.format.allows(Feature::WaysOut) {
-            record.merged = reconciler.situation.stage() == Stage::Merged;
-            record.unapplied = reconciler.situation.unapplied();
-        }
-        record.next = requeue_at(&reconciler.situation, record);
-        record.ended = record.next.is_none();
-        Ok(())
+        Box::pin(reconciler.record_what_is_left()).await
     }
 
     async fn read(
@@ -245,7 +236,7 @@ impl Worker<'_> {
             report = find_report(self.store, &record.id, facts.newest_commit()).await?;
         }
         let (runs, newest) = (BTreeMap::new(), BTreeMap::new());
-        let mismatch = report.as_ref().and_then(|report| Mismatch::of(report, &facts, record));
+        let mismatch = report.as_ref().and_then(|report| ReportMismatch::find(report, &facts, record));
         let survey = Survey { mismatch, ..Survey::default() };
         let mut situation = Situation { facts, report, workspaces, runs, newest, now, survey };
         if situation.is_from_fork() || situation.survey.mismatch.is_some() {
@@ -279,7 +270,7 @@ struct Reconciler<'a> {
 
 impl Reconciler<'_> {
     /// Carries out the command at which an earlier process was interrupted. Only then is it known which runs a newer commit replaces.
-    async fn complete_accepted(&mut self) -> Result<(), Interruption> {
+    async fn complete_accepted(&mut self) -> Result<(), ReconcileError> {
         let Some(command) = self.leased.record.accepted.clone() else { return Ok(()) };
         self.situation.newest = self.leased.record.runs.clone();
         self.situation.survey.reviewed = self.surveyor.plans_of(&self.situation.facts).await?;
@@ -303,7 +294,7 @@ impl Reconciler<'_> {
     }
 
     /// Ends reservations after the merge, and asks again whether each proposed apply is allowed. An approved one waits for this.
-    async fn follow_up(&mut self) -> Result<(), Error> {
+    async fn follow_up(&mut self) -> Result<(), ReconcileError> {
         let now = self.situation.now;
         for workspace in self.situation.workspaces.keys().cloned().collect::<Vec<_>>() {
             // If only an earlier commit was applied, the reservation makes the job of the merge plan the workspace.
@@ -315,9 +306,7 @@ impl Reconciler<'_> {
             let Some(run) = self.situation.pending_apply(&workspace) else { continue };
             let lapses = self.situation.lapses(&workspace).join(" ");
             if lapses.is_empty() {
-                if run.awaits_forge(now) {
-                    verify(&self.context, &run.id, self.situation.stage() == Stage::Merged).await?;
-                }
+                Box::pin(self.check_branch(&workspace)).await?;
                 continue;
             }
             end_replaced(&self.context, &run.id, &lapses.chars().take(500).collect::<String>()).await?;
@@ -337,7 +326,57 @@ impl Reconciler<'_> {
         Ok(())
     }
 
-    async fn update_stops(&mut self) -> Result<(), Interruption> {
+    /// Updates the facts about the branch, shows approvers what is new, and lets an approved apply go on unless it waits for CI.
+    async fn check_branch(&mut self, workspace: &WorkspaceId) -> Result<(), ReconcileError> {
+        let Self { context, surveyor, situation, .. } = self;
+        let Some(run) = situation.pending_apply(workspace) else { return Ok(()) };
+        let is_merged = situation.stage() == Stage::Merged;
+
+        // The bundle of an open pull request lacks what has reached the branch since.
+        let recorded =
+            if is_merged { None } else { Some(BranchFacts::find(context.store, run).await?.unwrap_or_default()) };
+        let facts = match recorded.filter(|facts| facts.pending_since.is_none()) {
+            Some(facts) => facts,
+            None => surveyor.record_branch_facts(situation, workspace).await?,
+        };
+
+        let awaited = facts.awaited(run, context.now).cloned();
+        let awaits_own_checks = run.renewal().is_some() && situation.has_running_checks(workspace);
+        if run.awaits_forge(context.now) && awaited.is_none() && !awaits_own_checks {
+            verify(context, &run.id, is_merged).await?;
+        }
+        if let Some(run) = show_late_findings(context, run, "pull-requests").await? {
+            situation.add(run);
+        }
+        situation.survey.awaited.extend(awaited.map(|change| (workspace.clone(), change)));
+        Ok(())
+    }
+
+    /// Records what `plangate status` lists, and which events and times need another reconciliation.
+    async fn record_what_is_left(&mut self) -> Result<(), ReconcileError> {
+        let Self { context, surveyor, situation, id, .. } = self;
+        let record = &mut self.leased.record;
+        if context.format.allows(Feature::WaysOut) {
+            record.merged = situation.stage() == Stage::Merged;
+            record.unapplied = situation.unapplied();
+        }
+
+        if context.format.allows(Feature::CleanMerges) {
+            if record.merged && is_report_due(record, context.now) {
+                record.unplanned = surveyor.unplanned(situation).await?;
+            }
+            let own =
+                situation.newest.keys().any(|workspace| situation.depends_on_checks(workspace)).then_some(id.number);
+            let awaited = situation.survey.awaited.values().filter_map(|change| change.pull_request).chain(own);
+            record.awaited_checks = awaited.flat_map(|number| surveyor.checked_commits(number)).collect();
+        }
+
+        record.next = requeue_at(situation, record);
+        record.ended = record.next.is_none();
+        Ok(())
+    }
+
+    async fn update_stops(&mut self) -> Result<(), ReconcileError> {
         let Self { context, surveyor, situation, id, .. } = self;
         StopKeeper { context, surveyor, situation, id }.update().await
     }
@@ -346,11 +385,11 @@ impl Reconciler<'_> {
     fn merge_proposes(&self) -> bool {
         let (situation, newest) = (&self.situation, self.leased.record.newest.as_ref());
         situation.facts.merged_as.as_ref() == Some(situation.commit())
-            && newest.is_some_and(|newest| newest.since.seconds_until(situation.now) < PROPOSES_SECONDS)
+            && newest.is_some_and(|newest| newest.since.seconds_until(situation.now) < MAX_MERGE_AGE_SECONDS)
     }
 
     /// Decides once about each bundle that the job of the merge has uploaded. The job plans those that get no apply here.
-    async fn propose_uploaded(&mut self) -> Result<(), Interruption> {
+    async fn propose_uploaded(&mut self) -> Result<(), ReconcileError> {
         let record = &self.leased.record;
         let mut bundles = uploads::uploaded(&self.situation);
         bundles.retain(|workspace, _| !record.decided_uploads.contains(workspace));
@@ -366,7 +405,7 @@ impl Reconciler<'_> {
     }
 
     /// Proposes the applies that the merge asks for, once each, as soon as nothing keeps them back.
-    async fn propose_merged(&mut self) -> Result<(), Interruption> {
+    async fn propose_merged(&mut self) -> Result<(), ReconcileError> {
         let (situation, record) = (&self.situation, &self.leased.record);
         let plan = |workspace| situation.newest_run(workspace).filter(|run| run.kind == Kind::PlanOnly);
         // The runs begin together, so that they can be approved together.
@@ -381,7 +420,7 @@ impl Reconciler<'_> {
                 && situation.is_unapplied(workspace)
                 && situation.obstacles(workspace).is_empty()
             {
-                // Until an earlier merge is applied, its authors could not approve this one.
+                // Each merge gets a run of its own while it can: one run for both may need more approvers.
                 match self.surveyor.contents(situation, workspace).await?.ahead {
                     Some(run) => drop(ahead.insert(workspace.clone(), run)),
                     None => drop(actions.insert(workspace.clone(), Action::Apply { bundle_of: plan.id.clone() })),
@@ -393,7 +432,7 @@ impl Reconciler<'_> {
     }
 
     /// Proposes applies in the name of the merger, or else of the author.
-    async fn propose_for_merger(&mut self, mut actions: BTreeMap<WorkspaceId, Action>) -> Result<(), Interruption> {
+    async fn propose_for_merger(&mut self, mut actions: BTreeMap<WorkspaceId, Action>) -> Result<(), ReconcileError> {
         let situation = &self.situation;
         // A later workspace is held back with the one before it. The answer to the merge names a cycle.
         for (workspace, earlier) in situation.order(actions.keys()).unwrap_or_default() {
@@ -425,13 +464,13 @@ impl Reconciler<'_> {
     }
 
     /// Carries out the commands in new comments and of pressed buttons, one after another.
-    async fn answer_commands(&mut self, inbox: Inbox) -> Result<(), Interruption> {
+    async fn answer_commands(&mut self, inbox: Inbox) -> Result<(), ReconcileError> {
         for message in self.messages(inbox).await? {
             let caller = self.identify(&message.author).await?;
             if caller.is_some() && message.is_apply() {
                 self.surveyor.requirements(&mut self.situation).await?;
             }
-            let response = Judge {
+            let response = CommandInterpreter {
                 situation: &self.situation,
                 host: self.id.repository.host(),
                 caller: caller.as_ref(),
@@ -439,7 +478,7 @@ impl Reconciler<'_> {
                 has_decisions: self.worker.has_decisions,
             }
             .respond(&message);
-            let Message { source, author, line: command, at, .. } = message;
+            let CommandMessage { source, author, line: command, at, .. } = message;
             let record = &mut self.leased.record;
             match &source {
                 Source::Comment { id } => record.seen_comment = *id,
@@ -447,11 +486,11 @@ impl Reconciler<'_> {
                 Source::Merge {} => {}
             }
             match response {
-                Response::Answer { done, text } => {
+                CommandResponse::Answer { done, text } => {
                     tracing::info!(%source, account = author.id, done, "a command was answered");
                     self.answer(&source, CommandAnswer { by: author.login, command, at, done, text }).await;
                 }
-                Response::Accept { actions, refused } => {
+                CommandResponse::Accept { actions, refused } => {
                     tracing::info!(%source, account = author.id, actions = actions.len(), "a command was accepted");
                     let (user, by) = (author.id, author.login);
                     self.accept(AcceptedCommand { source, user, by, command, at, actions, refused }).await?;
@@ -462,7 +501,7 @@ impl Reconciler<'_> {
     }
 
     /// The commands that nobody has answered yet.
-    async fn messages(&mut self, inbox: Inbox) -> Result<Vec<Message>, Interruption> {
+    async fn messages(&mut self, inbox: Inbox) -> Result<Vec<CommandMessage>, ReconcileError> {
         let Inbox { comments, mut presses } = inbox;
         let mut comments = comments?;
         let record = &mut self.leased.record;
@@ -473,8 +512,8 @@ impl Reconciler<'_> {
             record.shown = None;
             renew(self.forge, &self.situation.facts, &press.status).await?;
         }
-        let written = comments.into_iter().filter_map(inbox::of_comment);
-        let pressed = presses.into_iter().filter_map(inbox::of_press);
+        let written = comments.into_iter().filter_map(inbox::from_comment);
+        let pressed = presses.into_iter().filter_map(inbox::from_press);
         Ok(written.chain(pressed).collect())
     }
 
@@ -488,14 +527,15 @@ impl Reconciler<'_> {
     }
 
     /// Stores a command, so that a crash neither loses nor repeats it, and carries it out.
-    async fn accept(&mut self, command: AcceptedCommand) -> Result<(), Interruption> {
+    async fn accept(&mut self, command: AcceptedCommand) -> Result<(), ReconcileError> {
         self.leased.record.accepted = Some(command.clone());
         keep(self.context.store, self.leased, self.context.now).await?;
         self.execute(&command).await
     }
 
-    async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), Interruption> {
+    async fn execute(&mut self, command: &AcceptedCommand) -> Result<(), ReconcileError> {
         let mut contents = BTreeMap::new();
+        let mut merged_by_bot = BTreeSet::new();
         for (workspace, _) in command.actions.iter().filter(|(_, action)| action.is_apply()) {
             let found = Box::pin(self.surveyor.contents(&self.situation, workspace)).await?;
             // The webhook of an earlier merge may be late or lost.
@@ -503,9 +543,23 @@ impl Reconciler<'_> {
                 note_merge(&self.context, workspace, id, *cause, Some(merge)).await?;
             }
             contents.insert(workspace.clone(), found);
+
+            let facts = Box::pin(self.surveyor.record_branch_facts(&self.situation, workspace)).await?;
+            if facts
+                .included
+                .iter()
+                .any(|one| one.pull_request == Some(self.id.number) && one.arrival == Arrival::ByBot)
+            {
+                merged_by_bot.insert(workspace.clone());
+            }
         }
-        let executor =
-            CommandExecutor { context: self.context, bucket: self.worker.bucket, id: self.id, contents: &contents };
+        let executor = CommandExecutor {
+            context: self.context,
+            bucket: self.worker.bucket,
+            id: self.id,
+            contents: &contents,
+            merged_by_bot,
+        };
         let answer = Box::pin(executor.execute(command, &mut self.situation)).await?;
         let record = &mut self.leased.record;
         record.runs.extend(self.situation.newest.clone());
@@ -517,7 +571,7 @@ impl Reconciler<'_> {
     fn remember(&mut self, answer: CommandAnswer) {
         let answers = &mut self.leased.record.answers;
         answers.push(answer);
-        answers.drain(..answers.len().saturating_sub(MOST_ANSWERS));
+        answers.drain(..answers.len().saturating_sub(MAX_ANSWERS));
     }
 
     /// Remembers an answer, and shows it on the comment with the command.
@@ -533,14 +587,14 @@ impl Reconciler<'_> {
     }
 
     /// Shows what has changed since the last reconciliation.
-    async fn publish(&mut self) -> Result<(), Interruption> {
+    async fn publish(&mut self) -> Result<(), ReconcileError> {
         let Worker { store, objects, pages, .. } = *self.worker;
         let record = self.leased.record.clone();
-        let allowed = Allowed {
+        let allowed = EnabledFeatures {
             commands: self.worker.format.allows(Feature::PullRequestCommands),
             decisions: self.worker.has_decisions,
         };
-        let display = Display::of(&self.situation, &record, allowed);
+        let display = PullRequestView::new(&self.situation, &record, allowed);
         let publisher = Publisher { forge: self.forge, store, objects, pages, id: self.id, now: self.situation.now };
         let facts = &self.situation.facts;
         if display.may_merge() {

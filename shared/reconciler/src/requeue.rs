@@ -9,13 +9,13 @@ use crate::display::REPORT_SECONDS;
 use crate::situation::{Situation, is_open};
 
 /// The longest pause, in seconds. The schedule comes every five minutes, so there is no shorter one than that.
-const LONGEST: u32 = 3600;
+const MAX_INTERVAL_SECONDS: u32 = 3600;
 
 /// How long after its merge a pull request is looked at without an event, in seconds.
-const AFTER_MERGE: u32 = 24 * 3600;
+const POLL_AFTER_MERGE_SECONDS: u32 = 24 * 3600;
 
 /// The same for one that was applied and closed.
-const AFTER_CLOSING: u32 = 30 * AFTER_MERGE;
+const POLL_AFTER_CLOSING_SECONDS: u32 = 30 * POLL_AFTER_MERGE_SECONDS;
 
 /// The time of the next reconciliation: the longer nothing has happened, the later. `None` if only an event can change something.
 pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord) -> Option<Timestamp> {
@@ -27,25 +27,28 @@ pub(crate) fn requeue_at(situation: &Situation, record: &PullRequestRecord) -> O
     let quiet = last.seconds_until(now);
     let may_change = match stage {
         Stage::Open => true,
-        Stage::Merged => quiet < AFTER_MERGE,
+        Stage::Merged => quiet < POLL_AFTER_MERGE_SECONDS,
         Stage::Closed => false,
     };
     if !may_change && !runs().any(is_open) {
-        let is_applied =
-            |id| matches!(situation.outcome(id), Outcome::Run(run) if run.apply.is_some()) && quiet < AFTER_CLOSING;
+        let is_applied = |id| {
+            matches!(situation.outcome(id), Outcome::Run(run) if run.apply.is_some())
+                && quiet < POLL_AFTER_CLOSING_SECONDS
+        };
         // The authors of a merge count until it is applied, and a closed pull request says when what it has applied is undone.
         let is_left = |id| {
             situation.holds(id)
+                || record.unplanned.contains_key(id)
                 || stage == Stage::Closed && is_applied(id)
                 || stage == Stage::Merged && situation.is_unapplied(id)
         };
-        return situation.workspaces.keys().any(is_left).then(|| now.plus_seconds(AFTER_MERGE));
+        return situation.workspaces.keys().any(is_left).then(|| now.plus_seconds(POLL_AFTER_MERGE_SECONDS));
     }
     // No event tells this pull request that another one has given up a workspace.
     if situation.newest.keys().any(|id| situation.holder(id).is_some() && !situation.holds(id)) {
         return Some(now);
     }
-    let next = now.plus_seconds((quiet / 4).min(LONGEST));
+    let next = now.plus_seconds((quiet / 4).min(MAX_INTERVAL_SECONDS));
     let report_due = since.filter(|_| situation.report.is_none()).map(|since| since.plus_seconds(REPORT_SECONDS));
     Some(report_due.filter(|due| *due > now).map_or(next, |due| due.min(next)))
 }

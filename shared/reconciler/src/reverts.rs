@@ -1,134 +1,70 @@
-//! Notices that the target branch has taken a merge back before it was applied.
+//! Notices that the target branch has reverted a merge before it was applied.
 
-use std::collections::BTreeMap;
-
-use plangate_base::ids::{RunId, WorkspaceId};
-use plangate_base::purpose::CommitId;
+use plangate_base::ids::WorkspaceId;
 use plangate_base::record_format::Feature;
-use plangate_control::ports::store::Store;
+use plangate_control::StepContext;
 use plangate_control::pull_requests::proposals::note_partial_revert;
-use plangate_control::pull_requests::records::{PullRequestRecord, followed, with_commit};
-use plangate_control::pull_requests::reports::find_push_report;
-use plangate_control::table::rows::RunRow;
+use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_control::workspaces::stops::{Revert, revert};
-use plangate_control::{Error, StepContext};
-use plangate_forge::{CallError, Forge};
-use plangate_records::pull_request::PullRequestId;
+use plangate_control::workspaces::plan_comparison::{Revert, revert};
 use plangate_records::pull_request::requirements::Stage;
-use plangate_records::run::Run;
-use plangate_wire::ReportedResult;
 
-use crate::situation::{Situation, reported_runs};
-use crate::survey::Interruption;
-use crate::uploads::reviewed_plan;
+use crate::situation::Situation;
+use crate::survey::{ReconcileError, Surveyor};
 
-/// Compares what a merge has left to do with the pipeline's newest plans of the branch. The record keeps a revert,
-/// because the next commit need not plan the workspace.
+/// Compares what a merge has left to do with the newest plan of the branch. The record keeps a revert, because later plans start
+/// from another state.
 pub(crate) async fn notice_reverts(
     context: &StepContext<'_>,
-    forge: &dyn Forge,
+    surveyor: &mut Surveyor<'_>,
     record: &mut PullRequestRecord,
     situation: &mut Situation,
-) -> Result<(), Interruption> {
+) -> Result<(), ReconcileError> {
     situation.survey.reverted.clone_from(&record.reverted);
-    let is_left = |id: &&WorkspaceId| situation.is_unapplied(id) || situation.pending_apply(id).is_some();
-    let left: Vec<WorkspaceId> = situation.newest.keys().filter(is_left).cloned().collect();
-    if situation.stage() != Stage::Merged || left.is_empty() || !context.format.allows(Feature::WaysOut) {
+    if situation.stage() != Stage::Merged || !context.format.allows(Feature::WaysOut) {
         return Ok(());
     }
-    let branch = &situation.facts.target_branch;
-    let head = match forge.branch_head(branch).await {
-        Err(CallError::Never { .. }) => None,
-        head => head?,
+
+    let is_left = |id: &&WorkspaceId| {
+        situation.is_unapplied(id) || situation.pending_apply(id).is_some() || record.unplanned.contains_key(id)
     };
-    let Some(head) = head.filter(|head| head != situation.commit()) else { return Ok(()) };
-    let plans = newest_plans(context.store, &record.id, branch, &head, &left).await?;
-    for (workspace, (later, commit)) in &plans {
-        let later = RunRow::load(context.store, later).await?.run;
-        let Some(found) = compare(context, situation, workspace, &later).await? else { continue };
-        if *commit != head && (commit == situation.commit() || !forge.contains(commit, situation.commit()).await?) {
-            continue;
-        }
-        // Otherwise the merge is only older than an apply, and its plan would undo that.
-        let latest = situation.survey.histories.get(workspace).and_then(ApplyHistory::latest);
-        if let Some(latest) = latest
-            && let Some(applied) = RunRow::load(context.store, latest).await?.run.commit()
-            && applied != situation.commit()
-            && forge.contains(applied, situation.commit()).await?
-        {
-            continue;
-        }
-        let name = name_of(context, &record.id, commit).await?;
-        if found == Revert::Whole {
-            record.reverted.insert(workspace.clone(), name);
-        } else if let Some(run) = situation.pending_apply(workspace) {
-            situation.add(note_partial_revert(context, &run.id, &name).await?);
+    for workspace in Vec::from_iter(situation.workspaces.keys().filter(is_left).cloned()) {
+        match (find_revert(context, surveyor, situation, &workspace).await?, situation.pending_apply(&workspace)) {
+            (Some((Revert::Whole, by)), _) => drop(record.reverted.insert(workspace, by)),
+            (Some((Revert::Part, by)), Some(run)) => situation.add(note_partial_revert(context, &run.id, &by).await?),
+            _ => {}
         }
     }
     situation.survey.reverted.clone_from(&record.reverted);
     Ok(())
 }
 
-/// The newest plan of each of these `workspaces` on a branch, with its commit. That is the plan of the `head`, or else that of another
-/// merge: the merge after a revert may concern other workspaces.
-async fn newest_plans(
-    store: &dyn Store,
-    own: &PullRequestId,
-    branch: &str,
-    head: &CommitId,
-    workspaces: &[WorkspaceId],
-) -> Result<BTreeMap<WorkspaceId, (RunId, CommitId)>, Error> {
-    let plans_of = async |commit: &CommitId| {
-        let report = find_push_report(store, &own.repository, branch, commit).await?;
-        let planned = report.as_ref().map_or(commit, |report| &report.commit);
-        let runs = reported_runs(report.as_ref()).filter(|(workspace, _)| workspaces.contains(workspace));
-        let plans = runs.map(|(workspace, run)| (workspace.clone(), (run.clone(), planned.clone())));
-        Ok::<BTreeMap<_, _>, Error>(plans.collect())
-    };
-    let of_head = plans_of(head).await?;
-    let missing: Vec<&WorkspaceId> = workspaces.iter().filter(|one| !of_head.contains_key(one)).collect();
-    if missing.is_empty() {
-        return Ok(of_head);
-    }
-    let mut of_merges = Vec::new();
-    for (other, _) in followed(store).await? {
-        if other.merged
-            && other.id.repository.is_same(&own.repository)
-            && other.id.number != own.number
-            && missing.iter().any(|workspace| other.runs.contains_key(workspace))
-            && let Some(newest) = &other.newest
-        {
-            of_merges.extend(plans_of(&newest.commit).await?);
-        }
-    }
-    // Ids of runs begin with their time, and of several plans the map keeps the last.
-    of_merges.sort();
-    Ok(of_merges.into_iter().chain(of_head).collect())
-}
-
-/// A run in the queue has no plan yet, so the pipeline's last plan counts, too: that of the merge, or else the reviewed one.
-async fn compare(
+/// Returns how much is reverted, and the name of the merge or commit that shows it.
+async fn find_revert(
     context: &StepContext<'_>,
+    surveyor: &mut Surveyor<'_>,
     situation: &Situation,
     workspace: &WorkspaceId,
-    later: &Run,
-) -> Result<Option<Revert>, Error> {
-    let of_pipeline = match situation.reported(workspace).map(|one| &one.result) {
-        Some(ReportedResult::Planned { run }) => situation.runs.get(run).cloned(),
-        Some(ReportedResult::Uploaded { .. }) => reviewed_plan(context.store, situation, workspace).await?,
-        _ => None,
-    };
+) -> Result<Option<(Revert, String)>, ReconcileError> {
+    let commit = situation.commit();
+    let landings = surveyor.later_landings(situation, workspace, commit).await?.list;
+    let Some(newest) = landings.iter().find(|landing| landing.result.is_some()) else { return Ok(None) };
+    let Some(later) = surveyor.plan_of_landing(newest, workspace).await? else { return Ok(None) };
+
+    // A run in the queue has no plan yet.
+    let of_pipeline = surveyor.plan_of_pipeline(situation, workspace).await?;
     for plan in situation.newest_run(workspace).into_iter().chain(&of_pipeline) {
-        if let Some(found) = revert(context.objects, plan, later).await {
-            return Ok(Some(found));
+        let Some(found) = revert(context.objects, plan, &later).await else { continue };
+
+        // Otherwise the merge is only older than an apply, and its plan would undo that.
+        let latest = surveyor.run(situation.survey.histories.get(workspace).and_then(ApplyHistory::latest)).await?;
+        if let Some(applied) = latest.as_ref().and_then(|run| run.commit())
+            && applied != commit
+            && surveyor.contains(applied, commit).await?
+        {
+            break;
         }
+        return Ok(Some((found, newest.name())));
     }
     Ok(None)
-}
-
-/// The pull request that was merged as `commit`, or else the commit.
-async fn name_of(context: &StepContext<'_>, own: &PullRequestId, commit: &CommitId) -> Result<String, Error> {
-    let found = with_commit(context.store, &own.repository, commit).await?;
-    Ok(found.map_or_else(|| format!("commit {}", commit.short()), |record| format!("#{}", record.id.number)))
 }

@@ -8,7 +8,8 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_control::pull_requests::records::PullRequestRecord;
 use plangate_control::workspaces::apply_history::ApplyHistory;
-use plangate_forge::{CallError, PullRequestFacts, Readiness};
+use plangate_control::workspaces::branch_facts::BranchChange;
+use plangate_forge::{CallError, PullRequestFacts};
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::PullRequestId;
@@ -16,9 +17,11 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::merges::IncludedMerge;
 use plangate_wire::{PullRequestReport, ReportedResult, ReportedWorkspace};
 
-use crate::targets::{Mismatch, has_new_target, is_for_other_target};
+use crate::requirements::ReviewState;
+use crate::targets::{ReportMismatch, has_new_target, is_for_other_target};
 
 /// What is known.
 #[derive(Debug, Clone)]
@@ -43,7 +46,7 @@ pub(crate) struct Situation {
 pub(crate) struct Survey {
     pub(crate) histories: BTreeMap<WorkspaceId, ApplyHistory>,
     /// Why a report about the newest commit does not count.
-    pub(crate) mismatch: Option<Mismatch>,
+    pub(crate) mismatch: Option<ReportMismatch>,
     /// The plans of the last commit before the merge.
     pub(crate) reviewed: BTreeMap<WorkspaceId, RunId>,
     /// The current runs whose commits contain the pull request.
@@ -60,15 +63,19 @@ pub(crate) struct Survey {
     pub(crate) quarantined: BTreeSet<WorkspaceId>,
     /// The later merges or commits that have taken the change back.
     pub(crate) reverted: BTreeMap<WorkspaceId, String>,
-    /// The numbers of earlier merges that have to be applied first, because all approvers of this one are their authors.
-    pub(crate) behind: BTreeMap<WorkspaceId, u64>,
-    /// The only person who could approve an apply together with the earlier merges, if there is just one.
+    /// An earlier merge or push in the apply that too few people are allowed to approve.
+    pub(crate) lacks_approvers: BTreeMap<WorkspaceId, IncludedMerge>,
+    /// The merges for whose checks or plan an apply waits.
+    pub(crate) awaited: BTreeMap<WorkspaceId, BranchChange>,
+    /// The only person who could approve the pull request, if there is just one.
     pub(crate) last_approver: BTreeMap<WorkspaceId, Person>,
     /// The runs that can be renewed.
     pub(crate) renewable: BTreeSet<RunId>,
     pub(crate) default_branch: Option<String>,
     /// Reviews and checks, or why the forge never shows them.
-    pub(crate) readiness: Option<Result<Readiness, CallError>>,
+    pub(crate) reviews: Option<Result<ReviewState, CallError>>,
+    /// The workspaces in which every check of the merged commit counts.
+    pub(crate) counting_all_checks: BTreeSet<WorkspaceId>,
     /// Who could approve an apply, where that takes another person.
     pub(crate) approvers: BTreeMap<WorkspaceId, BTreeSet<Person>>,
 }

@@ -1,15 +1,17 @@
 //! Records a stop for a merge that is held back, and ends the stops that the plan of a merge has made obsolete.
 
 use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::CommitId;
 use plangate_base::types::Kind;
 use plangate_control::StepContext;
-use plangate_control::workspaces::stops::{Cause, Stop, StoppedMerge, Stops, end_absent, note_merge};
+use plangate_control::conditions::end_shown_stops;
+use plangate_control::workspaces::stops::{Cause, Stop, StoppedMerge, Stops, end_absent, end_recovered, note_merge};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::requirements::Stage;
 use plangate_records::run::Run;
 
 use crate::situation::{Situation, reported_runs};
-use crate::survey::{Interruption, Surveyor};
+use crate::survey::{ReconcileError, Surveyor, applied_commit};
 
 /// Keeps the stops of a pull request's workspaces up to date.
 pub(crate) struct StopKeeper<'a, 'b> {
@@ -20,7 +22,7 @@ pub(crate) struct StopKeeper<'a, 'b> {
 }
 
 impl StopKeeper<'_, '_> {
-    pub(crate) async fn update(&mut self) -> Result<(), Interruption> {
+    pub(crate) async fn update(&mut self) -> Result<(), ReconcileError> {
         let situation = self.situation;
         if situation.stage() != Stage::Merged {
             return Ok(());
@@ -30,28 +32,30 @@ impl StopKeeper<'_, '_> {
         for (workspace, stops) in workspaces.into_iter().zip(all) {
             let is_concerned = situation.is_unapplied(workspace) || !stops.open().is_empty();
             if is_concerned && self.surveyor.is_for_branch_of(situation, workspace).await? {
+                let stops = end_recovered(self.context, workspace, stops, "pull-requests").await?;
                 self.note_own(workspace, &stops).await?;
                 self.end_others(workspace, &stops).await?;
+                self.end_overruled(workspace, &stops).await?;
             }
         }
         Ok(())
     }
 
     /// Records why the merge is held back. If its apply was proposed, that run records a failure in an earlier workspace itself.
-    async fn note_own(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), Interruption> {
+    async fn note_own(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), ReconcileError> {
         let situation = self.situation;
         let Some(run) = situation.newest_run(workspace).filter(|_| situation.is_unapplied(workspace)) else {
             return Ok(());
         };
-        let failed_in = situation.failed_before(workspace).filter(|_| run.kind == Kind::PlanOnly);
+        let gaps = if run.kind == Kind::PlanOnly { situation.upstream_gaps(workspace) } else { Vec::new() };
         let causes = [
-            (Cause::MergeMissesRequirement, situation.misses_requirement(workspace)),
-            (Cause::MergeFailedEarlier, failed_in.is_some()),
+            (Cause::MergeMissesRequirement, situation.misses_requirement(workspace), Vec::new()),
+            (Cause::MergeFailedEarlier, !gaps.is_empty(), gaps),
         ];
-        for (cause, holds) in causes {
+        for (cause, holds, gaps) in causes {
             if holds {
                 let people = self.surveyor.own_people(&situation.facts).await?;
-                let merge = StoppedMerge { plan: run.id.clone(), people, failed_in: failed_in.map(str::to_owned) };
+                let merge = StoppedMerge { plan: run.id.clone(), people, gaps };
                 note_merge(self.context, workspace, self.id, cause, Some(&merge)).await?;
             } else if cause == Cause::MergeMissesRequirement && !stops.open().is_empty() {
                 // The review has come after the merge, or the checks have ended.
@@ -62,7 +66,7 @@ impl StopKeeper<'_, '_> {
     }
 
     /// Ends the stops whose change the target branch does not have, if this merge is its newest commit.
-    async fn end_others(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), Interruption> {
+    async fn end_others(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), ReconcileError> {
         let situation = self.situation;
         let Some(plan) = plan_of_merge(situation, workspace) else { return Ok(()) };
         let mut candidates: Vec<&Stop> = Vec::new();
@@ -72,10 +76,34 @@ impl StopKeeper<'_, '_> {
                 candidates.push(stop);
             }
         }
-        if !candidates.is_empty() && self.surveyor.is_newest(situation).await? {
+        if !candidates.is_empty() && self.is_newest(workspace, situation.commit()).await? {
             end_absent(self.context, plan, &candidates).await?;
         }
         Ok(())
+    }
+
+    /// Ends the stops of this merge if people saw them in a run from the CLI that has applied the head of the branch.
+    async fn end_overruled(&mut self, workspace: &WorkspaceId, stops: &Stops) -> Result<(), ReconcileError> {
+        let own = Vec::from_iter(
+            stops.open().iter().filter(|stop| stop.pull_request.as_ref().is_some_and(|id| id.is_same(self.id))),
+        );
+        let Some(applies) = self.situation.survey.histories.get(workspace).filter(|_| !own.is_empty()) else {
+            return Ok(());
+        };
+
+        if let Some(run) = self.surveyor.run(applies.current.as_ref()).await?.filter(|run| !run.is_from_forge())
+            && let Some(commit) = applied_commit(&run)
+            && self.is_newest(workspace, commit).await?
+        {
+            end_shown_stops(self.context, &run, &own).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether `commit` has the workspace's newest configuration on the target branch.
+    async fn is_newest(&mut self, workspace: &WorkspaceId, commit: &CommitId) -> Result<bool, ReconcileError> {
+        let later = self.surveyor.later_landings(self.situation, workspace, commit).await?;
+        Ok(later.is_complete && later.list.is_empty())
     }
 }
 

@@ -11,16 +11,20 @@ use plangate_wire::PullRequestReport;
 
 /// Why the plans of the pipeline do not count.
 #[derive(Debug, Clone)]
-pub(crate) enum Mismatch {
+pub(crate) enum ReportMismatch {
     /// They were made for this other target, so their bundles can have its files.
     Target(String),
     /// They were made before the merge, which has rebased the commits.
     Commit,
 }
 
-impl Mismatch {
+impl ReportMismatch {
     /// Compares the pull request with the report about its newest commit.
-    pub(crate) fn of(report: &PullRequestReport, facts: &PullRequestFacts, record: &PullRequestRecord) -> Option<Self> {
+    pub(crate) fn find(
+        report: &PullRequestReport,
+        facts: &PullRequestFacts,
+        record: &PullRequestRecord,
+    ) -> Option<Self> {
         // A commit that the merge has made belongs to the target.
         if report.commit != facts.head || report.push.is_some() {
             return None;

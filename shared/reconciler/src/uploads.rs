@@ -7,18 +7,15 @@ use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::WorkspaceId;
-use plangate_control::Error;
 use plangate_control::ports::store::Store;
-use plangate_control::table::rows::RunRow;
 use plangate_control::workspaces::stops::Stops;
 use plangate_records::pull_request::accepted::Action;
 use plangate_records::pull_request::status::Outcome;
-use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::ReportedResult;
 
 use crate::situation::Situation;
-use crate::survey::{Interruption, Surveyor};
+use crate::survey::{ReconcileError, Surveyor};
 
 /// The bundles that the pipeline has uploaded without planning them.
 pub(crate) fn uploaded(situation: &Situation) -> BTreeMap<WorkspaceId, Digest> {
@@ -36,7 +33,7 @@ pub(crate) async fn applies(
     surveyor: &mut Surveyor<'_>,
     situation: &mut Situation,
     bundles: &BTreeMap<WorkspaceId, Digest>,
-) -> Result<BTreeMap<WorkspaceId, Action>, Interruption> {
+) -> Result<BTreeMap<WorkspaceId, Action>, ReconcileError> {
     if surveyor.shares_push(situation).await? {
         return Ok(BTreeMap::new());
     }
@@ -54,7 +51,7 @@ pub(crate) async fn applies(
         if !is_free || !is_asked_for || surveyor.contents(situation, workspace).await?.has_others {
             continue;
         }
-        let Some(reviewed) = reviewed_plan(store, situation, workspace).await? else { continue };
+        let Some(reviewed) = surveyor.plan_of_pipeline(situation, workspace).await? else { continue };
         let action = Action::ApplyUpload { bundle: *bundle };
         if reviewed.status == Status::Planned {
             actions.insert(workspace.clone(), action);
@@ -70,14 +67,4 @@ pub(crate) async fn applies(
         }
     }
     Ok(actions)
-}
-
-/// The plan of the last commit before the merge.
-pub(crate) async fn reviewed_plan(
-    store: &dyn Store,
-    situation: &Situation,
-    workspace: &WorkspaceId,
-) -> Result<Option<Run>, Error> {
-    let Some(run) = situation.survey.reviewed.get(workspace) else { return Ok(None) };
-    Ok(RunRow::find(store, run).await?.map(|row| row.run))
 }

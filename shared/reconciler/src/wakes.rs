@@ -3,33 +3,42 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::RunId;
+use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::types::Kind;
 use plangate_control::Error;
+use plangate_control::documents::known_workspace;
 use plangate_control::ports::store::{Key, MOST_KEYS, Store};
 use plangate_control::pull_requests::records::followed;
-use plangate_control::table::keys::{pull_request_of_key, pushed_commit_of_key, run_key, run_of_key};
+use plangate_control::table::keys::{
+    checked_commit_of_key, pull_request_of_key, pushed_commit_of_key, run_key, run_of_key,
+};
 use plangate_control::table::rows::RunRow;
+use plangate_records::config::pull_requests::ApplyTime;
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::run::Origin;
 
 /// The pull requests that need a reconciliation, each with the position of its first record. Runs lead to them by their purpose. The end of an
-/// apply concerns all pull requests of its workspace, and the job of a push those that were merged with it.
+/// apply concerns the pull requests that can be applied in its workspace, and the job of a push those that were merged with it.
 ///
 /// # Errors
 /// The table does not answer.
 pub(crate) async fn concerned<'a>(
     store: &dyn Store,
+    format: RecordFormat,
     written: impl Iterator<Item = (usize, &'a str)>,
 ) -> Result<Vec<(usize, PullRequestId)>, Error> {
     let mut found: BTreeMap<PullRequestId, usize> = BTreeMap::new();
     let mut runs: BTreeMap<RunId, usize> = BTreeMap::new();
     let (mut commits, mut applied, mut planned) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    let mut checked = BTreeMap::new();
     for (position, pk) in written {
         let key = Key::new(pk, "");
         if let Some(run) = run_of_key(&key) {
             runs.entry(run).or_insert(position);
         } else if let Some(commit) = pushed_commit_of_key(&key) {
             commits.entry(commit).or_insert(position);
+        } else if let Some(commit) = checked_commit_of_key(&key) {
+            checked.entry(commit).or_insert(position);
         } else if let Some(id) = pull_request_of_key(&key).filter(|_| !pk.starts_with("PULL#")) {
             found.entry(id).or_insert(position);
         }
@@ -48,7 +57,7 @@ pub(crate) async fn concerned<'a>(
                         planned.insert(run.id.clone(), *position);
                         planned_workspaces.insert(run.workspace.clone());
                     }
-                    if let Some(id) = run.pull_request_id().map(in_small_letters) {
+                    if let Some(id) = run.pull_request_id().map(to_lowercase) {
                         let first = found.entry(id).or_insert(*position);
                         *first = (*first).min(*position);
                     }
@@ -57,21 +66,37 @@ pub(crate) async fn concerned<'a>(
             }
         }
     }
-    if let Some(earliest) = commits.values().chain(applied.values()).chain(planned.values()).min() {
+
+    // Where applies follow the merge, an open pull request shows nothing about them. Older formats do not record which are open.
+    let mut applied_after_merge = BTreeSet::new();
+    for workspace in applied.keys().filter(|_| format.allows(Feature::WaysOut)) {
+        let rules = known_workspace(store, workspace).await.ok().and_then(|spec| spec.pull_requests);
+        applied_after_merge.extend(rules.filter(|rules| rules.apply == ApplyTime::AfterMerge).map(|_| workspace));
+    }
+
+    if let Some(earliest) =
+        commits.values().chain(checked.values()).chain(applied.values()).chain(planned.values()).min()
+    {
         for (record, is_leased) in followed(store).await? {
             // A later commit of the branch can take a merge back that is not applied. Its plan may name another pull request.
             let may_be_reverted = record.merged
-                && record.unapplied.keys().any(|one| !commits.is_empty() || planned_workspaces.contains(one));
+                && record
+                    .unapplied
+                    .keys()
+                    .chain(record.unplanned.keys())
+                    .any(|one| !commits.is_empty() || planned_workspaces.contains(one));
+            let shows_apply = |workspace| {
+                applied.contains_key(workspace) && (record.merged || !applied_after_merge.contains(workspace))
+            };
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
                 || may_be_reverted
                 || record.newest.is_some_and(|newest| commits.contains_key(&newest.commit))
-                || record
-                    .runs
-                    .iter()
-                    .any(|(workspace, run)| applied.contains_key(workspace) || planned.contains_key(run))
+                || record.runs.iter().any(|(workspace, run)| shows_apply(workspace) || planned.contains_key(run))
+                || record.unplanned.keys().any(shows_apply)
+                || record.awaited_checks.iter().any(|commit| checked.contains_key(commit))
             {
-                found.entry(in_small_letters(record.id)).or_insert(*earliest);
+                found.entry(to_lowercase(record.id)).or_insert(*earliest);
             }
         }
     }
@@ -81,7 +106,7 @@ pub(crate) async fn concerned<'a>(
 }
 
 /// The id as the keys of the table have it.
-fn in_small_letters(id: PullRequestId) -> PullRequestId {
+fn to_lowercase(id: PullRequestId) -> PullRequestId {
     let repository = id.repository.as_str().to_ascii_lowercase().parse().unwrap_or(id.repository);
     PullRequestId { repository, number: id.number }
 }

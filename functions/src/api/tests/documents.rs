@@ -45,6 +45,8 @@ async fn a_list_shows_lock_freezes_and_last_run() {
         page.documents.remove(0).status.unwrap()
     };
     let quiet = WorkspaceStatus {
+        refused_credentials: Vec::new(),
+        stops_unreadable: false,
         renewable: None,
         last_approver: None,
         holder_has_ended: None,

@@ -259,7 +259,7 @@ pub async fn followed(store: &dyn Store) -> Result<Vec<(PullRequestRecord, bool)
 ///
 /// # Errors
 /// The table does not answer.
-pub async fn with_commit(
+pub(crate) async fn with_commit(
     store: &dyn Store,
     repository: &RepositoryName,
     commit: &CommitId,

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use super::schedule::{Schedule, pause, turn};
 use super::world::{BUCKET, CREATES, Faults, World, at, futures};
-use crate::access::{identify_forge, identify_slack, person_of_account};
+use crate::access::{account_owner, identify_forge, identify_slack};
 use crate::actions::cancel::cancel;
 use crate::actions::decide::decide;
 use crate::configuration::configure;
@@ -118,8 +118,8 @@ async fn an_account_is_known_by_its_number_and_belongs_to_one_person() {
     assert_eq!(*ana.actor(), expected);
     assert_eq!(refusal(identify_forge(&world, HOST, 1, at(1)).await).reason, Reason::NotPermitted);
     assert_eq!(refusal(identify_forge(&world, "gitlab.com", account("ana"), at(1)).await).reason, Reason::NotPermitted);
-    assert_eq!(person_of_account(&world, HOST, account("eve")).await.unwrap().unwrap().as_str(), "eve");
-    assert_eq!(person_of_account(&world, HOST, 1).await.unwrap(), None);
+    assert_eq!(account_owner(&world, HOST, account("eve")).await.unwrap().unwrap().person.as_str(), "eve");
+    assert_eq!(account_owner(&world, HOST, 1).await.unwrap(), None);
 
     let spec = json!({ "person": "mallory", "iam": [], "forge": [{ "host": HOST, "user": account("ana") }] });
     let (namespace, owner) = ("default".to_owned(), "platform".to_owned());
@@ -143,7 +143,8 @@ async fn an_account_is_known_by_its_number_and_belongs_to_one_person() {
             json!({ "person": "eve", "iam": [{ "account": "111122223333", "role": "eve" }] }),
         )
         .await;
-    assert_eq!(person_of_account(&world, HOST, account("eve")).await.unwrap(), None, "the account was removed");
+    assert_eq!(account_owner(&world, HOST, account("eve")).await.unwrap().unwrap().person.as_str(), "eve");
+    assert!(identify_forge(&world, HOST, account("eve"), at(0)).await.is_err(), "a former account has no permissions");
 }
 
 // -- commands --------------------------------------------------------------------------------------------------------

@@ -53,7 +53,11 @@ impl ApplyHistory {
         Ok(Self { current, stored, version: item.map_or(0, |item| item.version) })
     }
 
-    pub(crate) async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
+    /// Reads the history of a workspace.
+    ///
+    /// # Errors
+    /// The table does not respond, or an item is corrupt.
+    pub async fn load(store: &dyn Store, workspace: &WorkspaceId) -> Result<Self, Error> {
         Ok(Self::load_all(store, &[workspace]).await?.pop().unwrap_or_default())
     }
 

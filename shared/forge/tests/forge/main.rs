@@ -1,6 +1,7 @@
 //! The clients of GitHub and GitLab against a small server, which answers in the form that both document.
 #![allow(clippy::unwrap_used, clippy::panic, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 
+mod branches;
 mod github;
 mod github_webhook;
 mod gitlab;

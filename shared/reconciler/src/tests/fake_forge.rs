@@ -7,7 +7,8 @@ use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_forge::{
-    Account, CallError, Checks, Comment, Forge, PullRequestFacts, Readiness, ShownStatus, State, Status,
+    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Forge, PullRequestFacts, Readiness,
+    ShownStatus, State, Status,
 };
 
 use super::fuse::{Fate, Fuse};
@@ -174,6 +175,30 @@ impl Forge for FakeForge {
 
     async fn readiness(&self, _pull_request: &PullRequestFacts) -> Result<Readiness, CallError> {
         self.call("readiness", |page| page.readiness.clone())
+    }
+
+    async fn merge_checks(&self, _: &PullRequestFacts, _: &CommitId) -> Result<Vec<Check>, CallError> {
+        self.call("merge checks", |_| Vec::new())
+    }
+
+    async fn commits_between(&self, _: &CommitId, _: &CommitId) -> Result<Option<Vec<CommitNode>>, CallError> {
+        self.call("commits between", |_| None)
+    }
+
+    async fn recent_commits(&self, _: &CommitId) -> Result<Vec<CommitNode>, CallError> {
+        self.call("recent commits", |_| Vec::new())
+    }
+
+    async fn branch_updates(&self, _: &str) -> Result<Vec<BranchUpdate>, CallError> {
+        self.call("branch updates", |_| Vec::new())
+    }
+
+    async fn merges_with(&self, _: &CommitId) -> Result<Vec<u64>, CallError> {
+        self.call("merges with", |_| Vec::new())
+    }
+
+    async fn commit_author(&self, _: &CommitId) -> Result<Option<Account>, CallError> {
+        self.call("commit author", |_| None)
     }
 
     async fn contributors(&self, _pull_request: &PullRequestFacts) -> Result<Vec<Account>, CallError> {

@@ -19,7 +19,8 @@ use serde_json::{Value, json};
 use super::fake_forge::{FakeForge, commit};
 use super::fuse::Fuse;
 use super::world::{ANA, World, id, spec, workspace};
-use crate::commands::{Judge, Message, Response};
+use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
+use crate::requirements::ReviewState;
 use crate::situation::{Situation, is_open};
 
 fn run(number: u32, kind: Kind, status: Status) -> Run {
@@ -58,8 +59,8 @@ fn respond(
     caller: &Caller,
     verb: &str,
     readiness: Option<&Result<Readiness, CallError>>,
-) -> Response {
-    let message = Message {
+) -> CommandResponse {
+    let message = CommandMessage {
         source: Source::Comment { id: 1 },
         author: Account { id: ANA, login: "ana".to_owned() },
         line: format!("/plangate {verb} test"),
@@ -69,8 +70,11 @@ fn respond(
     };
     let (host, caller) = ("github.com", Some(caller));
     let mut situation = situation.clone();
-    situation.survey.readiness = readiness.cloned();
-    Judge { situation: &situation, host, caller, format: RecordFormat::NEWEST, has_decisions: false }.respond(&message)
+    situation.survey.reviews = readiness
+        .cloned()
+        .map(|read| read.map(|readiness| ReviewState { readiness, merge_checks: None, commits: [].into() }));
+    CommandInterpreter { situation: &situation, host, caller, format: RecordFormat::NEWEST, has_decisions: false }
+        .respond(&message)
 }
 
 async fn ana() -> Caller {
@@ -109,8 +113,8 @@ async fn a_command_depends_on_the_newest_run() {
         let situation = situation(run(2, kind, status), &rules);
         for (verb, expected) in [("plan", plan), ("apply", apply), ("cancel", cancel)] {
             let response = match respond(&situation, &ana, verb, None) {
-                Response::Answer { text, .. } => text,
-                Response::Accept { actions, .. } => format!("{actions:?}"),
+                CommandResponse::Answer { text, .. } => text,
+                CommandResponse::Accept { actions, .. } => format!("{actions:?}"),
             };
             assert!(response.contains(expected), "{verb}, {kind}, {status}: {response}");
         }
@@ -150,7 +154,7 @@ fn an_apply_is_accepted_only_if_nothing_speaks_against_it() {
                 is_behind,
                 checks: if is_failed { Checks::Failed(vec!["build".to_owned()]) } else { Checks::Passed },
             };
-            if let Response::Accept { actions, .. } = respond(&situation, &ana, "apply", Some(&Ok(readiness))) {
+            if let CommandResponse::Accept { actions, .. } = respond(&situation, &ana, "apply", Some(&Ok(readiness))) {
                 let newest = situation.newest_run(&workspace(1)).unwrap();
                 let is_apply = matches!(actions[&workspace(1)], Action::Apply { .. });
                 let is_time = is_merged || !is_after && situation.facts.is_open && !is_from_fork;

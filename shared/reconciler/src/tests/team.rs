@@ -1,6 +1,10 @@
 //! A team with several pull requests in one workspace, over the real steps of runs. Each change adds a resource that is named after its author.
 
+mod auto_approval;
 mod cases;
+mod checks;
+mod dead_ends;
+mod ending_stops;
 mod gate;
 mod machines;
 mod next_steps;

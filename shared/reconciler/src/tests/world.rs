@@ -31,6 +31,7 @@ pub(super) const EVE: u64 = 3;
 pub(super) const CLEO: u64 = 4;
 pub(super) const DAN: u64 = 5;
 pub(super) const BOT: u64 = 1000;
+pub(super) const RENOVATE: u64 = 1001;
 pub(super) const STRANGER: u64 = 9;
 
 pub(super) struct World {

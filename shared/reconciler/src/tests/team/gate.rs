@@ -9,13 +9,13 @@ use plangate_control::access::{Caller, identify_forge};
 use plangate_control::actions::decide::decide;
 use plangate_control::actions::{freeze, propose};
 use plangate_control::background::sweep::sweep;
-use plangate_control::configuration::configure;
+use plangate_control::configuration::{change_document, configure};
 use plangate_control::memory::MemoryTasks;
 use plangate_control::ports::store::Key;
-use plangate_control::pull_requests::events::wake;
+use plangate_control::pull_requests::events::{wake, wake_for_check};
 use plangate_control::table::rows::RunRow;
 use plangate_control::{Error, documents};
-use plangate_forge::Comment;
+use plangate_forge::{Checks, Comment};
 use plangate_overview::{Judged, Waiting, explain, facts};
 use plangate_records::config::DocumentKind;
 use plangate_records::pull_request::PullRequestId;
@@ -52,6 +52,12 @@ pub(super) struct Team {
     pub(super) holds_applies: bool,
     /// Whether the job of a merge hands its bundles over, as jobs do since 0.4.
     pub(super) plans_once: bool,
+    /// Whether every change also updates one shared resource, as releases of a service do.
+    pub(super) has_service: bool,
+    /// The resources of staging at each apply in `applies`.
+    pub(super) staging_at_applies: Vec<Option<Resources>>,
+    /// Whether the forge becomes unreachable when the next run of the first workspace is evaluated.
+    pub(super) goes_down_at_approval: bool,
     /// Who proposes the plans of commits.
     pub(super) planner: &'static str,
     pub(super) versions: BTreeMap<Key, u64>,
@@ -89,6 +95,9 @@ impl Team {
             tried: Resources::new(),
             holds_applies: false,
             plans_once: true,
+            goes_down_at_approval: false,
+            has_service: false,
+            staging_at_applies: Vec::new(),
             mishaps: BTreeMap::new(),
             blocks_readers: false,
             serials: BTreeMap::new(),
@@ -163,6 +172,9 @@ impl Team {
 
     pub(super) async fn opens(&mut self, by: u64) -> u64 {
         let number = self.host.get().open(by);
+        if number == 1 {
+            self.reports_no_change().await;
+        }
         self.pushes(number, by).await;
         number
     }
@@ -191,6 +203,73 @@ impl Team {
         let commit = earlier.pop().unwrap();
         self.job(commit, None, Some(Push { repository: id().repository, branch: "main".parse().unwrap(), earlier }))
             .await;
+    }
+
+    /// Pushes a new resource to the main branch, and runs the job.
+    pub(super) async fn pushes_directly(&mut self, by: u64) -> Resources {
+        let added = self.host.get().new_resource(by);
+        let commit = self.host.get().push_directly(by, added.clone());
+        self.repeats_job_of_merge(commit).await;
+        added
+    }
+
+    /// Pushes the removal of a resource to the main branch. Its job has not run yet.
+    pub(super) fn pushes_revert(&mut self, by: u64, resource: (u64, usize)) -> CommitId {
+        let mut repository = self.host.get();
+        repository.withdrawn.insert(resource);
+        repository.push_directly(by, Resources::new())
+    }
+
+    /// Pushes a commit to the main branch that affects no workspace.
+    pub(super) async fn pushes_readme(&mut self, by: u64) {
+        self.host.get().push_directly(by, Resources::new());
+        self.reports_no_change().await;
+    }
+
+    /// Adds a resource with the break-glass script.
+    pub(super) fn breaks_glass(&mut self, by: u64) {
+        let fix = (by, 5_000 + self.request() as usize);
+        self.estate.insert(fix);
+        *self.serials.entry(workspace(1)).or_default() += 1;
+    }
+
+    /// A check of a pull request starts or ends. Its event names no pull request.
+    pub(super) async fn checks(&mut self, number: u64, checks: Checks) {
+        let head = self.host.get().pull(number).facts.head.clone();
+        self.host.get().pull(number).checks = checks;
+        self.check_ends_on(&head).await;
+    }
+
+    pub(super) async fn check_ends_on(&mut self, commit: &CommitId) {
+        if !self.loses_webhooks {
+            wake_for_check(&self.world.store, commit, self.world.now()).await.unwrap();
+        }
+        self.settle().await;
+    }
+
+    /// Adds a principal with a forge account and no grant.
+    pub(super) async fn adds_account(&mut self, person: &str, account: u64, is_bot: bool) {
+        let spec = json!({ "person": person, "bot": is_bot, "forge": [{ "host": "github.com", "user": account }] });
+        self.world.put(DocumentKind::Principal, person, spec).await;
+    }
+
+    /// Deletes a principal, as `plangate people remove` does.
+    pub(super) async fn removes(&mut self, person: &str) {
+        for kind in [DocumentKind::Grant, DocumentKind::Principal] {
+            let Some(old) = documents::get(&self.world.store, kind, person).await.unwrap() else { continue };
+            let request = json!({ "etag": old.etag, "request_id": format!("request-{}", self.request()) });
+            let caller = administrator(&self.world.store).await;
+            Box::pin(change_document::delete(
+                &self.world.context(),
+                &Default::default(),
+                &caller,
+                kind,
+                person,
+                &serde_json::from_value(request).unwrap(),
+            ))
+            .await
+            .unwrap();
+        }
     }
 
     /// Somebody starts the job of an earlier commit of the main branch again.

@@ -75,6 +75,8 @@ impl Reviewers for AcceptsAll {
     }
 }
 
+const SERVICE: &str = "terraform_data.service";
+
 fn address(resource: &(u64, usize)) -> String {
     format!("terraform_data.r{}", resource.1)
 }
@@ -90,6 +92,7 @@ impl Team {
         };
         let affects_staging =
             self.host.get().pulls.values().any(|pull| is_changed(pull) && !pull.own.is_subset(&only_in_production));
+        let affects_staging = affects_staging || self.host.get().authors.contains_key(&commit);
         let address = number.and_then(|number| self.host.get().pull(number).facts.address.as_ref()?.parse().ok());
         let purpose = Some(Purpose { commit: Some(commit.clone()), pull_request: address, ..Purpose::default() });
         let (mut workspaces, mut requests) = (Vec::<ReportedWorkspace>::new(), BTreeMap::new());
@@ -150,6 +153,20 @@ impl Team {
         }
     }
 
+    /// The job of the newest commit of the main branch finds no affected workspace.
+    pub(super) async fn reports_no_change(&mut self) {
+        let places = self.staging.is_some().then(|| workspace(STAGING)).into_iter().chain([workspace(1)]);
+        let workspaces = Vec::from_iter(
+            places.map(|id| json!({ "workspace": id, "folder": "", "result": { "kind": "unaffected" } })),
+        );
+        let push = json!({ "repository": id().repository, "branch": "main", "earlier": [] });
+        let report = json!({ "push": push, "commit": self.host.get().tip(), "workspaces": workspaces });
+        put_report(&self.world.context(), &self.world.pipeline().await, &serde_json::from_value(report).unwrap())
+            .await
+            .unwrap();
+        self.settle().await;
+    }
+
     async fn plans(&self, request: &ProposeRequest, now: Timestamp) -> ReportedResult {
         let run = Box::pin(self.world.propose(self.planner, request, &RunId::new(now, [0; 10]), now)).await;
         ReportedResult::Planned { run: run.id }
@@ -198,7 +215,7 @@ impl Team {
 
     /// The next steps of a run.
     async fn advance(&mut self, id: &RunId) -> Result<(), Error> {
-        self.forget_withheld_stops().await;
+        self.forget_withheld().await;
         let (run, context, tasks) = (self.run(id).await, self.world.context(), MemoryTasks::default());
         match run.status {
             status if status.is_terminal() => Err(Error::Ended { status }),
@@ -212,6 +229,7 @@ impl Team {
                 self.runner(&run, Phase::Plan, None).await;
                 intake::intake(&context, id, 3600).await?;
                 if project::project(&context, id).await? == project::Projected::Changes {
+                    self.forget_withheld().await;
                     let guarded = guard::guard(
                         &context,
                         &NoRuleEngine,
@@ -219,8 +237,23 @@ impl Team {
                         id,
                     )
                     .await?;
+                    if run.workspace == workspace(1) && run.kind == Kind::Applicable {
+                        self.host.get().is_down |= std::mem::take(&mut self.goes_down_at_approval);
+                    }
                     if guarded.route == guard::Route::Review {
-                        review::review(&context, &AcceptsAll(changed.iter().map(address).collect()), id, None).await?;
+                        review::review(
+                            &context,
+                            &AcceptsAll(
+                                changed
+                                    .iter()
+                                    .map(address)
+                                    .chain(self.has_service.then(|| SERVICE.to_owned()))
+                                    .collect(),
+                            ),
+                            id,
+                            None,
+                        )
+                        .await?;
                     }
                     if let Err(error) = request_approval::request_approval(&context, id, "ask").await {
                         conclude::conclude(&context, &tasks, id, Some(error.name()), "conclude").await?;
@@ -260,6 +293,7 @@ impl Team {
         if self.host.get().withheld == Some(Withheld::Reservations) {
             self.edit_history("reserved_for", Value::Null).await;
         }
+        self.staging_at_applies.push(self.staging.clone());
         self.applies.push((run, std::mem::replace(&mut self.estate, wanted.clone()), wanted));
         Ok(())
     }
@@ -275,12 +309,25 @@ impl Team {
         self.blocks_readers = is_killed;
     }
 
-    async fn forget_withheld_stops(&self) {
-        let Some(Withheld::Stops(causes)) = self.host.get().withheld else { return };
-        for mut item in self.world.store.table.items().into_iter().filter(|item| item.key.sk == "STOPS") {
-            let mut body: Value = serde_json::from_str(&item.body).unwrap();
-            let stops = body["open"].as_array_mut().unwrap();
-            stops.retain(|stop| !causes.iter().any(|cause| stop["cause"] == json!(cause)));
+    async fn forget_withheld(&self) {
+        let Some(withheld) = self.host.get().withheld else { return };
+        for mut item in self.world.store.table.items().into_iter().filter(|item| item.key.pk.starts_with("WS#")) {
+            let mut body: Value = serde_json::from_str(&item.body).unwrap_or_default();
+            match withheld {
+                Withheld::Stops(causes) if item.key.sk == "STOPS" => {
+                    body["open"]
+                        .as_array_mut()
+                        .unwrap()
+                        .retain(|stop| !causes.iter().any(|cause| stop["cause"] == json!(cause)));
+                }
+                Withheld::BranchFacts if item.key.sk.starts_with("BRANCH#") => {
+                    (body["included"], body["later"]) = (json!([]), json!([]))
+                }
+                Withheld::OutsideWrites if body.get("external_change").is_some() => {
+                    body["external_change"] = Value::Null
+                }
+                _ => continue,
+            }
             item.body = body.to_string();
             self.world.store.transact(vec![Write::Put(item)]).await.unwrap();
         }
@@ -318,7 +365,8 @@ impl Team {
             version_id: serial.to_string(),
             digest: Digest::of(&serial.to_be_bytes()),
         };
-        let (mut planned, mut applied, before) = (None, None, state(serial));
+        let (mut planned, mut applied, before) =
+            (None, None, if serial == 0 { StateIdentity::None } else { state(serial) });
         if phase == Phase::Plan {
             let rows = wanted.symmetric_difference(estate).map(|one| {
                 let change = match wanted.contains(one) {
@@ -327,6 +375,10 @@ impl Team {
                 };
                 json!({ "address": address(one), "mode": "managed", "type": "terraform_data", "change": change })
             });
+            let release = json!({ "actions": ["update"], "before": { "input": format!("{estate:?}") }, "after": { "input": format!("{wanted:?}") },
+                "before_sensitive": {}, "after_sensitive": {}, "after_unknown": {} });
+            let service = json!({ "address": SERVICE, "mode": "managed", "type": "terraform_data", "change": release });
+            let rows = rows.chain((self.has_service && wanted != *estate).then_some(service));
             let document = json!({ "plangate_plan": { "projection": 2 }, "format_version": "1.2", "resource_changes": Vec::from_iter(rows) }).to_string();
             objects.replace(&document_key(workspace, id), document.as_bytes());
             let object = |bucket: &str, key| StoredObject {

@@ -7,7 +7,10 @@ use async_trait::async_trait;
 use plangate_base::purpose::{CommitId, RepositoryName};
 use plangate_base::time::Timestamp;
 use plangate_control::workspaces::stops::Cause;
-use plangate_forge::{Account, CallError, Checks, Comment, Forge, PullRequestFacts, Readiness, ShownStatus, Status};
+use plangate_forge::{
+    Account, BranchUpdate, CallError, Check, Checks, Comment, CommitNode, Forge, PullRequestFacts, Readiness,
+    ShownStatus, Status,
+};
 
 use crate::forges::Forges;
 use plangate_control::Pause;
@@ -28,6 +31,10 @@ pub(super) enum Withheld {
     Interruptions,
     /// Only the author of a pull request seems to push to it.
     Pushers,
+    /// The table forgets how commits came to the branch, and what followed them.
+    BranchFacts,
+    /// The table forgets writes of the state outside plangate.
+    OutsideWrites,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,12 +53,26 @@ pub(super) struct Pull {
     pub(super) review_required: bool,
     pub(super) comments: Vec<Comment>,
     pub(super) shown: String,
+    pub(super) checks: Checks,
+    /// The commits that its merge has made on the main branch.
+    pub(super) landed: Vec<CommitId>,
 }
 
 #[derive(Default)]
 pub(super) struct Repository {
     /// The ancestors and the resources of each commit.
     commits: BTreeMap<CommitId, (BTreeSet<CommitId>, Resources)>,
+    parents: BTreeMap<CommitId, Vec<CommitId>>,
+    /// The authors of direct pushes.
+    pub(super) authors: BTreeMap<CommitId, u64>,
+    /// The updates of the main branch, oldest first.
+    pub(super) updates: Vec<BranchUpdate>,
+    /// The checks that each merged commit has.
+    pub(super) merge_checks: Vec<Check>,
+    /// The resources whose revert was pushed to the main branch.
+    pub(super) withdrawn: Resources,
+    pub(super) requests: usize,
+    pub(super) refuses_token: bool,
     /// The first parents of the main branch.
     pub(super) main: Vec<CommitId>,
     pub(super) pulls: BTreeMap<u64, Pull>,
@@ -70,14 +91,15 @@ pub(super) fn account(id: u64) -> Account {
 }
 
 impl Repository {
-    fn commit(&mut self, parents: &[CommitId], mut resources: Resources) -> CommitId {
+    pub(super) fn commit(&mut self, parents: &[CommitId], mut resources: Resources) -> CommitId {
         let id: CommitId = format!("{:08x}", self.commits.len() + 1).repeat(5).parse().unwrap();
         let mut ancestors = BTreeSet::from([id.clone()]);
         for (theirs, have) in parents.iter().map(|parent| &self.commits[parent]) {
             ancestors.extend(theirs.clone());
             resources.extend(have);
         }
-        resources.retain(|one| !self.reverts && self.removes != Some(*one));
+        resources.retain(|one| !self.reverts && self.removes != Some(*one) && !self.withdrawn.contains(one));
+        self.parents.insert(id.clone(), parents.to_vec());
         self.commits.insert(id.clone(), (ancestors, resources));
         id
     }
@@ -117,7 +139,20 @@ impl Repository {
             pipeline: None,
         };
         let (own, approval, changes_requested, review_required, comments, shown) = Default::default();
-        self.pulls.insert(number, Pull { facts, own, approval, changes_requested, review_required, comments, shown });
+        self.pulls.insert(
+            number,
+            Pull {
+                facts,
+                own,
+                approval,
+                changes_requested,
+                review_required,
+                comments,
+                shown,
+                checks: Checks::Passed,
+                landed: Vec::new(),
+            },
+        );
         number
     }
 
@@ -131,13 +166,43 @@ impl Repository {
     pub(super) fn merge(&mut self, number: u64, by: u64, method: Method) {
         let (head, own) = (self.pulls[&number].facts.head.clone(), self.pulls[&number].own.clone());
         let parts = if method == Method::Rebase { own.iter().map(|one| [*one].into()).collect() } else { vec![own] };
+        let before = self.tip();
         for part in parts {
             let parents = if method == Method::Merge { vec![self.tip(), head.clone()] } else { vec![self.tip()] };
             let commit = self.commit(&parents, part);
+            self.pull(number).landed.push(commit.clone());
             self.main.push(commit);
         }
+        self.updates.push(BranchUpdate { before: Some(before), after: self.tip(), by: account(by), is_push: false });
         let (tip, facts) = (self.tip(), &mut self.pull(number).facts);
         (facts.is_open, facts.merged_as, facts.merged_by) = (false, Some(tip), Some(account(by)));
+    }
+
+    /// A resource that no commit has.
+    pub(super) fn new_resource(&self, by: u64) -> Resources {
+        [(by, self.commits.len())].into()
+    }
+
+    /// Commits to the main branch without a pull request.
+    pub(super) fn push_directly(&mut self, by: u64, added: Resources) -> CommitId {
+        let commit = self.commit(&[self.tip()], added);
+        self.move_main(by, &commit);
+        commit
+    }
+
+    pub(super) fn move_main(&mut self, by: u64, commit: &CommitId) {
+        self.updates.push(BranchUpdate {
+            before: Some(self.tip()),
+            after: commit.clone(),
+            by: account(by),
+            is_push: true,
+        });
+        self.authors.insert(commit.clone(), by);
+        self.main.push(commit.clone());
+    }
+
+    fn nodes<'a>(&self, ids: impl DoubleEndedIterator<Item = &'a CommitId>) -> Vec<CommitNode> {
+        ids.rev().map(|id| CommitNode { id: id.clone(), parents: self.parents[id].clone() }).collect()
     }
 
     /// The resources that staging does not have: those of every third pull request.
@@ -165,11 +230,20 @@ impl Host {
     pub(super) fn get(&self) -> MutexGuard<'_, Repository> {
         self.0.try_lock().unwrap()
     }
+
+    fn request(&self) -> MutexGuard<'_, Repository> {
+        let mut repository = self.get();
+        repository.requests += 1;
+        repository
+    }
 }
 
 #[async_trait]
 impl Forges for Host {
     async fn client(&self, _: &RepositoryName) -> Result<Option<Arc<dyn Forge>>, CallError> {
+        if self.get().refuses_token {
+            return Err(CallError::later("http_401"));
+        }
         if self.get().is_down { Err(CallError::later("http_503")) } else { Ok(Some(Arc::new(self.clone()))) }
     }
 
@@ -181,11 +255,11 @@ impl Forges for Host {
 #[async_trait]
 impl Forge for Host {
     async fn pull_request(&self, number: u64) -> Result<Option<PullRequestFacts>, CallError> {
-        Ok(self.get().pulls.get(&number).map(|pull| pull.facts.clone()))
+        Ok(self.request().pulls.get(&number).map(|pull| pull.facts.clone()))
     }
 
     async fn readiness(&self, facts: &PullRequestFacts) -> Result<Readiness, CallError> {
-        let repository = self.get();
+        let repository = self.request();
         let pull = &repository.pulls[&facts.number];
         Ok(Readiness {
             approved_by: pull
@@ -198,25 +272,58 @@ impl Forge for Host {
             review_required: pull.review_required,
             reviewers_unknown: false,
             is_behind: facts.is_open && !repository.commits[&facts.head].0.contains(&repository.tip()),
-            checks: Checks::Passed,
+            checks: pull.checks.clone(),
         })
     }
 
+    async fn merge_checks(&self, _: &PullRequestFacts, _: &CommitId) -> Result<Vec<Check>, CallError> {
+        Ok(self.request().merge_checks.clone())
+    }
+
+    async fn commits_between(&self, base: &CommitId, head: &CommitId) -> Result<Option<Vec<CommitNode>>, CallError> {
+        let repository = self.request();
+        let ends = repository.commits.get(base).zip(repository.commits.get(head));
+        Ok(ends.map(|(base, head)| repository.nodes((&head.0 - &base.0).iter())))
+    }
+
+    async fn recent_commits(&self, head: &CommitId) -> Result<Vec<CommitNode>, CallError> {
+        let repository = self.request();
+        Ok(repository.nodes(repository.commits[head].0.iter()).into_iter().take(100).collect())
+    }
+
+    async fn branch_updates(&self, _: &str) -> Result<Vec<BranchUpdate>, CallError> {
+        Ok(self.request().updates.iter().rev().take(100).cloned().collect())
+    }
+
+    async fn merges_with(&self, commit: &CommitId) -> Result<Vec<u64>, CallError> {
+        Ok(self
+            .request()
+            .pulls
+            .values()
+            .filter(|pull| pull.landed.contains(commit))
+            .map(|pull| pull.facts.number)
+            .collect())
+    }
+
+    async fn commit_author(&self, commit: &CommitId) -> Result<Option<Account>, CallError> {
+        Ok(self.request().authors.get(commit).copied().map(account))
+    }
+
     async fn contributors(&self, facts: &PullRequestFacts) -> Result<Vec<Account>, CallError> {
-        let repository = self.get();
+        let repository = self.request();
         let pushed =
             repository.pulls[&facts.number].own.iter().filter(|_| repository.withheld != Some(Withheld::Pushers));
         Ok(pushed.map(|(by, _)| account(*by)).collect())
     }
 
     async fn contains(&self, commit: &CommitId, ancestor: &CommitId) -> Result<bool, CallError> {
-        let repository = self.get();
+        let repository = self.request();
         let is_applied = |one| repository.withheld == Some(Withheld::Order) && repository.applied.as_ref() == Some(one);
         Ok(is_applied(ancestor) || !is_applied(commit) && repository.commits[commit].0.contains(ancestor))
     }
 
     async fn branch_head(&self, branch: &str) -> Result<Option<CommitId>, CallError> {
-        Ok((branch == "main").then(|| self.get().tip()))
+        Ok((branch == "main").then(|| self.request().tip()))
     }
 
     async fn default_branch(&self) -> Result<String, CallError> {
@@ -232,11 +339,11 @@ impl Forge for Host {
     }
 
     async fn comments(&self, number: u64, _: Timestamp) -> Result<Vec<Comment>, CallError> {
-        Ok(self.get().pull(number).comments.clone())
+        Ok(self.request().pull(number).comments.clone())
     }
 
     async fn write_comment(&self, number: u64, _: Option<u64>, text: &str) -> Result<u64, CallError> {
-        self.get().pull(number).shown = text.replace('\\', "");
+        self.request().pull(number).shown = text.replace('\\', "");
         Ok(1)
     }
 
@@ -246,7 +353,7 @@ impl Forge for Host {
 
     async fn statuses(&self, facts: &PullRequestFacts) -> Result<Vec<ShownStatus>, CallError> {
         Ok(self
-            .get()
+            .request()
             .statuses
             .iter()
             .filter(|((commit, _), _)| *commit == facts.head)
@@ -261,7 +368,7 @@ impl Forge for Host {
         _: Option<&ShownStatus>,
     ) -> Result<(), CallError> {
         let Status { name, state, summary, .. } = status.clone();
-        self.get().statuses.insert((facts.head.clone(), name.clone()), ShownStatus { id: 1, name, state, summary });
+        self.request().statuses.insert((facts.head.clone(), name.clone()), ShownStatus { id: 1, name, state, summary });
         Ok(())
     }
 }

@@ -1,5 +1,7 @@
 //! Seeded days of a team with five open pull requests. The checks use only what people see, and the resources that exist.
 
+mod incidents;
+
 use std::collections::BTreeSet;
 
 use plangate_control::workspaces::stops::Cause;
@@ -10,18 +12,20 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Problem, ProposeRequest};
 use serde_json::json;
 
+use super::auto_approval::reasons;
 use super::gate::{Mishap, STAGING, Team, told};
 use super::repository::{Method, Resources, Withheld};
-use crate::tests::world::{ANA, BOB, CLEO, DAN, workspace};
+use crate::tests::world::{ANA, BOB, CLEO, DAN, RENOVATE, workspace};
 
 /// The last one writes no code.
 const PEOPLE: [(u64, &str); 4] = [(ANA, "ana"), (BOB, "bob"), (CLEO, "cleo"), (DAN, "dan")];
 
-/// Further seeds that reach rare cases: a repeated rollback after a killed one, and two stops that one run names.
-const RARE_SEEDS: [u64; 2] = [74, 237];
+/// Further seeds that reach rare cases: a repeated rollback after a killed one, two stops that one run names, and
+/// merges whose authors are all the approvers.
+const RARE_SEEDS: [u64; 4] = [74, 237, 106, 232];
 
 /// More steps than this count as a dead end.
-const MOST_STEPS: usize = 40;
+const MAX_STEPS: usize = 40;
 
 #[derive(Debug, PartialEq, Eq)]
 enum Harm {
@@ -34,6 +38,17 @@ enum Harm {
     AdviceRefused(String),
     DeadEnd(String),
     ReadersBlocked,
+    UnreviewedAutoApplied,
+    WithdrawnAutoApplied,
+    FalseAlarm(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum DayKind {
+    /// Every change goes through plangate.
+    Ordinary,
+    /// The events of `incidents` come in between, and nobody dismisses a stop.
+    WithIncidents,
 }
 
 /// How a change was stopped.
@@ -48,6 +63,9 @@ enum Stopped {
 struct Day {
     team: Team,
     random: fastrand::Rng,
+    kind: DayKind,
+    /// The resources that came without a pull request or from a bot, until they are applied.
+    unreviewed: Resources,
     is_before: bool,
     gone: Option<&'static str>,
     unlocked: BTreeSet<u64>,
@@ -61,8 +79,8 @@ struct Day {
 
 /// The bits of the seed choose the settings: apply before the merge, propose with the merge, approve automatically, staging, and
 /// only pull requests. Returns the number of applies.
-async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
-    println!("seed {seed}");
+async fn play(seed: u64, kind: DayKind, withheld: Option<Withheld>) -> Result<usize, Harm> {
+    println!("seed {seed}, {kind:?}");
     let [is_before, on_merge, is_automatic, has_staging, only] = [1, 2, 4, 8, 16].map(|bit| seed & bit != 0);
     let apply = if is_before { "before-merge" } else { "after-merge" };
     let rules = json!({ "apply": apply, "propose_on_merge": on_merge && !is_before, "only": only });
@@ -78,6 +96,8 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
         team.may_approve(name, true).await;
     }
     team.host.get().withheld = withheld;
+    team.has_service = kind == DayKind::WithIncidents && !seed.is_multiple_of(3);
+    team.adds_account("renovate", RENOVATE, true).await;
     // Each hour has twenty minutes without applies.
     let windows =
         (5..24).map(|hour| json!({ "days": ["mon"], "from": format!("{hour}:00"), "to": format!("{hour}:40") }));
@@ -90,6 +110,8 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
     let mut day = Day {
         team,
         random: fastrand::Rng::with_seed(seed),
+        kind,
+        unreviewed: Resources::new(),
         is_before,
         gone: None,
         unlocked: BTreeSet::new(),
@@ -99,10 +121,14 @@ async fn play(seed: u64, withheld: Option<Withheld>) -> Result<usize, Harm> {
         checked: 0,
     };
     for _ in 0..60 {
-        Box::pin(day.act()).await;
+        match kind == DayKind::WithIncidents && day.random.u8(..5) == 0 {
+            true => Box::pin(day.incident()).await,
+            false => Box::pin(day.act()).await,
+        }
         day.check().inspect_err(|_| day.print())?;
     }
     Box::pin(day.finish()).await.inspect_err(|_| day.print())?;
+    Box::pin(day.routine_release()).await.inspect_err(|_| day.print())?;
     Ok(day.checked)
 }
 
@@ -222,7 +248,11 @@ impl Day {
             let (is_rollback, shows_stop) =
                 (told.contains("This is a rollback"), told.contains("may bring back what was stopped"));
             let added = after - before;
-            let lost = before - after;
+            let lost = &(before - after) - &repository.withdrawn;
+            if approver.is_none() && run.is_from_forge() {
+                self.check_auto_approved(&repository, number)?;
+            }
+            self.unreviewed.retain(|resource| !after.contains(resource));
             let mut unmerged = repository
                 .pulls
                 .iter()
@@ -232,7 +262,9 @@ impl Day {
             }
             // plangate cannot know what a folder without a commit lacks.
             let is_folder = run.commit().is_none() && !run.is_proposed_as_rollback();
-            if !lost.is_empty() && !is_rollback && !shows_stop && !is_folder {
+            let shows_outside_write = approver.is_some() && reasons(run).contains(&"state-written-outside");
+            let is_explained = |(author, _): &(u64, usize)| *author == incidents::ON_CALL && shows_outside_write;
+            if !lost.iter().all(is_explained) && !is_rollback && !shows_stop && !is_folder {
                 return Err(Harm::UndoneUntold);
             }
             let stopped = self.stopped.iter().find(|(_, resource)| added.contains(resource)).map(|(how, _)| *how);
@@ -256,7 +288,10 @@ impl Day {
             // What comes back after a rollback was checked when it was first applied.
             let is_new =
                 |one: &&(u64, usize)| self.team.applies[..number].iter().all(|(_, _, after)| !after.contains(one));
-            if added.iter().filter(is_new).any(|(author, _)| approver.is_some_and(|(account, _)| account == *author)) {
+            let approvers =
+                PEOPLE.iter().filter(|person| Some(**person) == approver || run.agreed().any(|name| name == person.1));
+            let approvers = Vec::from_iter(approvers.map(|(account, _)| *account));
+            if added.iter().filter(is_new).any(|(author, _)| approvers == [*author]) {
                 return Err(Harm::OwnCodeApproved);
             }
             if approver.is_some_and(|(_, name)| self.gone == Some(name)) {
@@ -267,7 +302,7 @@ impl Day {
         let is_false = |number: &&u64| {
             !self.is_unknown
                 && repository.status(**number).starts_with("Applied")
-                && !repository.pulls[*number].own.is_subset(&self.team.estate)
+                && !(&repository.pulls[*number].own - &repository.withdrawn).is_subset(&self.team.estate)
         };
         repository.pulls.keys().find(is_false).map_or(Ok(()), |number| Err(Harm::FalseStatus(*number)))
     }
@@ -281,13 +316,13 @@ impl Day {
         }
         self.team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1" })).await;
         self.team.freezes(false).await;
+        self.finish_checks().await;
         self.team.waits(61).await;
         Box::pin(self.follow_advice()).await?;
         if self.team.blocks_readers {
             return Err(Harm::ReadersBlocked);
         }
-        let number = self.team.opens(ANA).await;
-        self.team.reviews(number, BOB).await;
+        let number = self.opens_release().await;
         if self.is_before {
             self.team.says(number, ANA, "apply").await;
             while self.team.approves(DAN).await {}
@@ -295,7 +330,13 @@ impl Day {
         self.team.merges(&[number], ANA, Method::Merge).await;
         Box::pin(self.follow_advice()).await?;
         let repository = self.team.host.get();
-        let is_done = |number| ["Applied", "No changes"].iter().any(|word| repository.status(number).starts_with(word));
+        let is_done = |number| {
+            let status = repository.status(number);
+            let is_withdrawn = !repository.pulls[&number].own.is_disjoint(&repository.withdrawn);
+            status.starts_with("Applied")
+                || status.starts_with("No changes")
+                || is_withdrawn && status.starts_with("Reverted")
+        };
         let stuck =
             repository.pulls.values().find(|pull| pull.facts.merged_as.is_some() && !is_done(pull.facts.number));
         let differs = (self.team.estate != repository.resources(&repository.tip())).then(|| &repository.pulls[&number]);
@@ -303,10 +344,13 @@ impl Day {
     }
 
     async fn follow_advice(&mut self) -> Result<(), Harm> {
-        for _ in 0..MOST_STEPS {
+        for _ in 0..MAX_STEPS {
             if let Some(run) = self.team.waiting().await {
-                let approver = PEOPLE.iter().find(|(_, name)| !run.proposer.includes(&name.parse().unwrap()));
-                if !self.team.approves(approver.map_or(DAN, |(person, _)| *person)).await {
+                let mut is_approved = false;
+                for (person, _) in PEOPLE {
+                    is_approved = is_approved || self.team.decides_on(person, run.clone(), Choice::Approve).await;
+                }
+                if !is_approved {
                     return Err(Harm::DeadEnd(format!("nobody can approve {}", run.id)));
                 }
             } else if let Some((person, step)) = Box::pin(self.advice()).await {
@@ -340,6 +384,7 @@ impl Day {
         self.random.shuffle(&mut people);
         for (person, _) in people {
             let mut problems = self.team.problems(person).await;
+            problems.retain(|problem| self.kind == DayKind::Ordinary || problem.state != "stop");
             self.random.shuffle(&mut problems);
             for Problem { state, run, mut steps, .. } in problems {
                 if let Some(run) = run.filter(|_| steps.len() == 1 && state.ends_with("failed")) {
@@ -356,17 +401,26 @@ impl Day {
 
 #[tokio::test]
 async fn no_day_of_a_team_does_harm() {
+    play_days(DayKind::Ordinary).await;
+}
+
+#[tokio::test]
+async fn no_day_of_a_team_with_incidents_does_harm() {
+    play_days(DayKind::WithIncidents).await;
+}
+
+async fn play_days(kind: DayKind) {
     let days = if std::env::var_os("PLANGATE_DEEP").is_some() { 320 } else { 32 };
     let mut played = Vec::new();
     let only = std::env::var("PLANGATE_SEED").ok();
     let named = only.as_ref().map(|seeds| seeds.split(',').map(|seed| seed.parse().unwrap()).collect());
     for seed in named.unwrap_or_else(|| Vec::from_iter((0..days).chain(RARE_SEEDS))) {
-        played.push((seed, Box::pin(play(seed, None)).await));
+        played.push((seed, Box::pin(play(seed, kind, None)).await));
     }
     let harms: Vec<_> = played.iter().filter(|(_, result)| result.is_err()).collect();
     assert!(harms.is_empty(), "{harms:#?}");
     assert!(
-        only.is_some() || played.iter().flat_map(|(_, applies)| applies).sum::<usize>() > played.len() * 3 / 2,
+        only.is_some() || played.iter().flat_map(|(_, applies)| applies).sum::<usize>() > played.len() * 5 / 2,
         "{played:?}"
     );
 }
@@ -383,11 +437,15 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
         (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 358),
         (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 1838),
         ((Withheld::Interruptions, Harm::ReadersBlocked), 934),
+        ((Withheld::BranchFacts, Harm::UnreviewedAutoApplied), 22),
+        ((Withheld::OutsideWrites, Harm::UndoneUntold), 22),
     ] {
+        let needs_incidents = matches!(withheld, Withheld::BranchFacts | Withheld::OutsideWrites);
+        let kind = if needs_incidents { DayKind::WithIncidents } else { DayKind::Ordinary };
         // The search begins at a seed that is known to show the harm. Seeds that differ by 32 have the same settings.
         for seed in (first..first + 32 * 60).step_by(32) {
-            if Box::pin(play(seed, Some(withheld))).await.as_ref() == Err(&harm) {
-                assert!(Box::pin(play(seed, None)).await.is_ok(), "seed {seed} does harm with all protections");
+            if Box::pin(play(seed, kind, Some(withheld))).await.as_ref() == Err(&harm) {
+                assert!(Box::pin(play(seed, kind, None)).await.is_ok(), "seed {seed} does harm with all protections");
                 println!("seed {seed} shows {harm:?}");
                 continue 'protections;
             }

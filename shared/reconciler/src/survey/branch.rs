@@ -1,0 +1,159 @@
+//! Collects the facts about the target branch on which auto-approval of a merge depends.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_control::Error;
+use plangate_control::pull_requests::records;
+use plangate_control::workspaces::apply_history::ApplyHistory;
+use plangate_control::workspaces::branch_facts::{Arrival, BranchChange, BranchFacts, BranchHead};
+use plangate_control::workspaces::plan_comparison::keeps;
+use plangate_control::workspaces::stops::Stops;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::ReportedResult;
+
+use super::history::{Landing, Landings};
+use super::{ReconcileError, Surveyor};
+use crate::situation::Situation;
+
+impl Surveyor<'_> {
+    /// Reads and records the facts for the pending apply of a workspace, or else for the one that is about to be proposed.
+    pub(crate) async fn record_branch_facts(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<BranchFacts, ReconcileError> {
+        let applies = ApplyHistory::load(self.store, workspace).await?;
+        let included = self.included_landings(situation, workspace, &applies).await?;
+        let mut facts = BranchFacts {
+            included: self.changes(situation, workspace, &included).await?,
+            is_complete: included.is_complete,
+            head: BranchHead::Unmerged,
+            ..BranchFacts::default()
+        };
+
+        let commit = situation.pending_apply(workspace).and_then(Run::commit).unwrap_or(situation.commit());
+        if let Some(merged_as) = &situation.facts.merged_as {
+            let pull_request = Some(self.id.number);
+            if facts.included.iter().all(|change| change.pull_request != pull_request) {
+                let arrival = self.arrival(situation, workspace, &situation.facts, Some(situation.commit())).await?;
+                facts.included.insert(0, BranchChange { commit: merged_as.clone(), pull_request, arrival });
+            }
+
+            let later = self.later_landings(situation, workspace, situation.commit()).await?;
+            facts.later = self.changes(situation, workspace, &later).await?;
+            facts.head = match later.list.first() {
+                _ if !later.is_complete => BranchHead::Unknown,
+                Some(newest) => Box::pin(self.compare_with(situation, workspace, newest)).await?,
+                None if commit == situation.commit() => BranchHead::Same,
+                // The apply was proposed before the merge.
+                None => BranchHead::Ahead,
+            };
+            facts.ended_pull_requests = self.ended_pull_requests(workspace, &applies).await?;
+        }
+        Ok(facts.record(self.store, workspace, commit, situation.now).await?)
+    }
+
+    async fn changes(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        landings: &Landings,
+    ) -> Result<Vec<BranchChange>, ReconcileError> {
+        let mut changes = Vec::new();
+        for landing in &landings.list {
+            let arrival = match &landing.pull_request {
+                Some(merge) => self.arrival(situation, workspace, merge, landing.reported_commit.as_ref()).await?,
+                None => Arrival::Pushed,
+            };
+            changes.push(BranchChange { commit: landing.commit.clone(), pull_request: landing.number(), arrival });
+        }
+        Ok(changes)
+    }
+
+    /// Compares the merge with the `newest` change of the workspace on the branch.
+    async fn compare_with(
+        &self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        newest: &Landing,
+    ) -> Result<BranchHead, Error> {
+        let Some(later) = self.plan_of_landing(newest, workspace).await? else {
+            let has_failed = matches!(newest.result, Some(ReportedResult::Failed { .. }));
+            return Ok(if has_failed { BranchHead::Unknown } else { BranchHead::Planning });
+        };
+        if situation.newest_run(workspace).is_some_and(|own| own.bundle.digest == later.bundle.digest) {
+            return Ok(BranchHead::Same);
+        }
+        if later.projection.is_none() && later.status != Status::NoChanges {
+            return Ok(if later.status.is_terminal() { BranchHead::Unknown } else { BranchHead::Planning });
+        }
+
+        let apply = situation.pending_apply(workspace).filter(|run| run.projection.is_some());
+        let state = |run: &Run| run.plan.as_ref().map(|plan| plan.state.clone());
+        for plan in apply.into_iter().chain(&self.plan_of_pipeline(situation, workspace).await?) {
+            match keeps(self.objects, plan, &later).await {
+                Some(true) => return Ok(BranchHead::Ahead),
+                // An older plan can have changes that were applied since.
+                Some(false) if apply.is_some_and(|run| run.id == plan.id) || state(plan) == state(&later) => {
+                    return Ok(BranchHead::Reverts);
+                }
+                _ => {}
+            }
+        }
+        // A run that has no plan yet is compared when it has one, which is before its apply.
+        Ok(if apply.is_some() { BranchHead::Unknown } else { BranchHead::Ahead })
+    }
+
+    /// The run that has planned the bundle of a landing.
+    pub(crate) async fn plan_of_landing(
+        &self,
+        landing: &Landing,
+        workspace: &WorkspaceId,
+    ) -> Result<Option<Run>, Error> {
+        match (&landing.result, landing.number()) {
+            (Some(ReportedResult::Planned { run }), _) => self.run(Some(run)).await,
+            // A job can also report a merge under the number of its pull request.
+            (Some(ReportedResult::Uploaded { .. }) | None, Some(number)) => {
+                let record = records::find(self.store, &self.sibling(number)).await?;
+                Ok(self.run(record.runs.get(workspace)).await?.filter(|run| run.commit() == Some(&landing.commit)))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// The pipeline's last plan of this pull request: that of the merge, or else the reviewed one.
+    pub(crate) async fn plan_of_pipeline(
+        &self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<Option<Run>, Error> {
+        match situation.reported(workspace).map(|one| &one.result) {
+            Some(ReportedResult::Planned { run }) => Ok(situation.runs.get(run).cloned()),
+            _ => self.run(situation.survey.reviewed.get(workspace)).await,
+        }
+    }
+
+    async fn ended_pull_requests(
+        &mut self,
+        workspace: &WorkspaceId,
+        applies: &ApplyHistory,
+    ) -> Result<BTreeSet<PullRequestId>, ReconcileError> {
+        let stops = Stops::load(self.store, workspace).await?;
+        let last_apply = self.run(applies.latest()).await?;
+        let source = last_apply.as_ref().and_then(Run::pull_request);
+
+        let mut ended = BTreeSet::from_iter(source.filter(|source| source.merged).map(|source| source.id.clone()));
+        let ids = Vec::from_iter(
+            stops.open().iter().filter_map(|stop| stop.pull_request.as_ref()).chain(source.map(|source| &source.id)),
+        );
+        for id in ids {
+            if !ended.contains(id) && !self.is_still_open(Some(id)).await? {
+                ended.insert(id.clone());
+            }
+        }
+        Ok(ended)
+    }
+}

@@ -1,0 +1,289 @@
+//! What else an apply of the pull request brings into a workspace: earlier merges and direct pushes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::{Person, RunId, WorkspaceId};
+use plangate_base::purpose::CommitId;
+use plangate_base::types::Kind;
+use plangate_control::Error;
+use plangate_control::pull_requests::records::{self, PullRequestRecord, followed};
+use plangate_control::pull_requests::reports::{find_push_report, find_report};
+use plangate_control::workspaces::apply_history::ApplyHistory;
+use plangate_control::workspaces::branch_facts::Arrival;
+use plangate_control::workspaces::stops::{Cause, StoppedMerge, UpstreamGap};
+use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
+use plangate_forge::PullRequestFacts;
+use plangate_records::pull_request::PullRequestId;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::merges::IncludedMerge;
+use plangate_records::run::provenance::RepeatedRun;
+use plangate_wire::ReportedResult;
+
+use super::history::Landings;
+use super::{ReconcileError, Surveyor, is_overtaken};
+use crate::situation::{Situation, is_open, reported_runs};
+
+/// What an apply of the pull request brings into a workspace.
+#[derive(Debug, Default)]
+pub(crate) struct Contents {
+    /// The people behind the pull request itself. `None` has no principal.
+    pub(crate) people: BTreeSet<Option<Person>>,
+    /// The other merges and pushes that are not applied yet.
+    pub(crate) earlier: Vec<IncludedMerge>,
+    /// The last apply and those in progress, as far as the commit contains their change.
+    pub(crate) includes: Vec<RunId>,
+    /// Whether it brings another pull request, too.
+    pub(crate) has_others: bool,
+    /// The apply of an earlier merge that is in progress.
+    pub(crate) ahead: Option<Run>,
+    /// The apply of an earlier merge that somebody has rejected.
+    pub(crate) rejected: Option<RepeatedRun>,
+    /// The earlier merges that miss a requirement, or that an upstream workspace lacks.
+    pub(crate) held_back: Vec<(PullRequestId, Cause, StoppedMerge)>,
+}
+
+/// Another pull request in the commit.
+struct ContainedPullRequest {
+    record: PullRequestRecord,
+    facts: PullRequestFacts,
+    /// Its newest run in the workspace, if it has one.
+    plan: Option<RunId>,
+    pushed_as: Option<CommitId>,
+}
+
+impl Surveyor<'_> {
+    pub(crate) async fn contents(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+    ) -> Result<Contents, ReconcileError> {
+        let applies = ApplyHistory::load(self.store, workspace).await?;
+        let mut landings = self.included_landings(situation, workspace, &applies).await?;
+        for landing in std::mem::take(&mut landings.list) {
+            if situation.facts.merged_as.is_some() || self.contains(situation.commit(), &landing.commit).await? {
+                landings.list.push(landing);
+            }
+        }
+        let mut last_applies = Vec::new();
+        for id in BTreeSet::from_iter(applies.latest().into_iter().chain(&applies.current)) {
+            last_applies.extend(self.run(Some(id)).await?);
+        }
+        let mut contents = Contents { people: self.own_people(&situation.facts).await?, ..Contents::default() };
+
+        // A plan without changes shows that the branch matched the state: it had any hotfix, and older pushes bring nothing.
+        let mut has_matched = false;
+        let mut matched_states = Vec::new();
+        for landing in &landings.list {
+            if let Some(plan) = self.plan_of_landing(landing, workspace).await?.filter(has_no_changes) {
+                has_matched |=
+                    plan.reads().is_empty() && !last_applies.iter().any(|applied| is_overtaken(&plan, applied));
+                matched_states.extend(plan.plan.map(|plan| plan.state));
+            }
+            if landing.pull_request.is_none() && !has_matched {
+                contents.earlier.push(IncludedMerge::new(landing.name(), self.people_of_push(landing).await?));
+            }
+        }
+        let is_matched = |applied: &Run| {
+            applied.apply.iter().flat_map(|apply| &apply.state_after).any(|state| matched_states.contains(state))
+        };
+        let has_latest =
+            last_applies.iter().any(|applied| Some(&applied.id) == applies.latest() && is_matched(applied));
+        for applied in &last_applies {
+            if has_latest || is_matched(applied) || self.includes(situation.commit(), applied).await? {
+                contents.includes.push(applied.id.clone());
+            }
+        }
+
+        let current = last_applies.iter().find(|run| Some(&run.id) == applies.current.as_ref());
+        for other in Box::pin(self.contained(situation, workspace, &applies, &landings)).await? {
+            // Like a merge without changes, a reverted one brings nothing.
+            if !other.record.reverted.contains_key(workspace) && !self.has_applied(current, &other.facts).await? {
+                Box::pin(self.add_other(&mut contents, situation, workspace, current, other)).await?;
+            }
+        }
+
+        // Only its maker knows that a bundle has the files of the commit.
+        if let Some((_, plan)) = reported_runs(situation.report.as_ref()).find(|(id, _)| *id == workspace)
+            && let Some(plan) = situation.runs.get(plan)
+            && let Some(maker) = self.candidates(situation, workspace).await?.take(&plan.proposer.person)
+        {
+            for merge in &mut contents.earlier {
+                merge.people.insert(maker.clone());
+            }
+            contents.people.insert(Some(maker));
+        }
+        Ok(contents)
+    }
+
+    /// The pull requests of `landings`, and those that came another way: in a stack, or in a part of the history that is unknown.
+    async fn contained(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        applies: &ApplyHistory,
+        landings: &Landings,
+    ) -> Result<Vec<ContainedPullRequest>, ReconcileError> {
+        let mut found = BTreeMap::new();
+        for landing in &landings.list {
+            let Some(facts) = landing.pull_request.clone().filter(|facts| facts.number != self.id.number) else {
+                continue;
+            };
+            let record = records::find(self.store, &self.sibling(facts.number)).await?;
+            let plan = self.newest_plan(&record, &facts, workspace).await?;
+            found.insert(
+                facts.number,
+                ContainedPullRequest { record, facts, plan, pushed_as: landing.reported_commit.clone() },
+            );
+        }
+
+        let range = self.unapplied_range(applies, situation.commit()).await?;
+        let commits: BTreeSet<&CommitId> =
+            range.iter().flat_map(|range| range.commits.iter()).map(|commit| &commit.id).collect();
+        let may_hide_merges = !landings.is_complete || landings.list.iter().any(|one| one.pull_request.is_none());
+        for (record, _) in followed(self.store).await? {
+            let number = record.id.number;
+            if !record.id.repository.is_same(&self.id.repository)
+                || number == self.id.number
+                || found.contains_key(&number)
+            {
+                continue;
+            }
+            // Unrelated open pull requests must cost no request.
+            let is_in_range =
+                range.is_none() || record.newest.as_ref().is_some_and(|newest| commits.contains(&newest.commit));
+            if !(is_in_range && (may_hide_merges || record.runs.contains_key(workspace))
+                || record.merged && may_hide_merges)
+            {
+                continue;
+            }
+
+            let Some(facts) = self.other(number).await? else { continue };
+            let plan = self.newest_plan(&record, &facts, workspace).await?;
+            // If a merge's commit is unknown, any commit of its branch may contain it.
+            let may_contain = facts.is_merge_unknown && facts.target_branch == situation.facts.target_branch;
+            if plan.is_some() && (may_contain || self.contains(situation.commit(), facts.newest_commit()).await?) {
+                found.insert(number, ContainedPullRequest { record, facts, plan, pushed_as: None });
+            }
+        }
+        Ok(found.into_values().collect())
+    }
+
+    async fn newest_plan(
+        &self,
+        record: &PullRequestRecord,
+        facts: &PullRequestFacts,
+        workspace: &WorkspaceId,
+    ) -> Result<Option<RunId>, Error> {
+        match record.runs.get(workspace) {
+            Some(run) => Ok(Some(run.clone())),
+            None => Ok(self.plans_of(facts).await?.remove(workspace)),
+        }
+    }
+
+    async fn add_other(
+        &mut self,
+        contents: &mut Contents,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        current: Option<&Run>,
+        other: ContainedPullRequest,
+    ) -> Result<(), ReconcileError> {
+        let ContainedPullRequest { record, facts, plan, pushed_as } = other;
+        let run = self.run(record.runs.get(workspace)).await?;
+        if run
+            .as_ref()
+            .is_some_and(|run| has_no_changes(run) && current.is_none_or(|current| !is_overtaken(run, current)))
+        {
+            return Ok(());
+        }
+
+        contents.has_others = true;
+        if let Some(rejected) = run.as_ref().map(RepeatedRun::of).filter(|run| run.rejected_by.is_some()) {
+            contents.rejected = Some(RepeatedRun { since: situation.now, ..rejected });
+        }
+        if let Some(run) = run.filter(|run| run.kind == Kind::Applicable && is_open(run))
+            && self.includes(situation.commit(), &run).await?
+        {
+            contents.includes.push(run.id.clone());
+            contents.ahead = Some(run);
+        }
+
+        let people = self.own_people(&facts).await?;
+        contents.earlier.push(IncludedMerge::new(format!("#{}", facts.number), people.clone()));
+        let Some(plan) = plan.filter(|_| facts.merged_as.is_some()) else { return Ok(()) };
+
+        let merge = StoppedMerge { plan, people, gaps: Vec::new() };
+        if facts.target_branch == situation.facts.target_branch
+            && self.arrival(situation, workspace, &facts, pushed_as.as_ref()).await? == Arrival::RequirementMissed
+        {
+            contents.held_back.push((record.id.clone(), Cause::MergeMissesRequirement, merge.clone()));
+        }
+        let gaps = self.upstream_gaps(situation, workspace, &record, &facts).await?;
+        if !gaps.is_empty() {
+            contents.held_back.push((record.id, Cause::MergeFailedEarlier, StoppedMerge { gaps, ..merge }));
+        }
+        Ok(())
+    }
+
+    /// The workspaces before `workspace` that lack the merge `other`, and do not get it with this pull request either.
+    async fn upstream_gaps(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        record: &PullRequestRecord,
+        other: &PullRequestFacts,
+    ) -> Result<Vec<UpstreamGap>, ReconcileError> {
+        let mut gaps = Vec::new();
+        for upstream in situation.workspaces_before(workspace) {
+            if situation.is_affected(&upstream) || record.reverted.contains_key(&upstream) {
+                continue;
+            }
+            let run = match record.runs.get(&upstream) {
+                Some(run) => Some(run.clone()),
+                None => match self.reported(other, &upstream).await? {
+                    Some(ReportedResult::Planned { run }) => Some(run),
+                    Some(ReportedResult::Unaffected {}) | None => continue,
+                    Some(_) => None,
+                },
+            };
+
+            let mut was_rolled_back = false;
+            if let Some(applied) = self.run(run.as_ref()).await?.filter(Run::has_succeeded) {
+                match Box::pin(upstream_state(self.store, self.objects, &applied.id)).await? {
+                    UpstreamState::Applied => continue,
+                    state => was_rolled_back = matches!(state, UpstreamState::RolledBack(_)),
+                }
+            }
+            // A rollback that was partial or has failed leaves the current configuration as it was.
+            let applies = ApplyHistory::load(self.store, &upstream).await?;
+            let current = self
+                .run(applies.current.as_ref().filter(|id| !was_rolled_back || applies.latest() == Some(id)))
+                .await?;
+            if !self.has_applied(current.as_ref(), other).await? {
+                gaps.push(UpstreamGap { name: situation.name(&upstream).to_owned(), run, was_rolled_back });
+            }
+        }
+        Ok(gaps)
+    }
+
+    /// What the pipeline has reported about a workspace for a merge, or else for the last commit before it.
+    async fn reported(
+        &self,
+        facts: &PullRequestFacts,
+        workspace: &WorkspaceId,
+    ) -> Result<Option<ReportedResult>, Error> {
+        let id = self.sibling(facts.number);
+        let report =
+            match find_push_report(self.store, &id.repository, &facts.target_branch, facts.newest_commit()).await? {
+                None => find_report(self.store, &id, &facts.head).await?,
+                of_merge => of_merge,
+            };
+        let mut reported = report.into_iter().flat_map(|report| report.workspaces);
+        Ok(reported.find(|one| one.workspace == *workspace).map(|one| one.result))
+    }
+}
+
+fn has_no_changes(run: &Run) -> bool {
+    run.status == Status::NoChanges && run.has_succeeded()
+}

@@ -1,0 +1,118 @@
+//! Reads the reviews and checks of this pull request, and of the other merges that an apply concerns.
+
+use std::collections::BTreeSet;
+
+use plangate_base::ids::WorkspaceId;
+use plangate_base::purpose::CommitId;
+use plangate_control::Error;
+use plangate_control::workspaces::branch_facts::Arrival;
+use plangate_control::workspaces::creation::created_before_0_5;
+use plangate_forge::{CallError, PullRequestFacts};
+
+use super::{ReconcileError, Surveyor};
+use crate::requirements::{Requirements, ReviewState};
+use crate::situation::Situation;
+
+impl Surveyor<'_> {
+    /// Reads what the requirements refer to, once.
+    pub(crate) async fn requirements(&mut self, situation: &mut Situation) -> Result<(), ReconcileError> {
+        if situation.survey.default_branch.is_some() {
+            return Ok(());
+        }
+        situation.survey.default_branch = Some(self.forge.default_branch().await?);
+        if situation.facts.merged_as.is_some() {
+            situation.survey.counting_all_checks = self.counting_all_checks(situation).await?.clone();
+        }
+
+        let mut rules = situation.workspaces.values().filter_map(|spec| spec.pull_requests.as_ref());
+        if situation.is_from_fork() || rules.any(|rules| !rules.require.is_empty()) {
+            situation.survey.reviews =
+                Some(self.review_state(situation, &situation.facts, Some(situation.commit())).await?);
+        }
+        Ok(())
+    }
+
+    /// How a merged pull request came to the branch. `pushed_as` is the newest commit of its push, on which CI ran.
+    pub(super) async fn arrival(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        merge: &PullRequestFacts,
+        pushed_as: Option<&CommitId>,
+    ) -> Result<Arrival, ReconcileError> {
+        let requirements = Requirements {
+            counts_all_checks: self.counting_all_checks(situation).await?.contains(workspace),
+            awaits_absent_checks: merge.number == self.id.number,
+            ..situation.requirements(workspace)
+        };
+        if !requirements.require.is_empty() {
+            let unmet = requirements.unmet(Some(&self.review_state(situation, merge, pushed_as).await?));
+            if !unmet.missed.is_empty() {
+                return Ok(Arrival::RequirementMissed);
+            }
+            if !unmet.running.is_empty() {
+                return Ok(Arrival::ChecksRunning);
+            }
+        }
+        Ok(if self.is_merged_by_bot(merge).await? { Arrival::ByBot } else { Arrival::Reviewed })
+    }
+
+    /// The commits whose checks were read for a pull request.
+    pub(crate) fn checked_commits(&self, number: u64) -> impl Iterator<Item = CommitId> {
+        self.reviews.get(&number).into_iter().flatten().flat_map(|state| state.commits.clone())
+    }
+
+    async fn counting_all_checks(&mut self, situation: &Situation) -> Result<&BTreeSet<WorkspaceId>, Error> {
+        let names_none = |id: &&WorkspaceId| {
+            situation.is_affected(id) && situation.rules(id).is_some_and(|rules| rules.merge_checks.is_none())
+        };
+        let known = match self.counting_all_checks.take() {
+            Some(known) => known,
+            None => {
+                created_before_0_5(self.store, &Vec::from_iter(situation.workspaces.keys().filter(names_none))).await?
+            }
+        };
+        Ok(self.counting_all_checks.insert(known))
+    }
+
+    /// The inner error is one that a retry does not fix.
+    async fn review_state(
+        &mut self,
+        situation: &Situation,
+        facts: &PullRequestFacts,
+        pushed_as: Option<&CommitId>,
+    ) -> Result<Result<ReviewState, CallError>, ReconcileError> {
+        if let Some(known) = self.reviews.get(&facts.number) {
+            return Ok(known.clone());
+        }
+
+        let mut merged_commits = BTreeSet::new();
+        if let Some(merged_as) = &facts.merged_as
+            && (!self.counting_all_checks(situation).await?.is_empty()
+                || situation.workspaces.keys().any(|id| situation.requirements(id).counts_merge_checks()))
+        {
+            merged_commits.extend([merged_as].into_iter().chain(pushed_as).cloned());
+        }
+        match self.read_review_state(facts, merged_commits).await {
+            Err(error @ CallError::Later { .. }) => Err(error.into()),
+            state => Ok(self.reviews.entry(facts.number).or_insert(state).clone()),
+        }
+    }
+
+    async fn read_review_state(
+        &mut self,
+        facts: &PullRequestFacts,
+        mut commits: BTreeSet<CommitId>,
+    ) -> Result<ReviewState, CallError> {
+        let mut readiness = self.forge.readiness(facts).await?;
+        let authors = self.authors(facts).await?;
+        readiness.approved_by.retain(|reviewer| !authors.contains(&reviewer.id));
+
+        let mut merge_checks: Option<Vec<_>> = None;
+        for commit in &commits {
+            merge_checks.get_or_insert_default().extend(self.forge.merge_checks(facts, commit).await?);
+        }
+        commits.insert(facts.head.clone());
+        Ok(ReviewState { readiness, merge_checks, commits })
+    }
+}
