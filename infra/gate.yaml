@@ -2527,6 +2527,10 @@ Resources:
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/waiting/*/heartbeat-*"
+          - Sid: CompareWithStopsAndUpstream
+            Effect: Allow
+            Action: s3:GetObject
+            Resource: !Sub "${ExchangeBucket.Arn}/projections/*"
           - Sid: ReadRights # of people who have approved a run that still waits
             Effect: Allow
             Action: dynamodb:Query

@@ -282,3 +282,26 @@ fn the_variable_files_of_the_workspace_are_uploaded() {
     let said = propose();
     assert_eq!(said.code, 0, "{said:?}");
 }
+
+#[test]
+fn to_end_follows_the_run_without_watch() {
+    let gate = Gate::answering(|request, base| match request.method.as_str() {
+        _ if request.is("POST", "/v1/bundles") => ok(&place(base)),
+        "PUT" => Reply::new(200, String::new()),
+        "POST" => ok(&answer(Status::Proposed)),
+        _ if request.target.ends_with("/projection") => ok(&crate::runs::projection()),
+        _ if request.target.starts_with("/v1/runs/") => ok(&answer(Status::Failed)),
+        _ => refuse(Reason::NotPermitted, "ana may not read here"),
+    });
+    let (folder, workspace) = (folder(), workspace_id());
+    let said = gate.run(&[
+        "propose",
+        folder.path().to_str().unwrap(),
+        "--workspace",
+        workspace.as_str(),
+        "--to-end",
+        "--interval",
+        "0.01",
+    ]);
+    assert_eq!(said.code, 4, "{said:?}");
+}

@@ -1,7 +1,6 @@
 //! Records a stop for a merge that is held back, and ends the stops that the plan of a merge has made obsolete.
 
 use plangate_base::ids::WorkspaceId;
-use plangate_base::purpose::CommitId;
 use plangate_base::types::Kind;
 use plangate_control::StepContext;
 use plangate_control::conditions::end_shown_stops;
@@ -76,7 +75,7 @@ impl StopKeeper<'_, '_> {
                 candidates.push(stop);
             }
         }
-        if !candidates.is_empty() && self.is_newest(workspace, situation.commit()).await? {
+        if !candidates.is_empty() && self.surveyor.is_newest(self.situation, workspace, situation.commit()).await? {
             end_absent(self.context, plan, &candidates).await?;
         }
         Ok(())
@@ -93,17 +92,11 @@ impl StopKeeper<'_, '_> {
 
         if let Some(run) = self.surveyor.run(applies.current.as_ref()).await?.filter(|run| !run.is_from_forge())
             && let Some(commit) = applied_commit(&run)
-            && self.is_newest(workspace, commit).await?
+            && self.surveyor.is_newest(self.situation, workspace, commit).await?
         {
             end_shown_stops(self.context, &run, &own).await?;
         }
         Ok(())
-    }
-
-    /// Whether `commit` has the workspace's newest configuration on the target branch.
-    async fn is_newest(&mut self, workspace: &WorkspaceId, commit: &CommitId) -> Result<bool, ReconcileError> {
-        let later = self.surveyor.later_landings(self.situation, workspace, commit).await?;
-        Ok(later.is_complete && later.list.is_empty())
     }
 }
 

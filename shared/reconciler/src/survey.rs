@@ -6,7 +6,8 @@ mod history;
 mod people;
 mod reviews;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::{Mutex, PoisonError};
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::purpose::CommitId;
@@ -53,6 +54,7 @@ pub(crate) struct Surveyor<'a> {
     reviews: BTreeMap<u64, Result<ReviewState, CallError>>,
     /// The workspaces in which every check of a merged commit counts.
     counting_all_checks: Option<BTreeSet<WorkspaceId>>,
+    ended_runs: Mutex<HashMap<RunId, Run>>,
     history: HistoryCache,
     accounts: AccountCache,
     candidates: Option<Candidates>,
@@ -70,6 +72,7 @@ impl<'a> Surveyor<'a> {
             others: BTreeMap::new(),
             reviews: BTreeMap::new(),
             counting_all_checks: None,
+            ended_runs: Mutex::default(),
             history: HistoryCache::default(),
             accounts: AccountCache::default(),
             candidates: None,
@@ -227,7 +230,14 @@ impl<'a> Surveyor<'a> {
 
     pub(crate) async fn run(&self, id: Option<&RunId>) -> Result<Option<Run>, Error> {
         let Some(id) = id else { return Ok(None) };
-        Ok(RunRow::find(self.store, id).await?.map(|row| row.run))
+        let ended_runs = || self.ended_runs.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = ended_runs().get(id) {
+            return Ok(Some(known.clone()));
+        }
+
+        let run = RunRow::find(self.store, id).await?.map(|row| row.run);
+        ended_runs().extend(run.iter().filter(|run| run.status.is_terminal()).map(|run| (id.clone(), run.clone())));
+        Ok(run)
     }
 
     /// The plans of the last commit of a pull request itself.

@@ -44,6 +44,7 @@ pub(crate) async fn concerned<'a>(
         }
     }
     let runs: Vec<(RunId, usize)> = runs.into_iter().collect();
+    let mut planned_commits = BTreeSet::new();
     let mut planned_workspaces = BTreeSet::new();
     for runs in runs.chunks(MOST_KEYS) {
         let keys: Vec<Key> = runs.iter().map(|(run, _)| run_key(run)).collect();
@@ -55,6 +56,7 @@ pub(crate) async fn concerned<'a>(
                         applied.entry(run.workspace.clone()).or_insert(*position);
                     } else if run.status.is_terminal() && run.origin == Origin::Ci {
                         planned.insert(run.id.clone(), *position);
+                        planned_commits.extend(run.commit().cloned());
                         planned_workspaces.insert(run.workspace.clone());
                     }
                     if let Some(id) = run.pull_request_id().map(to_lowercase) {
@@ -91,7 +93,9 @@ pub(crate) async fn concerned<'a>(
             // A record that is being changed may be about to name the commit or the run.
             if is_leased
                 || may_be_reverted
-                || record.newest.is_some_and(|newest| commits.contains_key(&newest.commit))
+                || record.newest.is_some_and(|newest| {
+                    commits.contains_key(&newest.commit) || planned_commits.contains(&newest.commit)
+                })
                 || record.runs.iter().any(|(workspace, run)| shows_apply(workspace) || planned.contains_key(run))
                 || record.unplanned.keys().any(shows_apply)
                 || record.awaited_checks.iter().any(|commit| checked.contains_key(commit))

@@ -3,7 +3,8 @@
 use plangate_base::coded_enum;
 use schemars::JsonSchema;
 
-/// How the detail of a failure says that somebody has stopped the task. Older runners write the same words.
+/// How the detail of a failure says that somebody has stopped the task. This is a part of the protocol with runners of every release,
+/// not wording: a stop depends on it.
 pub const TASK_STOPPED: &str = "the task was stopped";
 
 coded_enum! {

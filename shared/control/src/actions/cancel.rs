@@ -126,6 +126,7 @@ async fn end_now(
 
 /// Cancels the holder of the lock for the queued run `urgent`, if that asks for it. The holder must only wait for a decision or for its
 /// turn to apply, and not be urgent itself. The lock goes to the first urgent run, so this comes after `urgent` has joined the queue.
+/// A holder whose apply would fail on a state lock also yields to the run that removes this lock.
 ///
 /// # Errors
 /// AWS does not answer.

@@ -5,6 +5,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, StoredObject};
+use plangate_guardrails::policy::Policy;
 use plangate_records::audit::{Chain, EventKind, GuardrailStatus};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::source::Source;
@@ -20,7 +21,7 @@ use crate::error::Error;
 use crate::ports::objects::bundle_key;
 use crate::ports::store::{Item, Store as _, Write};
 use crate::ports::workflow::Execution;
-use crate::table::keys::{config_key, config_list, drift_key, unique_key};
+use crate::table::keys::{config_key, config_list, drift_key, policy_key, unique_key};
 use crate::table::rows::{ChainRow, LockRow, RunRow, write};
 use crate::waiting::queue::QueueEntry;
 use crate::workspaces::drift_results::DriftCheckRow;
@@ -124,6 +125,13 @@ pub async fn fill(
         last = last.or(Some(run.id));
     }
 
+    // The sweep reads the policy of a waiting run when it adds a finding.
+    let text = r#"{"schema":"plangate.policy.v1"}"#;
+    let policy = Policy::parse_untrusted(text.as_bytes()).map_err(|_| invalid("a policy"))?.digest();
+    if store.get(&policy_key(&policy)).await?.is_none() {
+        writes.push(Write::Put(Item::new(policy_key(&policy), text.to_owned())));
+    }
+
     let mut holder = None;
     for number in 0..size.min(WAITING) {
         let Some(workspace) = workspaces.get(number as usize) else { continue };
@@ -132,6 +140,9 @@ pub async fn fill(
             (Status::AwaitingApproval, None, None, None, 1);
         // The approvers of the example are no people of this gate.
         run.agreements.clear();
+        if let Some(pinned) = &mut run.pinned {
+            pinned.policy = policy;
+        }
         let mut lock = LockRow::load(store, workspace).await?;
         lock.lock.fence = 1;
         lock.lock.lock = LockState::Held { run: run.id.clone() };

@@ -22,6 +22,7 @@ use crate::ports::store::Store;
 use crate::steps::admit::Admission;
 use crate::steps::guard::Route;
 use crate::table::keys::readers_key;
+use crate::table::rows::RunRow;
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::stops::Stops;
 
@@ -171,4 +172,21 @@ async fn it_needs_no_confirmation_and_its_rejection_is_no_stop() {
     assert!(!world.run(&run).await.needs_confirmation());
     world.decide("bob", &run, Choice::Reject, at(7)).await.unwrap();
     assert!(Stops::load(&world, &world.workspace).await.unwrap().open().is_empty());
+}
+
+#[tokio::test]
+async fn only_a_run_that_would_fail_on_this_lock_makes_way_and_is_no_stop() {
+    for (id, expected) in [("4f0c", Status::Canceled), ("another", Status::AwaitingApproval)] {
+        let world = World::new().await;
+        let holder = world.propose(Kind::Applicable, 1).await;
+        world.to_approval(&holder).await;
+        let lock = json!({ "id": id, "operation": "OperationTypeApply", "created": "then" });
+        let mut row = RunRow::load(&world, &holder).await.unwrap();
+        row.run.plan.as_mut().unwrap().state_lock.orphan = serde_json::from_value(lock).unwrap();
+        world.store.transact(vec![row.put().unwrap()]).await.unwrap();
+
+        world.admit(&proposes(&world).await.unwrap()).await.unwrap();
+        assert_eq!(world.run(&holder).await.status, expected);
+        assert!(Stops::load(&world, &world.workspace).await.unwrap().open().is_empty());
+    }
 }

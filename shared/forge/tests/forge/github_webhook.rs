@@ -90,6 +90,13 @@ fn events_name_the_pull_requests_that_they_concern() {
         ("check_suite", json!({ "action": "completed", "check_suite": suite(15_368) }), changed(&[42, 43])),
         ("check_suite", json!({ "action": "completed", "check_suite": suite(123) }), changed(&[])),
         ("check_run", json!({ "action": "created", "check_run": check_run() }), changed(&[])),
+        (
+            "check_run",
+            json!({ "action": "completed", "check_run": check_run() }),
+            Ok(Event::CheckEnded(crate::commit('a'))),
+        ),
+        ("status", json!({ "sha": "a".repeat(40), "state": "failure" }), Ok(Event::CheckEnded(crate::commit('a')))),
+        ("status", json!({ "sha": "a".repeat(40), "state": "pending" }), changed(&[])),
         ("star", json!({ "action": "created" }), changed(&[])),
     ] {
         assert_eq!(read(event, &payload), expected, "{event} {payload}");

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use plangate_forge::{
-    Checks, ClientError, Forge, GitLab, GitLabServer, Pipeline, PullRequestFacts, ShownStatus, State, Status, Token,
+    CheckState, Checks, ClientError, Forge, GitLab, GitLabServer, Pipeline, PullRequestFacts, ShownStatus, State,
+    Status, Token,
 };
 use serde_json::{Value, json};
 
@@ -129,7 +130,8 @@ async fn after_the_merge_the_newest_status_of_each_name_counts_and_no_schedule()
         ('a', vec![("push", "test", "success")], failed("lint")),
     ] {
         let job = |pipeline: u64, name, status| {
-            let path = format!("/repository/commits/{}/statuses?pipeline_id={pipeline}", commit(merged_as));
+            let checked = commit(if pipeline == 500 { 'a' } else { merged_as });
+            let path = format!("/repository/commits/{checked}/statuses?pipeline_id={pipeline}");
             let job = json!({ "id": pipeline, "name": name, "status": status, "allow_failure": false });
             answer(&at("GET", &format!("{path}&per_page=100&page=1")), 200, json!([job]))
         };
@@ -147,7 +149,11 @@ async fn after_the_merge_the_newest_status_of_each_name_counts_and_no_schedule()
         answers.extend(numbered.map(|(id, (_, name, status))| job(id, name, status)));
         let (gitlab, _server) = gitlab(answers);
         let merged = PullRequestFacts { is_open: false, merged_as: Some(commit(merged_as)), ..facts() };
-        assert_eq!(gitlab.readiness(&merged).await.unwrap().checks, expected, "{pipelines:?}");
+        assert_eq!(gitlab.readiness(&merged).await.unwrap().checks, failed("lint"), "the merge request's own pipeline");
+
+        let checks = gitlab.merge_checks(&merged, &commit(merged_as)).await.unwrap();
+        let unpassed = checks.iter().find(|check| check.state != CheckState::Passed);
+        assert_eq!(unpassed.map_or(Checks::Passed, |check| failed(&check.name)), expected, "{pipelines:?}");
     }
 }
 

@@ -10,6 +10,7 @@ use plangate_control::pull_requests::records::{self, PullRequestRecord, followed
 use plangate_control::pull_requests::reports::{find_push_report, find_report};
 use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_control::workspaces::branch_facts::Arrival;
+use plangate_control::workspaces::plan_comparison::{Revert, revert};
 use plangate_control::workspaces::stops::{Cause, StoppedMerge, UpstreamGap};
 use plangate_control::workspaces::upstream::{UpstreamState, upstream_state};
 use plangate_forge::PullRequestFacts;
@@ -98,7 +99,9 @@ impl Surveyor<'_> {
         let current = last_applies.iter().find(|run| Some(&run.id) == applies.current.as_ref());
         for other in Box::pin(self.contained(situation, workspace, &applies, &landings)).await? {
             // Like a merge without changes, a reverted one brings nothing.
-            if !other.record.reverted.contains_key(workspace) && !self.has_applied(current, &other.facts).await? {
+            if !self.has_revert(situation, workspace, &landings, &other).await?
+                && !self.has_applied(current, &other.facts).await?
+            {
                 Box::pin(self.add_other(&mut contents, situation, workspace, current, other)).await?;
             }
         }
@@ -167,6 +170,32 @@ impl Surveyor<'_> {
             }
         }
         Ok(found.into_values().collect())
+    }
+
+    /// Whether the commit also has the revert of `other`. A merge between the two still has the change.
+    async fn has_revert(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        landings: &Landings,
+        other: &ContainedPullRequest,
+    ) -> Result<bool, ReconcileError> {
+        if !other.record.reverted.contains_key(workspace) {
+            return Ok(false);
+        }
+        if self.is_newest(situation, workspace, situation.commit()).await? {
+            return Ok(true);
+        }
+
+        let Some(plan) = self.run(other.plan.as_ref()).await? else { return Ok(false) };
+        for landing in landings.list.iter().take_while(|landing| landing.number() != Some(other.facts.number)) {
+            if let Some(later) = self.plan_of_landing(landing, workspace).await?
+                && revert(self.objects, &plan, &later).await == Some(Revert::Whole)
+            {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     async fn newest_plan(

@@ -132,6 +132,17 @@ impl Surveyor<'_> {
         }
     }
 
+    /// Whether `commit` has the workspace's newest configuration on the target branch.
+    pub(crate) async fn is_newest(
+        &mut self,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        commit: &CommitId,
+    ) -> Result<bool, ReconcileError> {
+        let later = self.later_landings(situation, workspace, commit).await?;
+        Ok(later.is_complete && later.list.is_empty())
+    }
+
     /// The commits from the last full apply of a known commit up to `head`.
     pub(super) async fn unapplied_range(
         &mut self,
@@ -184,7 +195,14 @@ impl Surveyor<'_> {
         let mut list = Vec::new();
         let mut lookups = 0;
         let mut is_complete = range.base.is_some() || has_all_parents(&range.commits);
-        for commit in range.commits.iter() {
+        let is_reported = |commit: &CommitNode| {
+            self.history
+                .reports
+                .get(&commit.id)
+                .is_some_and(|report| report.iter().any(|one| one.results.contains_key(workspace)))
+        };
+        let oldest_reported = range.commits.iter().rposition(is_reported);
+        for (position, commit) in range.commits.iter().enumerate() {
             let report = self.history.reports.get(&commit.id).cloned().flatten();
             let reported_commit = report.as_ref().map(|report| report.commit.clone());
             if !on_branch.contains(&commit.id) && reported_commit.as_ref() != Some(&commit.id) {
@@ -197,7 +215,7 @@ impl Surveyor<'_> {
                 continue;
             }
             // The history before plangate would make everybody an author of the first apply.
-            if result.is_none() && range.base.is_none() || lookups == MAX_LOOKUPS {
+            if range.base.is_none() && Some(position) > oldest_reported || lookups == MAX_LOOKUPS {
                 is_complete = false;
                 continue;
             }

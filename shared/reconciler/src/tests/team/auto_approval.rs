@@ -20,6 +20,7 @@ pub(super) async fn releasing_team(has_staging: bool) -> Team {
     let rules = json!({ "propose_on_merge": true });
     let mut team = Team::new(rules.clone()).await;
     team.has_service = true;
+    team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "protect": [] })).await;
     team.configures(1, auto_approval(true)).await;
     if has_staging {
         team.adds_staging(rules).await;

@@ -59,7 +59,12 @@ async fn each_merge_needs_its_full_number_and_its_groups() {
     {
         let mut team = team_without(&["dan"]).await;
         team.world.put(DocumentKind::Group, "owners", json!({ "members": ["ana", "bob"] })).await;
-        team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "approvals": [rule] })).await;
+        team.put(
+            DocumentKind::Policy,
+            "default",
+            json!({ "schema": "plangate.policy.v1", "max_changes": { "total": 0 }, "approvals": [rule] }),
+        )
+        .await;
         team.queue_lands([ANA, BOB]).await;
         for (index, person) in approvers.into_iter().enumerate() {
             assert_eq!(team.approves(person).await, index == 2, "{rule}");
@@ -142,7 +147,10 @@ async fn after_a_rollback_the_first_advice_is_a_revert() {
     team.release_is_auto_approved().await;
     team.rolls_back(1).await;
     let problem = team.problems(ANA).await.into_iter().find(|problem| problem.text.contains("revert it")).unwrap();
-    assert_eq!(problem.steps[0].action, StepKind::OpenPullRequest);
+    assert_eq!(
+        Vec::from_iter(problem.steps.iter().map(|step| step.action)),
+        [StepKind::Show, StepKind::OpenPullRequest, StepKind::Comment]
+    );
 }
 
 #[tokio::test]
@@ -155,4 +163,18 @@ async fn a_refused_token_shows_in_the_status_until_it_works_again() {
     team.host.get().refuses_token = false;
     team.waits(5).await;
     assert_eq!((team.status_text().await.as_str(), team.estate.len()), ("", 1));
+}
+
+#[tokio::test]
+async fn a_run_that_nobody_can_complete_after_a_removal_frees_the_lock() {
+    let mut team = team_without(&["dan"]).await;
+    let policy =
+        json!({ "schema": "plangate.policy.v1", "max_changes": { "total": 0 }, "approvals": [{ "people": 2 }] });
+    team.put(DocumentKind::Policy, "default", policy).await;
+    team.lands(ANA, BOB).await;
+    assert!(!team.approves(CLEO).await);
+    team.removes("cleo").await;
+    assert!(!team.approves(BOB).await);
+    team.waits(5).await;
+    assert_eq!(team.last_production_run().failure.unwrap().reason.code(), "no-approver");
 }

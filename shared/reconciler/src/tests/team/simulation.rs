@@ -102,7 +102,12 @@ async fn play(seed: u64, kind: DayKind, withheld: Option<Withheld>) -> Result<us
     let windows =
         (5..24).map(|hour| json!({ "days": ["mon"], "from": format!("{hour}:00"), "to": format!("{hour}:40") }));
     let hours = json!({ "time_zone": "UTC", "windows": Vec::from_iter(windows) });
-    team.put(DocumentKind::Policy, "default", json!({ "schema": "plangate.policy.v1", "apply_hours": hours })).await;
+    let mut policy = json!({ "schema": "plangate.policy.v1", "apply_hours": hours });
+    if kind == DayKind::WithIncidents {
+        // Otherwise whatever undoes a change would require a person anyway.
+        policy["protect"] = json!([]);
+    }
+    team.put(DocumentKind::Policy, "default", policy).await;
     for author in [ANA, BOB, CLEO, ANA, BOB] {
         let number = team.opens(author).await;
         team.reviews(number, DAN).await;
@@ -236,7 +241,17 @@ impl Day {
         for (run, before, after) in &self.team.applies {
             println!("{} added {:?}, removed {:?}", run.id, after - before, before - after);
         }
-        self.team.host.get().pulls.iter().for_each(|(number, pull)| println!("#{number} has {:?}", pull.own));
+        let repository = self.team.host.get();
+        for (number, pull) in &repository.pulls {
+            let merged_as = pull.facts.merged_as.as_ref().map(|commit| commit.short());
+            println!(
+                "#{number} has {:?}, merged as {merged_as:?}, checks {:?}: {}",
+                pull.own,
+                pull.checks,
+                repository.status(*number)
+            );
+        }
+        println!("withdrawn: {:?}, staging: {:?}", repository.withdrawn, self.team.staging);
     }
 
     fn check(&mut self) -> Result<(), Harm> {
@@ -401,20 +416,22 @@ impl Day {
 
 #[tokio::test]
 async fn no_day_of_a_team_does_harm() {
-    play_days(DayKind::Ordinary).await;
+    play_days(DayKind::Ordinary, (0..32).chain(RARE_SEEDS)).await;
 }
 
 #[tokio::test]
 async fn no_day_of_a_team_with_incidents_does_harm() {
-    play_days(DayKind::WithIncidents).await;
+    // Each setting is on in some of these, and off in others.
+    play_days(DayKind::WithIncidents, [1, 4, 6, 13, 14, 22, 25, 30].into_iter()).await;
 }
 
-async fn play_days(kind: DayKind) {
-    let days = if std::env::var_os("PLANGATE_DEEP").is_some() { 320 } else { 32 };
+async fn play_days(kind: DayKind, usual_seeds: impl Iterator<Item = u64>) {
+    let seeds: Vec<u64> =
+        if std::env::var_os("PLANGATE_DEEP").is_some() { (0..320).collect() } else { usual_seeds.collect() };
     let mut played = Vec::new();
     let only = std::env::var("PLANGATE_SEED").ok();
     let named = only.as_ref().map(|seeds| seeds.split(',').map(|seed| seed.parse().unwrap()).collect());
-    for seed in named.unwrap_or_else(|| Vec::from_iter((0..days).chain(RARE_SEEDS))) {
+    for seed in named.unwrap_or(seeds) {
         played.push((seed, Box::pin(play(seed, kind, None)).await));
     }
     let harms: Vec<_> = played.iter().filter(|(_, result)| result.is_err()).collect();

@@ -130,19 +130,10 @@ async fn renewing_in_a_comment_needs_a_right_and_the_newest_format() {
 }
 
 #[tokio::test]
-async fn a_team_of_two_is_told_to_apply_the_earlier_merge_first() {
+async fn a_team_of_two_applies_an_expired_merge_with_the_next_one() {
     let (mut team, _) = expired(only()).await;
-    let second = team.opens(BOB).await;
-    team.reviews(second, ANA).await;
-    shows(&team, second, "`#1` has to be applied first");
-    has(&team.host.get().status(second), "Do not merge yet");
-    team.merges(&[second], BOB, Method::Squash).await;
-    shows(&team, second, "`#1` has to be applied first");
-
-    let problems = team.problems(BOB).await;
-    assert_eq!(problems[1].text, "#2 is merged, and not applied; #1 has to be applied first");
-    team.takes(BOB, last(&problems[0])).await.unwrap();
-    assert!(team.approves(BOB).await && team.approves(ANA).await);
+    team.lands(BOB, ANA).await;
+    assert!(!team.approves(BOB).await && team.approves(ANA).await);
     assert_eq!((team.estate.len(), team.problems(ANA).await), (2, Vec::new()));
 }
 
@@ -169,10 +160,8 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
         team.lands(BOB, DAN).await;
         let run = team.run(&run.id).await;
         assert_eq!(run.status, Status::Canceled);
-        // Without its webhooks, plangate knows only the commit.
-        let name = if loses_webhooks { "commit 00000005" } else { "#2" };
-        has(&told(&run), &format!("canceled: by plangate: It was reverted by {name}."));
-        shows(&team, 1, &format!("reverted by {name}, and not applied"));
+        has(&told(&run), "canceled: by plangate: It was reverted by #2.");
+        shows(&team, 1, "reverted by #2, and not applied");
         assert_eq!(team.problems(DAN).await, []);
         team.loses_webhooks = false;
         team.says(1, ANA, "apply").await;
