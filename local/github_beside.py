@@ -94,7 +94,7 @@ class Site:
             return ""
         self.github.pushed(self.repository, PUSHER, branch)
         if branch == MAIN:
-            return "Only pull requests are planned here: push another branch.\n"
+            return "Pushed to main. Only pull requests are planned here, so the next merge applies this commit, after a manual approval.\n"
         try:
             self.repository.git.base(MAIN, branch)
         except RuntimeError:

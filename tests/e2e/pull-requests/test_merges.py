@@ -3,6 +3,7 @@
 import dataclasses
 
 import pytest
+
 import test_pull_requests as shared
 from gate import wait_until
 from test_pull_requests import APPROVER, AUTHOR, REVIEWER

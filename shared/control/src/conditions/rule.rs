@@ -144,9 +144,9 @@ impl fmt::Display for Violation {
                 f.write_str("the branch's newest configuration cannot be compared with this run")
             }
             Self::Included(change) => write!(f, "{change} {}", describe(change.arrival)),
-            Self::UnknownHistory => {
-                f.write_str("no recent commit of the branch is known to be applied, so older commits were not checked")
-            }
+            Self::UnknownHistory => f.write_str(
+                "this is the first apply from the branch, or the commits since the last one could not all be checked",
+            ),
         }
     }
 }

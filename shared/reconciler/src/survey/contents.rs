@@ -21,8 +21,8 @@ use plangate_records::run::merges::IncludedMerge;
 use plangate_records::run::provenance::RepeatedRun;
 use plangate_wire::ReportedResult;
 
-use super::history::Landings;
-use super::{ReconcileError, Surveyor, is_overtaken};
+use super::history::{Landing, Landings};
+use super::{ReconcileError, Surveyor, applied_commit, is_overtaken};
 use crate::situation::{Situation, is_open, reported_runs};
 
 /// What an apply of the pull request brings into a workspace.
@@ -34,7 +34,7 @@ pub(crate) struct Contents {
     pub(crate) earlier: Vec<IncludedMerge>,
     /// The last apply and those in progress, as far as the commit contains their change.
     pub(crate) includes: Vec<RunId>,
-    /// Whether it brings another pull request, too.
+    /// Whether it brings another pull request or a push, too.
     pub(crate) has_others: bool,
     /// The apply of an earlier merge that is in progress.
     pub(crate) ahead: Option<Run>,
@@ -82,7 +82,7 @@ impl Surveyor<'_> {
                 matched_states.extend(plan.plan.map(|plan| plan.state));
             }
             if landing.pull_request.is_none() && !has_matched {
-                contents.earlier.push(IncludedMerge::new(landing.name(), self.people_of_push(landing).await?));
+                Box::pin(self.add_push(&mut contents, situation, workspace, landing)).await?;
             }
         }
         let is_matched = |applied: &Run| {
@@ -210,6 +210,50 @@ impl Surveyor<'_> {
         }
     }
 
+    async fn add_push(
+        &mut self,
+        contents: &mut Contents,
+        situation: &Situation,
+        workspace: &WorkspaceId,
+        push: &Landing,
+    ) -> Result<(), ReconcileError> {
+        let people = self.people_of_push(push).await?;
+        contents.earlier.push(IncludedMerge::new(push.name(), people.clone()));
+        contents.has_others = true;
+
+        // Nothing proposes the apply of a push, so an upstream workspace that this pull request leaves alone may never have had it.
+        let report =
+            find_push_report(self.store, &self.id.repository, &situation.facts.target_branch, &push.commit).await?;
+        let mut gaps = Vec::new();
+        for upstream in situation.workspaces_before(workspace).into_iter().filter(|one| !situation.is_affected(one)) {
+            let reported = report.iter().flat_map(|report| &report.workspaces).find(|one| one.workspace == upstream);
+            let plan = match reported.map(|one| &one.result) {
+                Some(ReportedResult::Unaffected {}) => continue,
+                Some(ReportedResult::Planned { run }) => self.run(Some(run)).await?,
+                _ if !situation.workspaces.contains_key(&upstream) => continue,
+                _ => None,
+            };
+            let current = self.run(ApplyHistory::load(self.store, &upstream).await?.current.as_ref()).await?;
+            let is_applied = match current.as_ref().and_then(applied_commit) {
+                Some(applied) => self.contains(applied, &push.commit).await?,
+                None => false,
+            };
+            if !is_applied && !plan.as_ref().is_some_and(has_no_changes) {
+                gaps.push(UpstreamGap {
+                    name: situation.name(&upstream).to_owned(),
+                    run: plan.map(|plan| plan.id),
+                    was_rolled_back: false,
+                });
+            }
+        }
+
+        if let Some(plan) = self.plan_of_pipeline(situation, workspace).await?.filter(|_| !gaps.is_empty()) {
+            let merge = StoppedMerge { plan: plan.id, people, gaps, push: Some(push.commit.clone()) };
+            contents.held_back.push((self.id.clone(), Cause::MergeFailedEarlier, merge));
+        }
+        Ok(())
+    }
+
     async fn add_other(
         &mut self,
         contents: &mut Contents,
@@ -242,7 +286,7 @@ impl Surveyor<'_> {
         contents.earlier.push(IncludedMerge::new(format!("#{}", facts.number), people.clone()));
         let Some(plan) = plan.filter(|_| facts.merged_as.is_some()) else { return Ok(()) };
 
-        let merge = StoppedMerge { plan, people, gaps: Vec::new() };
+        let merge = StoppedMerge { plan, people, gaps: Vec::new(), push: None };
         if facts.target_branch == situation.facts.target_branch
             && self.arrival(situation, workspace, &facts, pushed_as.as_ref()).await? == Arrival::RequirementMissed
         {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use plangate_base::ids::{Person, RunId, WorkspaceId};
-use plangate_base::purpose::PullRequestId;
+use plangate_base::purpose::{CommitId, PullRequestId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
@@ -67,6 +67,8 @@ pub struct StoppedMerge {
     pub people: BTreeSet<Option<Person>>,
     /// The upstream workspaces that lack it, if that is the cause.
     pub gaps: Vec<UpstreamGap>,
+    /// The direct push that they lack, if the merge only brings that along.
+    pub push: Option<CommitId>,
 }
 
 /// An upstream workspace that lacks a change.
@@ -155,7 +157,10 @@ impl Stop {
             pull_request: Some(id.clone()),
             cause,
             at: now,
-            change: format!("#{}", id.number),
+            change: merge
+                .push
+                .as_ref()
+                .map_or_else(|| format!("#{}", id.number), |push| format!("commit {}", push.short())),
             by: merge.gaps.first().map(ToString::to_string).unwrap_or_default(),
             proposers: merge.people.clone(),
             has_older: false,

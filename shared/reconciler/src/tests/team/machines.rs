@@ -323,9 +323,7 @@ impl Team {
                 Withheld::BranchFacts if item.key.sk.starts_with("BRANCH#") => {
                     (body["included"], body["later"]) = (json!([]), json!([]))
                 }
-                Withheld::OutsideWrites if body.get("external_change").is_some() => {
-                    body["external_change"] = Value::Null
-                }
+                Withheld::OutsideWrites if body.get("outside").is_some() => body["outside"] = Value::Null,
                 _ => continue,
             }
             item.body = body.to_string();

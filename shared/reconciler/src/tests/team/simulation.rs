@@ -422,7 +422,7 @@ async fn no_day_of_a_team_does_harm() {
 #[tokio::test]
 async fn no_day_of_a_team_with_incidents_does_harm() {
     // Each setting is on in some of these, and off in others.
-    play_days(DayKind::WithIncidents, [1, 4, 6, 13, 14, 22, 25, 30].into_iter()).await;
+    play_days(DayKind::WithIncidents, [1, 4, 6, 13, 14, 22, 25, 30, 57].into_iter()).await;
 }
 
 async fn play_days(kind: DayKind, usual_seeds: impl Iterator<Item = u64>) {
@@ -448,10 +448,10 @@ async fn the_simulation_notices_each_protection_that_is_taken_out() {
     'protections: for ((withheld, harm), first) in [
         ((Withheld::Order, Harm::UndoneUntold), 0),
         ((Withheld::Reservations, Harm::UndoneBeforeItsMerge), 65),
-        ((Withheld::Pushers, Harm::OwnCodeApproved), 192),
+        ((Withheld::Pushers, Harm::OwnCodeApproved), 288),
         (stops(&[Cause::RolledBack], Stopped::RolledBack), 422),
         (stops(&[Cause::Rejected, Cause::Canceled], Stopped::ByPerson), 160),
-        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 358),
+        (stops(&[Cause::MergeMissesRequirement], Stopped::Unreviewed), 710),
         (stops(&[Cause::EarlierRunFailed, Cause::MergeFailedEarlier], Stopped::NotInStaging), 1838),
         ((Withheld::Interruptions, Harm::ReadersBlocked), 934),
         ((Withheld::BranchFacts, Harm::UnreviewedAutoApplied), 22),
