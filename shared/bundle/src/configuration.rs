@@ -5,8 +5,6 @@ pub(crate) mod check;
 pub(crate) mod config;
 mod dynamic_blocks;
 pub(crate) mod ephemeral_blocks;
-pub(crate) mod json;
-mod json_syntax;
 pub(crate) mod literals;
 pub(crate) mod lock;
 pub(crate) mod manifest;

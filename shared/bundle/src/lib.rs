@@ -10,8 +10,6 @@ mod configuration;
 mod content;
 pub mod encoding;
 mod error;
-mod evaluator;
-mod hcl;
 mod limits;
 mod secret_flow;
 mod verifying;

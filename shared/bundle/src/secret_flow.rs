@@ -14,11 +14,11 @@ mod tests;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_hcl::{Block, Body, Expression};
 use plangate_plan::projection::block_of_address;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::hcl::syntax::{Block, Body, Expression};
 use crate::secret_flow::expressions::{Names, Scope};
 use crate::secret_flow::flow::{Flow, Kind, Step};
 

@@ -5,9 +5,10 @@ use std::fs;
 use std::path::Path;
 use std::rc::Rc;
 
+use plangate_hcl::{Block, Expression};
+
 use crate::configuration::config::{is_configuration_file, read_facts};
 use crate::content::tree::Tree;
-use crate::hcl::syntax::{Block, Expression};
 use crate::{BundleError, Dialect, Limits};
 
 /// One module.

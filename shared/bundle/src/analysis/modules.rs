@@ -4,18 +4,18 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use plangate_hcl::eval::{
+    AbstractValue, BlockRef, Conversion, EvalContext, EvalLimits, EvalScope, Gap, PartialObject, PartialString,
+    ReferencePrefix, ResolvedPrefix, ValueShape, unknown_result, widen,
+};
+use plangate_hcl::{Expression, FunctionCall};
+
 use crate::analysis::definitions::{Definition, Files};
 use crate::analysis::functions::{self, CONCATENATION, in_repository};
 use crate::analysis::listings::Listings;
 use crate::analysis::pattern::Pattern;
 use crate::configuration::check::relative;
 use crate::configuration::manifest::package;
-use crate::evaluator::conversion::{Conversion, widened};
-use crate::evaluator::functions::unknown_result;
-use crate::evaluator::scope::{Bounds, Context, Reference, Resolved, Scope};
-use crate::evaluator::text::{Gap, Text};
-use crate::evaluator::value::{Block, Object, Shape, Value};
-use crate::hcl::syntax::{Call, Expression};
 
 /// Among the values of variables, the name under which the engine workspace can be given. No variable can have it.
 pub(crate) const ENGINE_WORKSPACE: &str = "terraform.workspace";
@@ -37,9 +37,9 @@ pub(crate) struct Modules<'a> {
     pub(super) instances: Vec<Instance>,
     pub(super) listings: Listings,
     /// By the number of a module and a name.
-    values: RefCell<BTreeMap<(usize, String), Value>>,
+    values: RefCell<BTreeMap<(usize, String), AbstractValue>>,
     /// What can be made of the content of the files at a path.
-    contents: RefCell<BTreeMap<Text, Gap>>,
+    contents: RefCell<BTreeMap<PartialString, Gap>>,
     depth: Cell<usize>,
 }
 
@@ -66,42 +66,42 @@ impl<'a> Modules<'a> {
         }
     }
 
-    pub(super) fn scope(&self, number: usize, block: &str) -> Option<Scope<InModule<'_>>> {
+    pub(super) fn scope(&self, number: usize, block: &str) -> Option<EvalScope<InModule<'_>>> {
         let instance = self.instances.get(number)?;
-        Some(Scope::new(InModule { modules: self, number, instance, block: block.to_owned() }))
+        Some(EvalScope::new(InModule { modules: self, number, instance, block: block.to_owned() }))
     }
 
     pub(super) fn forget_values(&self) {
         self.values.take();
     }
 
-    fn once(&self, number: usize, name: String, evaluate: impl FnOnce() -> Value) -> Value {
+    fn once(&self, number: usize, name: String, evaluate: impl FnOnce() -> AbstractValue) -> AbstractValue {
         let key = (number, name);
         if let Some(known) = self.values.borrow().get(&key) {
             return known.clone();
         }
         // A circle ends here.
-        self.values.borrow_mut().insert(key.clone(), Value::unknown());
+        self.values.borrow_mut().insert(key.clone(), AbstractValue::unknown());
         let value = evaluate();
         self.values.borrow_mut().insert(key, value.clone());
         value
     }
 
     /// The value of an argument of a block, if the block has it.
-    pub(super) fn argument(&self, number: usize, block: &str, name: &str) -> Option<Value> {
+    pub(super) fn argument(&self, number: usize, block: &str, name: &str) -> Option<AbstractValue> {
         let scope = self.scope(number, block)?;
         let expression = scope.context.instance.definition.argument(block, name)?;
-        Some(self.once(number, format!("{block} {name}"), || scope.value(expression)))
+        Some(self.once(number, format!("{block} {name}"), || scope.evaluate(expression)))
     }
 
     pub(super) fn is_switched_off(&self, number: usize, block: &str) -> bool {
         // A local value can have this name too.
         block != "locals"
-            && self.argument(number, block, "count").and_then(|count| count.exact()).as_deref() == Some("0")
+            && self.argument(number, block, "count").and_then(|count| count.to_exact_string()).as_deref() == Some("0")
     }
 
     /// The value of a variable of a module, unless nothing is known of it.
-    pub(super) fn variable(&self, number: usize, name: &str) -> Option<Value> {
+    pub(super) fn variable(&self, number: usize, name: &str) -> Option<AbstractValue> {
         let scope = self.scope(number, "")?;
         let instance = scope.context.instance;
         let setting = |setting: &str| instance.definition.argument(&format!("variable.{name}"), setting);
@@ -110,88 +110,93 @@ impl<'a> Modules<'a> {
             Some((caller, call)) => self.argument(*caller, call, name),
             // A secret of the workspace can replace it, and no message may repeat it.
             None if is_on("sensitive") || is_on("ephemeral") => return None,
-            None => self.given.get(name).map(|given| scope.value(given)),
+            None => self.given.get(name).map(|given| scope.evaluate(given)),
         };
-        let default = || setting("default").map(|default| scope.value(default));
+        let default = || setting("default").map(|default| scope.evaluate(default));
         let mut value = given.or_else(default)?;
         if setting("nullable").is_some_and(|flag| *flag != Expression::Bool(true)) && value.can_be_null() {
-            value = value.or(default().unwrap_or_else(Value::failure));
+            value = value.or(default().unwrap_or_else(AbstractValue::failure));
         }
-        Some(scope.typed(&value, setting("type")))
+        Some(scope.convert_to_type(&value, setting("type")))
     }
 
-    fn content(&self, path: Text) -> Value {
+    fn content(&self, path: PartialString) -> AbstractValue {
         let Files { tree, limits, .. } = self.files;
         let leads_up = |file: &String| match tree.read_disk(file, limits) {
             Ok(content) => content.windows(2).any(|pair| pair == b".."),
             Err(_) => true,
         };
-        let gap = |path: &Text| match Pattern::of(path, &tree.planned, true) {
-            _ if path.has_any(&[Gap::Anything]) => Gap::Anything,
+        let gap = |path: &PartialString| match Pattern::of(path, &tree.planned, true) {
+            _ if path.has_any_gap(&[Gap::Anything]) => Gap::Anything,
             Some(pattern) if !pattern.files(tree, &self.listings).iter().any(leads_up) => Gap::NoParent,
             _ => Gap::Anything,
         };
-        Value::unknown_of(*self.contents.borrow_mut().entry(path).or_insert_with_key(gap))
+        AbstractValue::from_gap(*self.contents.borrow_mut().entry(path).or_insert_with_key(gap))
     }
 }
 
-impl Context for InModule<'_> {
+impl EvalContext for InModule<'_> {
     // All passes of a loop together name the same files as each one alone, in a fraction of the time.
-    const BOUNDS: Bounds = Bounds { depth: 96, loop_passes: 0, concatenation: CONCATENATION };
+    const LIMITS: EvalLimits =
+        EvalLimits { max_nesting_levels: 96, max_loop_iterations: 0, concatenation: CONCATENATION };
 
     fn depth(&self) -> &Cell<usize> {
         &self.modules.depth
     }
 
-    fn resolve(&self, reference: &Reference<'_>) -> Resolved {
+    fn resolve(&self, reference: &ReferencePrefix<'_>) -> ResolvedPrefix {
         match (reference.name, reference.keys) {
             (mode @ ("data" | "ephemeral" | "resource"), [kind, name, ..]) => {
-                Resolved { value: self.resource(format!("{mode}.{kind}.{name}")), used_keys: 2 }
+                ResolvedPrefix { value: self.resource(format!("{mode}.{kind}.{name}")), used_keys: 2 }
             }
-            ("data" | "ephemeral" | "resource", _) | (_, []) => Resolved { value: Value::unknown(), used_keys: 0 },
+            ("data" | "ephemeral" | "resource", _) | (_, []) => {
+                ResolvedPrefix { value: AbstractValue::unknown(), used_keys: 0 }
+            }
             (first, [second, ..]) => {
-                Resolved { value: self.named(first, second).unwrap_or_else(Value::unknown), used_keys: 1 }
+                ResolvedPrefix { value: self.named(first, second).unwrap_or_else(AbstractValue::unknown), used_keys: 1 }
             }
         }
     }
 
-    fn call(scope: &Scope<Self>, call: &Call, arguments: &[Value]) -> Option<Value> {
+    fn call(scope: &EvalScope<Self>, call: &FunctionCall, arguments: &[AbstractValue]) -> Option<AbstractValue> {
         let modules = scope.context.modules;
         match (call.name.as_str(), arguments) {
             ("file" | "templatefile", [paths, names @ ..]) => {
-                let contents = paths.possible_texts().into_iter().map(|path| modules.content(path));
+                let contents = paths.possible_strings().into_iter().map(|path| modules.content(path));
                 Some(contents.chain([unknown_result(names)]).collect())
             }
             (name, _) => functions::call(name, arguments, &modules.files.tree.planned),
         }
     }
 
-    fn attribute(&self, block: &Block, name: &str) -> Value {
+    fn attribute(&self, block: &BlockRef, name: &str) -> AbstractValue {
         let value = match block {
-            Block::Module(number) => self.modules.argument(*number, &format!("output.{name}"), "value"),
-            Block::Resource { module, address } => self.modules.argument(*module, address, name).map(|argument| {
+            BlockRef::Module(number) => self.modules.argument(*number, &format!("output.{name}"), "value"),
+            BlockRef::Resource { module, address } => self.modules.argument(*module, address, name).map(|argument| {
                 // The provider converts an argument to the type in its schema.
-                self.modules.once(*module, format!("{address}.{name}"), || widened(&argument, Conversion::AnyType))
+                self.modules.once(*module, format!("{address}.{name}"), || widen(&argument, Conversion::AnyType))
             }),
         };
-        value.unwrap_or_else(Value::unknown)
+        value.unwrap_or_else(AbstractValue::unknown)
     }
 }
 
 impl InModule<'_> {
     /// The value of `first.second`.
-    fn named(&self, first: &str, second: &str) -> Option<Value> {
+    fn named(&self, first: &str, second: &str) -> Option<AbstractValue> {
         let Self { modules, number, instance, .. } = *self;
         let planned = &modules.files.tree.planned;
         Some(match (first, second) {
-            ("path", "module") if package(&instance.folder).is_some() => Value::text(instance.folder.as_str()),
-            ("path", "module") => Value::text(relative(planned, &instance.folder)),
-            ("path", "root") => Value::text("."),
-            ("path", _) => Value::text(in_repository(planned)),
-            ("terraform" | "tofu", "workspace") if modules.given.contains_key(ENGINE_WORKSPACE) => {
-                modules.scope(number, "")?.value(modules.given.get(ENGINE_WORKSPACE)?)
+            ("path", "module") if package(&instance.folder).is_some() => {
+                AbstractValue::from_string(instance.folder.as_str())
             }
-            ("terraform" | "tofu" | "count", _) => Value::unknown_of(Gap::NoParent),
+            ("path", "module") => AbstractValue::from_string(relative(planned, &instance.folder)),
+            ("path", "root") => AbstractValue::from_string("."),
+            ("path", _) => AbstractValue::from_string(in_repository(planned)),
+            ("terraform" | "tofu", "workspace") if modules.given.contains_key(ENGINE_WORKSPACE) => {
+                modules.scope(number, "")?.evaluate(modules.given.get(ENGINE_WORKSPACE)?)
+            }
+            ("terraform" | "tofu" | "count", _) => AbstractValue::from_gap(Gap::NoParent),
             ("each", name) => {
                 let collection = modules.argument(number, &self.block, "for_each")?;
                 let part = || if name == "key" { instance_keys(&collection) } else { collection.any_item() };
@@ -200,42 +205,42 @@ impl InModule<'_> {
             ("local", name) => {
                 let scope = modules.scope(number, "")?;
                 let local = instance.definition.locals.get(name)?;
-                modules.once(number, format!("local.{name}"), || scope.value(local))
+                modules.once(number, format!("local.{name}"), || scope.evaluate(local))
             }
             ("var", name) => {
-                let value = || modules.variable(number, name).unwrap_or_else(Value::unknown);
+                let value = || modules.variable(number, name).unwrap_or_else(AbstractValue::unknown);
                 modules.once(number, format!("var.{name}"), value)
             }
             ("module", name) => {
-                self.instances_of(&format!("module.{name}"), Block::Module(*instance.called.get(name)?))
+                self.instances_of(&format!("module.{name}"), BlockRef::Module(*instance.called.get(name)?))
             }
             (kind, name) => self.resource(format!("resource.{kind}.{name}")),
         })
     }
 
-    fn resource(&self, address: String) -> Value {
-        self.instances_of(&address.clone(), Block::Resource { module: self.number, address })
+    fn resource(&self, address: String) -> AbstractValue {
+        self.instances_of(&address.clone(), BlockRef::Resource { module: self.number, address })
     }
 
-    fn instances_of(&self, address: &str, block: Block) -> Value {
-        let one = Value::from(Shape::Block(block));
+    fn instances_of(&self, address: &str, block: BlockRef) -> AbstractValue {
+        let one = AbstractValue::from(ValueShape::Block(block));
         if let Some(collection) = self.modules.argument(self.number, address, "for_each") {
-            let mut instances = Object::default();
+            let mut instances = PartialObject::default();
             instances.insert_optional(&instance_keys(&collection), &one);
-            return Value::literal_object(instances);
+            return AbstractValue::literal_object(instances);
         }
         match self.instance.definition.argument(address, "count") {
             None => one,
-            Some(_) if self.modules.is_switched_off(self.number, address) => Value::tuple([]),
-            Some(_) => Value::list_of(one),
+            Some(_) if self.modules.is_switched_off(self.number, address) => AbstractValue::tuple([]),
+            Some(_) => AbstractValue::list(one),
         }
     }
 }
 
 /// The keys of the instances of a block with this `for_each`. It is a map, or a set with its values as keys.
-fn instance_keys(collection: &Value) -> Value {
+fn instance_keys(collection: &AbstractValue) -> AbstractValue {
     collection.map_shapes(|shape| {
-        let one = Value::from(shape.clone());
-        if matches!(shape, Shape::Object(_)) { one.any_key() } else { one.any_item() }
+        let one = AbstractValue::from(shape.clone());
+        if matches!(shape, ValueShape::Object(_)) { one.any_key() } else { one.any_item() }
     })
 }

@@ -1,9 +1,10 @@
 //! The files of a repository that a path with gaps can mean.
 
+use plangate_hcl::eval::{Gap, PartialChar, PartialString, StringPart};
+
 use crate::analysis::listings::{Area, Listings};
 use crate::content::names::MODULES;
 use crate::content::tree::{Tree, is_above};
-use crate::evaluator::text::{Gap, Part, Sign, Text};
 
 /// The gaps that can have slashes.
 const DEEP_GAPS: [Gap; 3] = [Gap::Anything, Gap::NoParent, Gap::GlobPath];
@@ -13,14 +14,14 @@ pub(crate) struct Pattern {
     /// The known beginning, relative to the top.
     pub(crate) base: String,
     /// The names behind it, from the first one with a gap.
-    rest: Text,
+    rest: PartialString,
 }
 
 impl Pattern {
     /// The pattern for a path relative to the folder `planned`. `None` if it leaves the repository. With `is_wary`, anything unknown at
     /// the beginning of a name can lead anywhere; otherwise only if no folder is named before it.
-    pub(super) fn of(path: &Text, planned: &str, is_wary: bool) -> Option<Self> {
-        if path.known_start().starts_with(['/', '~']) {
+    pub(super) fn of(path: &PartialString, planned: &str, is_wary: bool) -> Option<Self> {
+        if path.known_prefix().starts_with(['/', '~']) {
             return None;
         }
         let start = if path.starts_with(Gap::Repository) { "" } else { planned };
@@ -29,9 +30,9 @@ impl Pattern {
         let mut is_anywhere = false;
         let mut is_named = false;
         for name in without_repository(path).split("/") {
-            let is_parent = name.exact() == Some("..");
+            let is_parent = name.as_exact() == Some("..");
             is_anywhere |= name.starts_with(Gap::Anything) && (is_wary || !is_named) || is_parent && !rest.is_empty();
-            match name.exact() {
+            match name.as_exact() {
                 Some("" | ".") => continue,
                 Some("..") if rest.is_empty() => drop(base.pop()?),
                 Some(exact) if rest.is_empty() => base.push(exact.to_owned()),
@@ -40,11 +41,11 @@ impl Pattern {
             is_named = !is_parent;
         }
         let base = base.join("/");
-        let rest = Text::join(&rest, "/");
+        let rest = PartialString::join(&rest, "/");
         if is_anywhere {
             let last = rest.split("..").pop().unwrap_or_default();
-            let end = last.parts().rsplit(|part| *part == Part::Gap(Gap::Anything)).next().unwrap_or_default();
-            let rest = Text::from(Gap::Anything).followed_by(Text::from_iter(end.iter().cloned()));
+            let end = last.parts().rsplit(|part| *part == StringPart::Gap(Gap::Anything)).next().unwrap_or_default();
+            let rest = PartialString::from(Gap::Anything).concat(PartialString::from_iter(end.iter().cloned()));
             return Some(Self { base: String::new(), rest });
         }
         // The engine installs remote modules in the planned folder, and a bundle has them at its top.
@@ -54,8 +55,8 @@ impl Pattern {
 
     /// The files below the folders that it means.
     pub(crate) fn below(&self) -> Self {
-        let folder = if self.is_exact() { Text::default() } else { self.rest.followed_by("/") };
-        Self { base: self.base.clone(), rest: folder.followed_by(Gap::GlobPath) }
+        let folder = if self.is_exact() { PartialString::default() } else { self.rest.concat("/") };
+        Self { base: self.base.clone(), rest: folder.concat(Gap::GlobPath) }
     }
 
     pub(crate) fn is_exact(&self) -> bool {
@@ -64,7 +65,7 @@ impl Pattern {
 
     /// Whether it can have files that the engine does not read.
     pub(crate) fn is_guess(&self) -> bool {
-        self.rest.has_any(&[Gap::Anything, Gap::NoParent])
+        self.rest.has_any_gap(&[Gap::Anything, Gap::NoParent])
     }
 
     /// Whether the file at `path` is one of them.
@@ -78,14 +79,14 @@ impl Pattern {
     }
 
     /// Unknown folders can be none at all, so the slash behind them is a part of the gap: `**/a` finds `a`.
-    fn signs(&self) -> Vec<Sign> {
+    fn signs(&self) -> Vec<PartialChar> {
         let mut signs = Vec::new();
         let mut follows_folders = false;
-        for sign in self.rest.signs() {
-            if !(follows_folders && sign == Sign::Letter('/')) {
+        for sign in self.rest.chars() {
+            if !(follows_folders && sign == PartialChar::Known('/')) {
                 signs.push(sign);
             }
-            follows_folders = matches!(sign, Sign::Gap(gap) if DEEP_GAPS.contains(&gap));
+            follows_folders = matches!(sign, PartialChar::Gap(gap) if DEEP_GAPS.contains(&gap));
         }
         signs
     }
@@ -102,11 +103,11 @@ impl Pattern {
             for (at, sign) in signs.iter().enumerate() {
                 let was = |at: usize| before.get(at) == Some(&true);
                 reached.push(match sign {
-                    Sign::Gap(gap) => {
+                    PartialChar::Gap(gap) => {
                         let takes_letter = *gap != Gap::GlobName || letter != Some('/');
                         reached.last() == Some(&true) || was(at + 1) && takes_letter
                     }
-                    Sign::Letter(own) => was(at) && letter == Some(*own),
+                    PartialChar::Known(own) => was(at) && letter == Some(*own),
                 });
             }
             reached
@@ -121,16 +122,16 @@ impl Pattern {
         }
         let area = Area {
             folder: self.base.clone(),
-            name_start: self.rest.known_start().to_owned(),
-            levels: if self.rest.has_any(&DEEP_GAPS) { usize::MAX } else { self.rest.split("/").len() },
+            name_start: self.rest.known_prefix().to_owned(),
+            levels: if self.rest.has_any_gap(&DEEP_GAPS) { usize::MAX } else { self.rest.split("/").len() },
             stays_inside: self.is_guess(),
         };
-        let mut files = listings.files(tree, &area, self.rest.known_end().trim_start_matches('/'));
+        let mut files = listings.files(tree, &area, self.rest.known_suffix().trim_start_matches('/'));
         // A search for the known parts is much faster than the comparison letter by letter.
         let has_known_parts = |file: &str| {
             self.rest.parts().iter().all(|part| match part {
-                Part::Known(known) => file.contains(known.trim_start_matches('/')),
-                Part::Gap(_) => true,
+                StringPart::Known(known) => file.contains(known.trim_start_matches('/')),
+                StringPart::Gap(_) => true,
             })
         };
         files.retain(|file| has_known_parts(file) && self.has(file));
@@ -140,8 +141,10 @@ impl Pattern {
 }
 
 /// Removes the path of the repository at the beginning. Elsewhere, as in a command, it becomes a name that no file has.
-fn without_repository(path: &Text) -> Text {
-    let repository = Part::Gap(Gap::Repository);
+fn without_repository(path: &PartialString) -> PartialString {
+    let repository = StringPart::Gap(Gap::Repository);
     let parts = path.parts().iter().skip_while(|part| **part == repository);
-    parts.map(|part| if *part == repository { Part::Known("<repository>".to_owned()) } else { part.clone() }).collect()
+    parts
+        .map(|part| if *part == repository { StringPart::Known("<repository>".to_owned()) } else { part.clone() })
+        .collect()
 }

@@ -3,6 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use plangate_hcl::eval::{AbstractValue, EvalScope, Gap, PartialString, ValueShape};
+use plangate_hcl::{Attribute, Block, Body, Expression, FunctionCall, parse_template};
+
 use crate::BundleError;
 use crate::analysis::definitions::{Definition, Definitions, Files};
 use crate::analysis::functions::{CONCATENATION, glob};
@@ -12,11 +15,6 @@ use crate::configuration::check::{is_local, join, with_slashes};
 use crate::configuration::manifest::Captured;
 use crate::configuration::notes::ResolvedCall;
 use crate::content::credentials::looks_like_credentials;
-use crate::evaluator::scope::Scope;
-use crate::evaluator::text::{Gap, Text};
-use crate::evaluator::value::{Shape, Value};
-use crate::hcl::parser::parse_template;
-use crate::hcl::syntax::{Attribute, Block, Body, Call, Expression};
 
 /// What a configuration does with a path.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -83,7 +81,8 @@ impl Analysis {
             for address in definition.blocks.keys() {
                 let Some(name) = address.strip_prefix("module.") else { continue };
                 let child = if key.is_empty() { name.to_owned() } else { format!("{key}.{name}") };
-                let text = |name| modules.argument(number, address, name)?.exact().as_deref().map(with_slashes);
+                let text =
+                    |name| modules.argument(number, address, name)?.to_exact_string().as_deref().map(with_slashes);
                 let Some(source) = text("source") else { continue };
                 let (next, real) = if is_local(&source) {
                     let Some(next) = join(&folder, &source) else { continue };
@@ -144,7 +143,11 @@ impl Analysis {
 }
 
 /// The profile and the last role of a provider block, unless they are certain to be unset.
-fn identities(modules: &Modules<'_>, scope: &Scope<InModule<'_>>, body: &Body) -> Vec<(&'static str, Option<String>)> {
+fn identities(
+    modules: &Modules<'_>,
+    scope: &EvalScope<InModule<'_>>,
+    body: &Body,
+) -> Vec<(&'static str, Option<String>)> {
     let is_dynamic = |block: &&Block| block.kind == "dynamic" && block.label() == Some("assume_role");
     let last = body.blocks.iter().rfind(|block| block.kind == "assume_role" || is_dynamic(block));
     // JSON and `awscc` have objects.
@@ -153,16 +156,20 @@ fn identities(modules: &Modules<'_>, scope: &Scope<InModule<'_>>, body: &Body) -
         object => object,
     });
     let role = match (last, object) {
-        (Some(block), _) if is_dynamic(&block) => Some(Value::unknown()),
-        (Some(block), _) => block.body.value("role_arn").map(|arn| scope.value(arn)),
-        (None, object) => object.map(|object| scope.index(&scope.value(object), &Value::text("role_arn"))),
+        (Some(block), _) if is_dynamic(&block) => Some(AbstractValue::unknown()),
+        (Some(block), _) => block.body.value("role_arn").map(|arn| scope.evaluate(arn)),
+        (None, object) => {
+            object.map(|object| scope.index(&scope.evaluate(object), &AbstractValue::from_string("role_arn")))
+        }
     };
-    let is_unset = |value: &Value| matches!(value.only(), Some(Shape::Null)) || value.exact().as_deref() == Some("");
-    let public = |value: Value| {
-        let name = value.exact()?;
+    let is_unset = |value: &AbstractValue| {
+        matches!(value.single_shape(), Some(ValueShape::Null)) || value.to_exact_string().as_deref() == Some("")
+    };
+    let public = |value: AbstractValue| {
+        let name = value.to_exact_string()?;
         (!sensitive_texts(modules).any(|secret| name.contains(&secret))).then_some(name)
     };
-    let both = [("profile", body.value("profile").map(|profile| scope.value(profile))), ("role_arn", role)];
+    let both = [("profile", body.value("profile").map(|profile| scope.evaluate(profile))), ("role_arn", role)];
     both.into_iter().filter_map(|(name, value)| Some((name, public(value.filter(|value| !is_unset(value))?)))).collect()
 }
 
@@ -177,8 +184,8 @@ fn sensitive_texts<'m>(modules: &'m Modules<'_>) -> impl Iterator<Item = String>
         root.definition.argument(address, "sensitive").filter(|flag| **flag != Expression::Bool(false))?;
         modules.variable(0, address.strip_prefix("variable.")?)
     });
-    let texts = values.flat_map(|value| value.all_texts());
-    texts.filter_map(|text| text.exact().map(str::to_owned)).filter(|text| !text.is_empty())
+    let texts = values.flat_map(|value| value.nested_strings());
+    texts.filter_map(|text| text.as_exact().map(str::to_owned)).filter(|text| !text.is_empty())
 }
 
 /// Finds the paths in one block.
@@ -195,26 +202,26 @@ struct Finder<'a> {
     renders_strings: bool,
 }
 
-fn reads(call: &Call) -> bool {
+fn reads(call: &FunctionCall) -> bool {
     call.name.starts_with("file") || call.name.starts_with("template")
 }
 
 /// The paths in a text that can leave the working directory. The text can be one path, or a command.
-fn outward_paths(text: &Text) -> impl Iterator<Item = Text> {
+fn outward_paths(text: &PartialString) -> impl Iterator<Item = PartialString> {
     let mut words = Vec::new();
-    if text.as_gap() == Gap::Anything {
+    if text.to_gap() == Gap::Anything {
         words.push(text.clone());
         for separator in [" ", "\n", "\"", "'"] {
             words = words.iter().flat_map(|word| word.split(separator)).collect();
         }
         words.push(text.clone());
     }
-    let has_parent = |path: &Text| path.split("/").iter().any(|name| name.exact() == Some(".."));
+    let has_parent = |path: &PartialString| path.split("/").iter().any(|name| name.as_exact() == Some(".."));
     words.into_iter().filter(move |path| path.starts_with(Gap::Repository) || has_parent(path))
 }
 
 impl Finder<'_> {
-    fn body(&mut self, scope: &Scope<InModule<'_>>, body: &Body) {
+    fn body(&mut self, scope: &EvalScope<InModule<'_>>, body: &Body) {
         for attribute in &body.attributes {
             self.expression(scope, &attribute.value, Access::Required);
             self.argument(scope, attribute, body);
@@ -222,14 +229,14 @@ impl Finder<'_> {
         for block in &body.blocks {
             let iterator = block.body.value("for_each").filter(|_| block.kind == "dynamic").map(|collection| {
                 let name = block.body.value("iterator").map_or_else(|| block.labels.concat(), Expression::address);
-                let all = scope.value(collection);
-                (name, Value::object([("key".to_owned(), all.any_key()), ("value".to_owned(), all.any_item())]))
+                let all = scope.evaluate(collection);
+                (name, AbstractValue::object([("key".to_owned(), all.any_key()), ("value".to_owned(), all.any_item())]))
             });
-            self.body(&scope.with(iterator), &block.body);
+            self.body(&scope.with_bindings(iterator), &block.body);
         }
     }
 
-    fn argument(&mut self, scope: &Scope<InModule<'_>>, attribute: &Attribute, body: &Body) {
+    fn argument(&mut self, scope: &EvalScope<InModule<'_>>, attribute: &Attribute, body: &Body) {
         let access = match (self.arguments, attribute.key.as_str()) {
             (None, _) | (_, "for_each" | "count" | "depends_on" | "excludes") => return,
             (_, "output_path") => Access::Written,
@@ -238,10 +245,10 @@ impl Finder<'_> {
             (Some(access), _) => access,
         };
         let is_path = ["file", "path", "source"].iter().any(|word| attribute.key.contains(word));
-        for text in scope.value(&attribute.value).all_texts() {
-            let is_credentials = || text.is_fixed() && looks_like_credentials(&text.with_gaps_as("?"));
+        for text in scope.evaluate(&attribute.value).nested_strings() {
+            let is_credentials = || text.is_fixed() && looks_like_credentials(&text.fill_gaps("?"));
             match access {
-                Access::Optional => self.add(&text.followed_by("/").followed_by(Gap::GlobPath), access, attribute.line),
+                Access::Optional => self.add(&text.concat("/").concat(Gap::GlobPath), access, attribute.line),
                 Access::Written => self.add(&text, access, attribute.line),
                 _ if is_path && is_credentials() => self.add(&text, access, attribute.line),
                 _ => outward_paths(&text).for_each(|path| self.add(&path, access, attribute.line)),
@@ -249,7 +256,7 @@ impl Finder<'_> {
         }
     }
 
-    fn expression(&mut self, scope: &Scope<InModule<'_>>, expression: &Expression, mut access: Access) {
+    fn expression(&mut self, scope: &EvalScope<InModule<'_>>, expression: &Expression, mut access: Access) {
         let mut has_reads = false;
         expression.visit(&mut |part| has_reads |= matches!(part, Expression::Call(call) if reads(call)));
         let (mut inner, mut parts) = (None, expression.parts());
@@ -257,11 +264,11 @@ impl Finder<'_> {
             _ if !has_reads => return,
             Expression::For(each) => {
                 self.expression(scope, parts.remove(0), access);
-                inner = Some(scope.in_any_pass(each, &scope.value(&each.collection)));
+                inner = Some(scope.for_any_iteration(each, &scope.evaluate(&each.collection)));
             }
             Expression::Conditional(all) => {
                 let [condition, then, otherwise] = &**all;
-                if let Some(flag) = scope.value(condition).flag() {
+                if let Some(flag) = scope.evaluate(condition).to_bool() {
                     parts = vec![condition, if flag { then } else { otherwise }];
                 }
             }
@@ -272,38 +279,45 @@ impl Finder<'_> {
         parts.into_iter().for_each(|part| self.expression(inner.as_ref().unwrap_or(scope), part, access));
     }
 
-    fn call(&mut self, scope: &Scope<InModule<'_>>, call: &Call, access: Access) {
+    fn call(&mut self, scope: &EvalScope<InModule<'_>>, call: &FunctionCall, access: Access) {
         let argument = |at: usize| {
-            call.arguments.get(at).filter(|_| !call.expands).map_or_else(Value::unknown, |one| scope.value(one))
+            call.arguments
+                .get(at)
+                .filter(|_| !call.expands)
+                .map_or_else(AbstractValue::unknown, |one| scope.evaluate(one))
         };
         let (paths, access) = match call.name.as_str() {
             "fileset" => {
-                let folder = |folder: &Text| {
-                    Value::text(if folder.exact() == Some("") { "./".into() } else { folder.followed_by("/") })
+                let folder = |folder: &PartialString| {
+                    AbstractValue::from_string(if folder.as_exact() == Some("") {
+                        "./".into()
+                    } else {
+                        folder.concat("/")
+                    })
                 };
-                let folders: Value = argument(0).possible_texts().iter().map(folder).collect();
-                let patterns = CONCATENATION.of([&folders, &argument(1)]);
-                (patterns.possible_texts().iter().map(glob).collect(), Access::Optional)
+                let folders: AbstractValue = argument(0).possible_strings().iter().map(folder).collect();
+                let patterns = CONCATENATION.concat([&folders, &argument(1)]);
+                (patterns.possible_strings().iter().map(glob).collect(), Access::Optional)
             }
             "templatestring" => {
-                for text in argument(0).possible_texts() {
-                    self.template(scope, self.file.clone(), text.as_template().as_bytes(), call.line, access);
+                for text in argument(0).possible_strings() {
+                    self.template(scope, self.file.clone(), text.to_template().as_bytes(), call.line, access);
                 }
                 return;
             }
             "fileexists" => (argument(0), Access::Optional),
             _ => (argument(0), access),
         };
-        let paths = paths.possible_texts();
+        let paths = paths.possible_strings();
         paths.iter().for_each(|path| self.add(path, access, call.line));
         if !(call.name == "templatefile" || call.name == "file" && self.renders_strings) {
             return;
         }
         // A template can read files too.
         let Files { tree, limits, .. } = self.modules.files;
-        let names = argument(1).as_object();
-        let names = names.entries().filter_map(|(name, value)| Some((name.exact()?.to_owned(), value.clone())));
-        let scope = scope.with(names);
+        let names = argument(1).to_object();
+        let names = names.entries().filter_map(|(name, value)| Some((name.as_exact()?.to_owned(), value.clone())));
+        let scope = scope.with_bindings(names);
         let patterns = paths
             .iter()
             .filter(|path| !path.ends_with(Gap::Anything))
@@ -316,7 +330,7 @@ impl Finder<'_> {
     }
 
     /// Finds the paths in a template that begins in this line of `file`.
-    fn template(&mut self, scope: &Scope<InModule<'_>>, file: String, text: &[u8], line: usize, access: Access) {
+    fn template(&mut self, scope: &EvalScope<InModule<'_>>, file: String, text: &[u8], line: usize, access: Access) {
         let Ok(template) = parse_template(text, line) else { return };
         if self.templates.len() < 4 && self.templates.insert(file.clone()) {
             let outer = std::mem::replace(&mut self.file, file);
@@ -325,16 +339,17 @@ impl Finder<'_> {
         }
     }
 
-    fn add(&mut self, path: &Text, access: Access, line: usize) {
-        let written = path.with_gaps_as("?");
+    fn add(&mut self, path: &PartialString, access: Access, line: usize) {
+        let written = path.fill_gaps("?");
         self.found.leaves_folder |= written.contains("../") && join("", &written).is_none();
         let place = || (self.file.clone(), line);
         match Pattern::of(path, &self.modules.files.tree.planned, access == Access::Optional) {
             Some(pattern) => self.found.paths.entry((pattern, access)).or_insert_with(place),
             None => {
-                let names: Vec<Text> = path.split("/").into_iter().take_while(Text::is_fixed).collect();
+                let names: Vec<PartialString> =
+                    path.split("/").into_iter().take_while(PartialString::is_fixed).collect();
                 let top = self.modules.files.tree.disk("");
-                let known = Text::join(&names, "/").with_gaps_as(&top.to_string_lossy());
+                let known = PartialString::join(&names, "/").fill_gaps(&top.to_string_lossy());
                 self.found.outside.entry((known, access)).or_insert_with(place)
             }
         };

@@ -1,13 +1,12 @@
 //! Evaluates the backend of a configuration and its `terraform_remote_state` blocks.
 
+use plangate_hcl::Body;
+use plangate_hcl::eval::{AbstractValue, EvalScope, MAX_KEY_ALTERNATIVES, ValueShape};
 use plangate_records::config::reads::RemoteState;
 use serde_json::Value as Json;
 
 use crate::analysis::modules::{InModule, Modules};
 use crate::configuration::backend::{Backend, DEFAULT_WORKSPACE, Unlocated, naming_settings};
-use crate::evaluator::scope::Scope;
-use crate::evaluator::value::{MOST_KEYS, Shape, Value};
-use crate::hcl::syntax::Body;
 
 /// A `terraform_remote_state` block.
 #[derive(Debug, Clone)]
@@ -33,16 +32,17 @@ pub(crate) fn backend(modules: &Modules<'_>, generated: &[Body], given: &[Body])
 }
 
 /// The arguments and inner blocks of a body, each with its value if that is known.
-fn members(scope: &Scope<InModule<'_>>, body: &Body) -> Vec<(String, Option<Json>)> {
-    let arguments = body.attributes.iter().map(|one| (one.key.clone(), scope.value(&one.value).json_of_texts()));
+fn members(scope: &EvalScope<InModule<'_>>, body: &Body) -> Vec<(String, Option<Json>)> {
+    let arguments =
+        body.attributes.iter().map(|one| (one.key.clone(), scope.evaluate(&one.value).to_stringified_json()));
     let object = |body| members(scope, body).into_iter().map(|(name, value)| Some((name, value?))).collect();
     arguments.chain(body.blocks.iter().map(|block| (block.kind.clone(), object(&block.body)))).collect()
 }
 
 /// Each alternative, if it is known. Numbers and booleans are texts, which the engines convert.
-fn alternatives(value: &Value) -> Vec<Option<Json>> {
+fn alternatives(value: &AbstractValue) -> Vec<Option<Json>> {
     let mut all = Vec::new();
-    for json in value.shapes().iter().map(|shape| Value::from(shape.clone()).json_of_texts()) {
+    for json in value.shapes().iter().map(|shape| AbstractValue::from(shape.clone()).to_stringified_json()) {
         if !all.contains(&json) {
             all.push(json);
         }
@@ -61,7 +61,7 @@ pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
             };
             let mut states = Vec::new();
             for scope in instances(modules, number, address) {
-                let argument = |name: &str| Some(scope.value(instance.definition.argument(address, name)?));
+                let argument = |name: &str| Some(scope.evaluate(instance.definition.argument(address, name)?));
                 for state in read_by(&scope, &argument) {
                     states.extend((!states.contains(&state)).then_some(state));
                 }
@@ -73,7 +73,7 @@ pub(crate) fn remote_states(modules: &Modules<'_>) -> Vec<RemoteStateBlock> {
 }
 
 /// A scope for each instance of a block. Otherwise the bucket of one instance would be combined with the key of another.
-fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<Scope<InModule<'m>>> {
+fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> Vec<EvalScope<InModule<'m>>> {
     let caller = |(number, _): &(usize, &str)| {
         modules.instances.get(*number)?.caller.as_ref().map(|(caller, call)| (*caller, call.as_str()))
     };
@@ -82,14 +82,14 @@ fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> V
     let Some(scope) = modules.scope(number, address).filter(|_| !is_off) else { return Vec::new() };
     let Some(collection) = modules.argument(number, address, "for_each") else { return vec![scope] };
     let each = |key, value| {
-        let each = Value::object([("key".to_owned(), key), ("value".to_owned(), value)]);
-        scope.with([("each".to_owned(), each)])
+        let each = AbstractValue::object([("key".to_owned(), key), ("value".to_owned(), value)]);
+        scope.with_bindings([("each".to_owned(), each)])
     };
     let mut scopes = Vec::new();
     for shape in collection.shapes() {
         let entries = shape.entries().into_iter();
         // The keys of a set are its values.
-        let is_map = matches!(shape, Shape::Object(_));
+        let is_map = matches!(shape, ValueShape::Object(_));
         scopes.extend(entries.map(|(key, value)| each(if is_map { key } else { value.clone() }, value)));
     }
     scopes
@@ -97,18 +97,18 @@ fn instances<'m>(modules: &'m Modules<'m>, number: usize, address: &'m str) -> V
 
 /// The states that one instance with these arguments can read.
 fn read_by(
-    scope: &Scope<InModule<'_>>,
-    argument: &dyn Fn(&str) -> Option<Value>,
+    scope: &EvalScope<InModule<'_>>,
+    argument: &dyn Fn(&str) -> Option<AbstractValue>,
 ) -> Vec<Result<RemoteState, Unlocated>> {
     let unknown = |name: &str| Err(Unlocated::Setting(name.to_owned()));
-    let Some(kind) = argument("backend").and_then(|kind| kind.exact()) else {
+    let Some(kind) = argument("backend").and_then(|kind| kind.to_exact_string()) else {
         return vec![unknown("backend")];
     };
-    let config = argument("config").unwrap_or_else(Value::failure);
+    let config = argument("config").unwrap_or_else(AbstractValue::failure);
     let mut backends = vec![Backend::new(&kind)];
     for name in naming_settings(&kind).into_iter().flatten().flatten() {
-        let mut values = alternatives(&scope.index(&config, &Value::text(*name)));
-        if values.len() * backends.len() > MOST_KEYS {
+        let mut values = alternatives(&scope.index(&config, &AbstractValue::from_string(*name)));
+        if values.len() * backends.len() > MAX_KEY_ALTERNATIVES {
             values = vec![None];
         }
         let with = |backend: &Backend, value: &Option<Json>| {
@@ -120,7 +120,7 @@ fn read_by(
             backends = backends.iter().flat_map(|backend| values.iter().map(|value| with(backend, value))).collect();
         }
     }
-    let workspaces = alternatives(&argument("workspace").unwrap_or_else(Value::null));
+    let workspaces = alternatives(&argument("workspace").unwrap_or_else(AbstractValue::null));
     let state = |backend: &Backend, workspace: &Option<Json>| match workspace {
         Some(name) => backend.state(name.as_str().filter(|name| !name.is_empty()).unwrap_or(DEFAULT_WORKSPACE)),
         None => unknown("workspace"),

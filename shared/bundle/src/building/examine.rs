@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_hcl::{Block, Body, Expression};
+
 use crate::analysis::definitions::{Definitions, Files};
 use crate::analysis::listings::Listings;
 use crate::analysis::reads::{Access, Analysis};
@@ -15,7 +17,6 @@ use crate::building::terragrunt::unit::Unit;
 use crate::configuration::check::walk;
 use crate::configuration::values;
 use crate::content::tree::Layout;
-use crate::hcl::syntax::{Block, Body, Expression};
 use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
 
 const NO_LOCK_FILE: &str = "there is no lock file: `propose` makes one, and a person decides on each new provider version. Commit one to avoid that";

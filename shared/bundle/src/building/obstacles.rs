@@ -1,5 +1,6 @@
 //! What in a configuration works otherwise in plangate than in a checkout, and what to do about it.
 
+use plangate_hcl::{Block, Body, Expression};
 use serde::Serialize;
 
 use crate::BundleError;
@@ -8,7 +9,6 @@ use crate::analysis::reads::{Access, Analysis};
 use crate::configuration::config::reads_own_path;
 use crate::configuration::versions::is_too_old;
 use crate::content::names::printable;
-use crate::hcl::syntax::{Block, Body, Expression};
 
 /// Something that keeps a folder from running, or that has to be set up for it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -1,11 +1,12 @@
 //! Where 0.2 put a folder: at its path if it saw something outside that the folder needs, and otherwise at the top.
 
+use plangate_hcl::Expression;
+
 use crate::Source;
 use crate::analysis::reads::Analysis;
 use crate::configuration::check::join;
 use crate::configuration::manifest::package;
 use crate::content::tree::is_above;
-use crate::hcl::syntax::Expression;
 
 /// Whether 0.2 kept the path of the folder.
 pub(super) fn had_its_path(source: &Source, analyses: &[Analysis]) -> bool {

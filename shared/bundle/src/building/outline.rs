@@ -1,8 +1,9 @@
 //! The kinds of blocks in one folder, which show whether it is a root module.
 
+use plangate_hcl::Body;
+
 use crate::analysis::definitions::configuration_files;
 use crate::configuration::config::read_facts;
-use crate::hcl::syntax::Body;
 use crate::{BundleError, Limits, Source};
 
 /// What a folder has itself, without its modules.

@@ -5,11 +5,12 @@
 
 use std::collections::BTreeMap;
 
+use plangate_hcl::{Body, Expression};
+
 use crate::BundleError;
 use crate::analysis::reads::{Access, Analysis};
 use crate::content::placeholder::require_content_of;
 use crate::content::tree::{Tree, is_above};
-use crate::hcl::syntax::{Body, Expression};
 
 /// Parts of the names of arguments that can take a folder.
 const FOLDER_ARGUMENTS: [&str; 5] = ["chart", "context", "dir", "path", "source"];

@@ -3,6 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_hcl::Expression;
+
 use crate::analysis::definitions::{Definitions, Files, configuration_files, file_names};
 use crate::analysis::listings::Listings;
 use crate::analysis::reads::{Access, Analysis};
@@ -22,7 +24,6 @@ use crate::configuration::values;
 use crate::content::names::{MODULES, PLANNED, TERRAGRUNT_FILES, UNIT_NOTES, check_path};
 use crate::content::placeholder::require_content_of;
 use crate::content::tree::{Node, Tree, is_above};
-use crate::hcl::syntax::Expression;
 use crate::{BundleError, CapturedModules, Dialect, Limits, Source};
 
 /// A tree with remarks for the proposer.

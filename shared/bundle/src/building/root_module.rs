@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
+use plangate_hcl::{Attribute, Block, Body, Expression};
 use plangate_records::config::workspace::EngineName;
 
 use crate::analysis::definitions::{Definition, Definitions, Files, configuration_files};
@@ -13,7 +14,6 @@ use crate::configuration::backend::Backend;
 use crate::configuration::config::{is_tofu_file, parse_hcl};
 use crate::configuration::values::{expressions, is_json, names_in_file};
 use crate::encoding::to_utf8;
-use crate::hcl::syntax::{Attribute, Block, Body, Expression};
 use crate::{BundleError, Dialect, LOCK_FILE_NAME, Limits, Source, Value};
 
 /// A root module with its local modules.

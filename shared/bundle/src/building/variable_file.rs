@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::Range;
 
+use plangate_hcl::quote;
 use serde_json::Value as Json;
 use serde_json::value::RawValue;
 
@@ -11,7 +12,6 @@ use crate::analysis::definitions::configuration_files;
 use crate::configuration::check::join;
 use crate::configuration::config::{parse_hcl, read_facts, without_mark};
 use crate::configuration::values::{is_found, is_json, names_in_file};
-use crate::hcl::quoting::quoted;
 use crate::{BundleError, Limits, Source, Value};
 
 /// A variable file of a repository.
@@ -144,11 +144,11 @@ impl Source {
 /// A value as the engines write it in variable files.
 fn expression(value: &Json) -> String {
     match value {
-        Json::String(text) => quoted(text),
+        Json::String(text) => quote(text),
         Json::Array(items) => format!("[{}]", items.iter().map(expression).collect::<Vec<_>>().join(", ")),
         Json::Object(fields) if fields.is_empty() => "{}".to_owned(),
         Json::Object(fields) => {
-            let fields = fields.iter().map(|(name, value)| format!("{} = {}", quoted(name), expression(value)));
+            let fields = fields.iter().map(|(name, value)| format!("{} = {}", quote(name), expression(value)));
             format!("{{ {} }}", fields.collect::<Vec<_>>().join(", "))
         }
         Json::Null | Json::Bool(_) | Json::Number(_) => value.to_string(),

@@ -4,18 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use plangate_base::digest::Digest;
+use plangate_hcl::{Block, Body, Expression, JsonNode, parse};
 use plangate_plan::document::Program;
 use plangate_records::config::workspace::EngineName;
 
-use crate::configuration::json::Json;
 use crate::configuration::literals::Literals;
+use crate::configuration::programs;
 use crate::configuration::programs::LocalExec;
 use crate::configuration::provider_blocks::ProviderBlocks;
 use crate::configuration::references::References;
-use crate::configuration::{json_syntax, programs};
 use crate::content::placeholder::require_content;
-use crate::hcl::parser::parse;
-use crate::hcl::syntax::{Block, Body, Expression};
 use crate::{BundleError, Limits};
 
 /// Whose rules select the configuration files.
@@ -210,13 +208,13 @@ impl Variable {
         Self { ephemeral: flag("ephemeral"), sensitive: flag("sensitive"), is_text: kind, default }
     }
 
-    fn of_json(body: &Json) -> Self {
+    fn of_json(body: &JsonNode) -> Self {
         let flag = |name: &str| {
-            let value = body.all(name).last()?;
-            Some(!(*value == Json::Bool(false) || value.text() == Some("false")))
+            let value = body.get_all(name).last()?;
+            Some(!(*value == JsonNode::Bool(false) || value.as_str() == Some("false")))
         };
-        let kind = body.all("type").last().and_then(Json::text).map(is_text);
-        let default = body.all("default").last().map(Literals::of_json);
+        let kind = body.get_all("type").last().and_then(JsonNode::as_str).map(is_text);
+        let default = body.get_all("default").last().map(Literals::of_json);
         Self { ephemeral: flag("ephemeral"), sensitive: flag("sensitive"), is_text: kind, default }
     }
 }
@@ -259,11 +257,11 @@ pub(crate) fn read_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Fa
 fn parse_facts(path: &str, bytes: &[u8], limits: &Limits) -> Result<Facts, BundleError> {
     if path.ends_with(".json") {
         require_content(path, bytes)?;
-        let json: Json = serde_json::from_slice(without_mark(bytes)).map_err(|error| {
+        let json: JsonNode = serde_json::from_slice(without_mark(bytes)).map_err(|error| {
             let detail = format!("line {}, column {}", error.line(), error.column());
             BundleError::ConfigurationUnparseable { path: path.to_owned(), detail }
         })?;
-        let body = Arc::new(json_syntax::body(&json, bytes));
+        let body = Arc::new(plangate_hcl::json_to_body(&json, bytes));
         Ok(Facts { body, references: References::of_json(&json), ..facts_of_json(&json) })
     } else {
         let body = parse_hcl(path, bytes, limits)?;
@@ -390,7 +388,7 @@ fn required_source(value: &Expression) -> Option<String> {
     value.field("source")?.as_str().map(str::to_owned)
 }
 
-fn facts_of_json(json: &Json) -> Facts {
+fn facts_of_json(json: &JsonNode) -> Facts {
     let mut facts = Facts {
         programs: programs::of_json(json),
         local_execs: programs::local_execs_of_json(json),
@@ -404,10 +402,10 @@ fn facts_of_json(json: &Json) -> Facts {
                     if let Some(found) = STATE_BLOCKS.iter().find(|block| **block == name) {
                         facts.state_block = Some(found);
                     }
-                    facts.encrypts_plans |= name == "encryption" && inner.all("plan").next().is_some();
+                    facts.encrypts_plans |= name == "encryption" && inner.get_all("plan").next().is_some();
                     if name == "required_providers" {
                         facts.required.extend(inner.members().into_iter().map(|(name, entry)| {
-                            (name.to_owned(), entry.all("source").find_map(Json::text).map(str::to_owned))
+                            (name.to_owned(), entry.get_all("source").find_map(JsonNode::as_str).map(str::to_owned))
                         }));
                     }
                 }
@@ -429,13 +427,13 @@ fn facts_of_json(json: &Json) -> Facts {
             }
             "check" => {
                 for (_, check) in value.members() {
-                    check.all("data").for_each(|data| note_json_types(data, &mut facts));
+                    check.get_all("data").for_each(|data| note_json_types(data, &mut facts));
                 }
             }
             "import" => {
                 let address = |text: &str| text.trim_start_matches("${").trim_end_matches('}').trim().to_owned();
                 for block in value.objects() {
-                    let field = |name| block.all(name).find_map(Json::text).map(address);
+                    let field = |name| block.get_all(name).find_map(JsonNode::as_str).map(address);
                     facts.uses.extend(imported_provider(field("to"), field("provider")));
                 }
             }
@@ -446,10 +444,10 @@ fn facts_of_json(json: &Json) -> Facts {
     facts
 }
 
-fn note_json_types(value: &Json, facts: &mut Facts) {
+fn note_json_types(value: &JsonNode, facts: &mut Facts) {
     for (kind, named) in value.members() {
         for (_, body) in named.members() {
-            let provider = body.all("provider").find_map(Json::text).map(|text| {
+            let provider = body.get_all("provider").find_map(JsonNode::as_str).map(|text| {
                 let text = text.strip_prefix("${").and_then(|text| text.strip_suffix('}')).unwrap_or(text);
                 before(text.trim(), '.')
             });
@@ -458,10 +456,10 @@ fn note_json_types(value: &Json, facts: &mut Facts) {
     }
 }
 
-fn json_literal(body: &Json, name: &str) -> Option<Literal> {
+fn json_literal(body: &JsonNode, name: &str) -> Option<Literal> {
     // The engine refuses a repeated attribute; here the last one stands.
-    let value = body.all(name).last()?;
-    Some(match value.text() {
+    let value = body.get_all(name).last()?;
+    Some(match value.as_str() {
         Some(text) if !text.contains("${") && !text.contains("%{") => Literal::Text(text.to_owned()),
         _ => Literal::Expression,
     })

@@ -1,6 +1,6 @@
 //! The `dynamic` blocks of resources. In a plan document, one with an unknown `for_each` looks like no block at all.
 
-use crate::hcl::syntax::{Body, Expression};
+use plangate_hcl::{Body, Expression};
 
 /// Those of a file, each as `TYPE.NAME.BLOCK`. A name too many only asks a person.
 pub(super) fn of(file: &Body) -> Vec<String> {

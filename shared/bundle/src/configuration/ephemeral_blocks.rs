@@ -1,6 +1,6 @@
 //! The `ephemeral` blocks of a configuration. Terraform's plan document does not mention them.
 
-use crate::hcl::syntax::{Body, Expression};
+use plangate_hcl::{Body, Expression};
 
 /// An `ephemeral` block.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,6 @@
 //! The texts that a configuration gives to a variable. They are known before the engine runs.
 
-use crate::configuration::json::Json;
-use crate::hcl::syntax::Expression;
+use plangate_hcl::{Expression, JsonNode};
 
 /// The texts in the value of a variable, at any depth. Constants only: a default and a variable file have nothing else.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -21,7 +20,7 @@ impl Literals {
         found
     }
 
-    pub(crate) fn of_json(value: &Json) -> Self {
+    pub(crate) fn of_json(value: &JsonNode) -> Self {
         let mut found = Self::default();
         found.add_json(value);
         found
@@ -41,12 +40,12 @@ impl Literals {
         }
     }
 
-    fn add_json(&mut self, value: &Json) {
+    fn add_json(&mut self, value: &JsonNode) {
         match value {
-            Json::Text(text) => self.0.push(text.clone()),
-            Json::List(items) => items.iter().for_each(|item| self.add_json(item)),
-            Json::Object(fields) => fields.iter().for_each(|(_, field)| self.add_json(field)),
-            Json::Bool(_) | Json::Null | Json::Number(_) => {}
+            JsonNode::String(text) => self.0.push(text.clone()),
+            JsonNode::Array(items) => items.iter().for_each(|item| self.add_json(item)),
+            JsonNode::Object(fields) => fields.iter().for_each(|(_, field)| self.add_json(field)),
+            JsonNode::Bool(_) | JsonNode::Null | JsonNode::Number(_) => {}
         }
     }
 }

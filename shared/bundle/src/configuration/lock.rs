@@ -2,9 +2,9 @@
 
 use std::fmt;
 
+use plangate_hcl::{Expression, quote};
+
 use crate::configuration::config::parse_hcl;
-use crate::hcl::quoting::quoted;
-use crate::hcl::syntax::Expression;
 use crate::{BundleError, Limits};
 
 /// Where the lock file stands, relative to the folder.
@@ -44,11 +44,11 @@ impl FromIterator<LockedProvider> for LockFile {
 impl fmt::Display for LockFile {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for provider in &self.providers {
-            writeln!(f, "provider {} {{", quoted(&provider.source))?;
-            writeln!(f, "  version = {}", quoted(&provider.version))?;
+            writeln!(f, "provider {} {{", quote(&provider.source))?;
+            writeln!(f, "  version = {}", quote(&provider.version))?;
             writeln!(f, "  hashes = [")?;
             for hash in &provider.hashes {
-                writeln!(f, "    {},", quoted(hash))?;
+                writeln!(f, "    {},", quote(hash))?;
             }
             writeln!(f, "  ]\n}}")?;
         }

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::hcl::syntax::{Body, Expression};
+use plangate_hcl::{Body, Expression};
 
 pub(crate) const REMOTE_STATE: &str = "terraform_remote_state";
 
@@ -198,7 +198,7 @@ impl<'m> Walk<'m> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hcl::parser::parse;
+    use plangate_hcl::parse;
 
     /// Whether a configuration counts as using the output `key` of the block `n`, for which `N` is short.
     fn uses_key(text: &str) -> bool {

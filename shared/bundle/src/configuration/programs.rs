@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use plangate_hcl::{Body, Expression, JsonNode};
 use plangate_plan::document::Program;
-
-use crate::configuration::json::Json;
-use crate::hcl::syntax::{Body, Expression};
 
 /// Arguments of providers that name a program, or a file that can name one. `exec` is an argument of kubernetes
 /// and helm. The other arguments belong to aws.
@@ -60,26 +58,27 @@ pub(crate) fn local_execs_of_hcl(body: &Body) -> Vec<LocalExec> {
 }
 
 /// The `local-exec` provisioners in a file in JSON.
-pub(crate) fn local_execs_of_json(json: &Json) -> Vec<LocalExec> {
+pub(crate) fn local_execs_of_json(json: &JsonNode) -> Vec<LocalExec> {
     let mut blocks = Vec::new();
-    for (kind, named) in json.all("resource").flat_map(Json::members) {
+    for (kind, named) in json.get_all("resource").flat_map(JsonNode::members) {
         for (name, body) in named.members() {
             blocks.extend(body.objects().into_iter().map(|body| (format!("{kind}.{name}"), body)));
         }
     }
-    for block in json.all("removed").flat_map(Json::objects) {
-        blocks.push((without_keys(block.all("from").find_map(Json::text).unwrap_or_default()), block));
+    for block in json.get_all("removed").flat_map(JsonNode::objects) {
+        blocks.push((without_keys(block.get_all("from").find_map(JsonNode::as_str).unwrap_or_default()), block));
     }
     let mut found = Vec::new();
     for (address, block) in blocks {
-        let provisioners = block.all("provisioner").flat_map(Json::members).filter(|(kind, _)| *kind == "local-exec");
+        let provisioners =
+            block.get_all("provisioner").flat_map(JsonNode::members).filter(|(kind, _)| *kind == "local-exec");
         for body in provisioners.flat_map(|(_, bodies)| bodies.objects()) {
-            let program = match body.all("interpreter").last() {
+            let program = match body.get_all("interpreter").last() {
                 None => Some(SHELL.to_owned()),
-                Some(Json::List(items)) => items.first().and_then(Json::text).map(str::to_owned),
+                Some(JsonNode::Array(items)) => items.first().and_then(JsonNode::as_str).map(str::to_owned),
                 Some(_) => None,
             };
-            let on_destroy = is_destroy(body.all("when").find_map(Json::text));
+            let on_destroy = is_destroy(body.get_all("when").find_map(JsonNode::as_str));
             found.push(LocalExec { address: address.clone(), on_destroy, program });
         }
     }
@@ -142,22 +141,24 @@ pub(crate) fn of_hcl(body: &Body) -> Vec<Program> {
 }
 
 /// The programs in a file in JSON.
-pub(crate) fn of_json(json: &Json) -> Vec<Program> {
+pub(crate) fn of_json(json: &JsonNode) -> Vec<Program> {
     let mut programs = Vec::new();
-    for block in json.all("removed").flat_map(Json::objects) {
-        let from = block.all("from").find_map(Json::text).unwrap_or_default();
-        let provisioners = block.all("provisioner").flat_map(Json::members);
+    for block in json.get_all("removed").flat_map(JsonNode::objects) {
+        let from = block.get_all("from").find_map(JsonNode::as_str).unwrap_or_default();
+        let provisioners = block.get_all("provisioner").flat_map(JsonNode::members);
         programs.extend(provisioners.map(|(kind, _)| program(from, kind)));
     }
-    for (name, bodies) in json.all("provider").flat_map(Json::members) {
+    for (name, bodies) in json.get_all("provider").flat_map(JsonNode::members) {
         for body in bodies.objects() {
-            let alias = body.all("alias").find_map(Json::text);
+            let alias = body.get_all("alias").find_map(JsonNode::as_str);
             let found: BTreeSet<&str> = ARGUMENTS.into_iter().filter(|argument| body.has_key(argument)).collect();
             programs.extend(found.into_iter().map(|found| provider(name, alias, found)));
         }
     }
-    for (kind, types) in json.all("terraform").flat_map(|body| body.all("encryption")).flat_map(Json::members) {
-        let names = types.all("external").flat_map(Json::members);
+    for (kind, types) in
+        json.get_all("terraform").flat_map(|body| body.get_all("encryption")).flat_map(JsonNode::members)
+    {
+        let names = types.get_all("external").flat_map(JsonNode::members);
         programs.extend(names.filter_map(|(name, _)| encryption(kind, name)));
     }
     programs
@@ -204,7 +205,7 @@ fn arguments(body: &Body) -> BTreeSet<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hcl::parser::parse;
+    use plangate_hcl::parse;
 
     #[test]
     fn local_exec_provisioners_are_found_with_their_programs() {

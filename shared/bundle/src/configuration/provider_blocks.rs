@@ -3,17 +3,13 @@
 use std::collections::BTreeMap;
 
 use plangate_base::types::Phase;
+use plangate_hcl::eval::{self, EvalScope, ValueShape};
+use plangate_hcl::{Block, Body, Expression, JsonNode, parse_template};
 use plangate_plan::document::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, ROLE_BLOCKS};
 use plangate_records::config::aws_roles::AwsRole;
 use serde_json::{Map, Value, json};
 
-use crate::configuration::json::Json;
-use crate::configuration::json_syntax;
 use crate::configuration::provider_names::{Declarations, ProviderNames};
-use crate::evaluator::scope::Scope;
-use crate::evaluator::value::{self, Shape};
-use crate::hcl::parser::parse_template;
-use crate::hcl::syntax::{Block, Body, Expression};
 
 /// The provider blocks of a file or a module, and the declarations that they can use.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -55,12 +51,18 @@ impl ProviderBlocks {
         found
     }
 
-    pub(crate) fn of_json(json: &Json) -> Self {
-        let mut found = Self { declarations: Declarations::of(&json_syntax::body(json, &[])), ..Self::default() };
-        for (name, bodies) in json.all("provider").flat_map(Json::members) {
+    pub(crate) fn of_json(json: &JsonNode) -> Self {
+        let mut found =
+            Self { declarations: Declarations::of(&plangate_hcl::json_to_body(json, &[])), ..Self::default() };
+        for (name, bodies) in json.get_all("provider").flat_map(JsonNode::members) {
             for body in bodies.objects() {
-                let alias = body.all("alias").find_map(Json::text);
-                found.add(name, alias, |name| body.all(name).last().map(expression), |name| roles_of_json(body, name));
+                let alias = body.get_all("alias").find_map(JsonNode::as_str);
+                found.add(
+                    name,
+                    alias,
+                    |name| body.get_all(name).last().map(expression),
+                    |name| roles_of_json(body, name),
+                );
             }
         }
         found
@@ -114,11 +116,13 @@ impl ProviderBlocks {
         let constant = |value: Option<Value>| value.map_or(json!({}), |value| json!({ "constant_value": value }));
         let names = ProviderNames::new(names, &self.declarations);
         self.blocks.iter().map(move |(key, arguments)| {
-            let scope = Scope::new(&names);
+            let scope = EvalScope::new(&names);
             let mut written = Map::new();
             for (name, expression) in &arguments.values {
-                let value =
-                    scope.value(expression).json().filter(|value| *name == "region" || value.is_null() || value == "");
+                let value = scope
+                    .evaluate(expression)
+                    .to_json()
+                    .filter(|value| *name == "region" || value.is_null() || value == "");
                 written.insert((*name).to_owned(), constant(value));
             }
             for (name, roles) in &arguments.roles {
@@ -143,13 +147,13 @@ impl Arguments {
     }
 
     /// The entry that is certain to decide the provider's role: that of its last role, or without one that of its profile.
-    fn entry<'m>(&self, mapped: &'m [AwsRole], scope: &Scope<&ProviderNames<'_>>) -> Option<&'m AwsRole> {
+    fn entry<'m>(&self, mapped: &'m [AwsRole], scope: &EvalScope<&ProviderNames<'_>>) -> Option<&'m AwsRole> {
         let blocks = self.roles.get("assume_role").into_iter().flatten();
         let roles: Vec<_> = blocks.map(|role| (role.for_each.is_some(), role.arn("assume_role", scope))).collect();
         let last = roles.into_iter().rfind(|(is_dynamic, arn)| !(*is_dynamic && *arn == Some(Value::Null)));
         let (profile, role) = match last {
             Some((_, arn)) => (None, Some(arn?.as_str()?.to_owned())),
-            None => (Some(scope.value(self.values.get("profile")?).exact()?), None),
+            None => (Some(scope.evaluate(self.values.get("profile")?).to_exact_string()?), None),
         };
         mapped.iter().find(|entry| self.can_be_mapped() && entry.profile == profile && entry.role == role)
     }
@@ -157,17 +161,17 @@ impl Arguments {
 
 impl Role {
     /// The ARN in the block `name`. Null if a `dynamic` block has no instance.
-    fn arn(&self, name: &str, scope: &Scope<&ProviderNames<'_>>) -> Option<Value> {
-        let Some(for_each) = &self.for_each else { return scope.value(&self.arn).json() };
-        let item = match scope.value(for_each).only()? {
-            Shape::Tuple(items) if items.is_empty() => return Some(Value::Null),
-            Shape::Set { item, .. } if item.is_failure() => return Some(Value::Null),
-            Shape::Tuple(items) if items.len() == 1 => items.first()?.clone(),
-            Shape::Set { item, is_single: true } => item.clone(),
+    fn arn(&self, name: &str, scope: &EvalScope<&ProviderNames<'_>>) -> Option<Value> {
+        let Some(for_each) = &self.for_each else { return scope.evaluate(&self.arn).to_json() };
+        let item = match scope.evaluate(for_each).single_shape()? {
+            ValueShape::Tuple(items) if items.is_empty() => return Some(Value::Null),
+            ValueShape::Set { item, .. } if item.is_failure() => return Some(Value::Null),
+            ValueShape::Tuple(items) if items.len() == 1 => items.first()?.clone(),
+            ValueShape::Set { item, is_single: true } => item.clone(),
             _ => return None,
         };
-        let iterator = [("key".to_owned(), value::Value::unknown()), ("value".to_owned(), item)];
-        scope.with([(name.to_owned(), value::Value::object(iterator))]).value(&self.arn).json()
+        let iterator = [("key".to_owned(), eval::AbstractValue::unknown()), ("value".to_owned(), item)];
+        scope.with_bindings([(name.to_owned(), eval::AbstractValue::object(iterator))]).evaluate(&self.arn).to_json()
     }
 }
 
@@ -203,23 +207,23 @@ fn roles_of_hcl(body: &Body, name: &str) -> Vec<Role> {
     roles
 }
 
-fn roles_of_json(body: &Json, name: &str) -> Vec<Role> {
-    let arn = |block: &Json| block.all("role_arn").last().map_or(Expression::Null, expression);
-    let is_computed =
-        body.all("dynamic").any(|blocks| blocks.has_key(name)) || body.all(name).any(|one| one.text().is_some());
-    let arns = body.all(name).flat_map(Json::objects).map(arn).chain(is_computed.then(unknown));
+fn roles_of_json(body: &JsonNode, name: &str) -> Vec<Role> {
+    let arn = |block: &JsonNode| block.get_all("role_arn").last().map_or(Expression::Null, expression);
+    let is_computed = body.get_all("dynamic").any(|blocks| blocks.has_key(name))
+        || body.get_all(name).any(|one| one.as_str().is_some());
+    let arns = body.get_all(name).flat_map(JsonNode::objects).map(arn).chain(is_computed.then(unknown));
     arns.map(|arn| Role { for_each: None, arn }).collect()
 }
 
 /// A text in JSON is a template.
-fn expression(json: &Json) -> Expression {
-    json.text().and_then(|text| parse_template(text.as_bytes(), 1).ok()).unwrap_or_else(unknown)
+fn expression(json: &JsonNode) -> Expression {
+    json.as_str().and_then(|text| parse_template(text.as_bytes(), 1).ok()).unwrap_or_else(unknown)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hcl::parser::parse;
+    use plangate_hcl::parse;
 
     fn evaluated(blocks: &ProviderBlocks) -> Value {
         let variables = json!({"stage": "prod", "none": null, "count": "01", "account": "012",

@@ -3,12 +3,11 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 
+use plangate_hcl::eval::{
+    AbstractValue, Concatenation, EvalContext, EvalLimits, EvalScope, ReferencePrefix, ResolvedPrefix,
+};
+use plangate_hcl::{Body, Expression};
 use serde_json::Value as Json;
-
-use crate::evaluator::functions::Concatenation;
-use crate::evaluator::scope::{Bounds, Context, Reference, Resolved, Scope};
-use crate::evaluator::value::Value;
-use crate::hcl::syntax::{Body, Expression};
 
 /// The local values and the types of the variables of a module.
 #[derive(Clone, Default, PartialEq, Eq)]
@@ -42,7 +41,7 @@ pub(crate) struct ProviderNames<'a> {
     given: &'a Json,
     declarations: &'a Declarations,
     /// By the first two names of a reference.
-    values: RefCell<BTreeMap<(String, String), Value>>,
+    values: RefCell<BTreeMap<(String, String), AbstractValue>>,
     depth: Cell<usize>,
 }
 
@@ -51,47 +50,47 @@ impl<'a> ProviderNames<'a> {
         Self { given, declarations, values: RefCell::default(), depth: Cell::new(0) }
     }
 
-    fn once(&self, first: &str, second: &str) -> Value {
+    fn once(&self, first: &str, second: &str) -> AbstractValue {
         let key = (first.to_owned(), second.to_owned());
         if let Some(known) = self.values.borrow().get(&key) {
             return known.clone();
         }
         // A circle ends here.
-        self.values.borrow_mut().insert(key.clone(), Value::unknown());
-        let value = self.named(first, second).unwrap_or_else(Value::unknown);
+        self.values.borrow_mut().insert(key.clone(), AbstractValue::unknown());
+        let value = self.named(first, second).unwrap_or_else(AbstractValue::unknown);
         self.values.borrow_mut().insert(key, value.clone());
         value
     }
 
     /// The value of `first.second`.
-    fn named(&self, first: &str, second: &str) -> Option<Value> {
-        let scope = Scope::new(self);
+    fn named(&self, first: &str, second: &str) -> Option<AbstractValue> {
+        let scope = EvalScope::new(self);
         if first == "local" {
-            return Some(scope.value(self.declarations.locals.get(second)?));
+            return Some(scope.evaluate(self.declarations.locals.get(second)?));
         }
         let given = self.given.get(first)?.get(second)?;
         if first != "var" {
             return Some(given.into());
         }
-        Some(scope.typed(&given.into(), self.declarations.types.get(second)))
+        Some(scope.convert_to_type(&given.into(), self.declarations.types.get(second)))
     }
 }
 
-impl Context for &ProviderNames<'_> {
-    const BOUNDS: Bounds = Bounds {
-        depth: 32,
-        loop_passes: 256,
-        concatenation: Concatenation { most_bytes: 4096, keeps_alternatives: false },
+impl EvalContext for &ProviderNames<'_> {
+    const LIMITS: EvalLimits = EvalLimits {
+        max_nesting_levels: 32,
+        max_loop_iterations: 256,
+        concatenation: Concatenation { max_bytes: 4096, keeps_alternatives: false },
     };
 
     fn depth(&self) -> &Cell<usize> {
         &self.depth
     }
 
-    fn resolve(&self, reference: &Reference<'_>) -> Resolved {
+    fn resolve(&self, reference: &ReferencePrefix<'_>) -> ResolvedPrefix {
         match reference.keys.first() {
-            Some(second) => Resolved { value: self.once(reference.name, second), used_keys: 1 },
-            None => Resolved { value: Value::unknown(), used_keys: 0 },
+            Some(second) => ResolvedPrefix { value: self.once(reference.name, second), used_keys: 1 },
+            None => ResolvedPrefix { value: AbstractValue::unknown(), used_keys: 0 },
         }
     }
 }

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::configuration::json::Json;
+use plangate_hcl::{Body, Expression, JsonNode};
+
 use crate::configuration::literals::Literals;
-use crate::hcl::syntax::{Body, Expression};
 
 /// Stands for the `provider` blocks, and for the `terraform` blocks, which have the keys of the state.
 const PROVIDERS: &str = "providers";
@@ -40,9 +40,9 @@ impl References {
         found
     }
 
-    pub(crate) fn of_json(json: &Json) -> Self {
+    pub(crate) fn of_json(json: &JsonNode) -> Self {
         let mut found = Self::default();
-        let source = |value: &Json| Literals::of_json(value).texts().flat_map(names_in).collect();
+        let source = |value: &JsonNode| Literals::of_json(value).texts().flat_map(names_in).collect();
         for (kind, blocks) in json.members() {
             for (first, block) in blocks.members() {
                 found.add(&[kind, first], || source(block));
@@ -130,7 +130,7 @@ pub(crate) fn variables_of_providers(modules: &BTreeMap<&str, &References>) -> B
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hcl::parser::parse;
+    use plangate_hcl::parse;
 
     #[test]
     fn a_variable_reaches_a_provider_by_every_way() {

@@ -7,6 +7,7 @@ mod steadiness;
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use plangate_hcl::{Body, Expression};
 use plangate_plan::address::steps_of_address;
 use plangate_plan::document::{PlanDocument, Reference, SoleReferences};
 use plangate_plan::references::{self, ListedReferences, SettledValues, Term};
@@ -14,7 +15,6 @@ use plangate_plan::references::{self, ListedReferences, SettledValues, Term};
 use crate::configuration::config::Dialect;
 use crate::configuration::sole_references::modules::{Definition, names_of};
 use crate::configuration::sole_references::steadiness::Steadiness;
-use crate::hcl::syntax::{Body, Expression};
 
 pub(crate) use modules::{Definitions, Modules};
 

@@ -6,16 +6,14 @@ use std::path::Path;
 
 use plangate_base::suggestion::nearest;
 use plangate_base::types::VariableSource;
+use plangate_hcl::{Body, Expression, parse};
 use serde_json::Value as Json;
 
 use crate::configuration::config::{Variable, parse_hcl, without_mark};
 use crate::configuration::literals::Literals;
-use crate::configuration::{json, json_syntax};
 use crate::content::placeholder::require_content;
 use crate::content::tree::Tree;
 use crate::encoding::to_utf8;
-use crate::hcl::parser::parse;
-use crate::hcl::syntax::{Body, Expression};
 use crate::{BundleError, Limits};
 
 /// The beginning of the names of a proposal's variable files. Engines read these files in the order of their names, and `~` is
@@ -57,9 +55,11 @@ pub(crate) fn expressions(values: &[Value], variables: &BTreeMap<String, Variabl
     for value in values {
         match value {
             Value::File { name, content } if is_json(name) => {
-                let file = serde_json::from_slice(&decoded(content)).unwrap_or(json::Json::Null);
+                let file = serde_json::from_slice(&decoded(content)).unwrap_or(plangate_hcl::JsonNode::Null);
                 all.extend(
-                    file.members().into_iter().map(|(name, value)| (name.to_owned(), json_syntax::constant(value))),
+                    file.members()
+                        .into_iter()
+                        .map(|(name, value)| (name.to_owned(), plangate_hcl::json_to_constant(value))),
                 );
             }
             Value::File { content, .. } => all.extend(of_hcl(&decoded(content))),
@@ -169,7 +169,7 @@ pub(crate) fn secrets_found(
         if is_json(&path) {
             let content = content.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&content);
             // `found` has refused a file that is no JSON.
-            let file: json::Json = serde_json::from_slice(content).unwrap_or(json::Json::Null);
+            let file: plangate_hcl::JsonNode = serde_json::from_slice(content).unwrap_or(plangate_hcl::JsonNode::Null);
             let given = file.members().into_iter().filter(|(name, _)| is_secret(name));
             secrets.extend(given.map(|(name, value)| (name.to_owned(), Literals::of_json(value))));
         } else {

@@ -6,7 +6,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::hcl::syntax::{Block, Body, Call, Expression, For, Operator};
+use plangate_hcl::{Block, Body, Expression, ForExpression, FunctionCall, Operator};
+
 use crate::secret_flow::flow::{Flow, Kind, Step};
 use crate::secret_flow::functions;
 
@@ -178,7 +179,7 @@ impl<'a> Scope<'a> {
         traverse(self.names.flow(&name.join(".")), rest)
     }
 
-    fn for_loop(&self, each: &For) -> Flow {
+    fn for_loop(&self, each: &ForExpression) -> Flow {
         let collection = self.flow(&each.collection);
         let mut scope = self.clone().with(&each.value_name, collection.any_item());
         if let Some(name) = &each.key_name {
@@ -191,7 +192,7 @@ impl<'a> Scope<'a> {
         value.below(Step::AnyKey).or(scope.flow(key).below(Step::Keys))
     }
 
-    fn call(&self, call: &Call) -> Flow {
+    fn call(&self, call: &FunctionCall) -> Flow {
         let mut arguments = Vec::from_iter(call.arguments.iter().map(|argument| self.flow(argument)));
         if arguments.iter().all(Flow::is_empty) {
             return Flow::default();
@@ -203,7 +204,7 @@ impl<'a> Scope<'a> {
     }
 
     /// The result of `templatefile`, if its file is known.
-    fn rendered(&self, call: &Call, arguments: &[Flow]) -> Option<Flow> {
+    fn rendered(&self, call: &FunctionCall, arguments: &[Flow]) -> Option<Flow> {
         let ("templatefile", [path, _], [_, variables], None) =
             (call.name.as_str(), call.arguments.as_slice(), arguments, &self.of_template)
         else {

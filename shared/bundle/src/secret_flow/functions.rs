@@ -1,10 +1,11 @@
 //! What the functions of the engines do with a secret. One that is not listed computes.
 
-use crate::hcl::syntax::{Call, Expression};
+use plangate_hcl::{Expression, FunctionCall};
+
 use crate::secret_flow::flow::{Flow, Kind, Step};
 
 /// The result of a call with these `arguments`.
-pub(super) fn result(call: &Call, arguments: Vec<Flow>) -> Flow {
+pub(super) fn result(call: &FunctionCall, arguments: Vec<Flow>) -> Flow {
     let first = arguments.first().cloned().unwrap_or_default();
     let others = |skipped: usize| arguments.iter().skip(skipped).cloned().collect::<Flow>();
     let all = others(0);

@@ -1,9 +1,9 @@
+use plangate_hcl::parse_template;
 use serde_json::json;
 
 use super::*;
 use crate::Limits;
 use crate::configuration::config::read_facts;
-use crate::hcl::parser::parse_template;
 
 /// Follows `var.secret`. Each module is its prefix and one file.
 fn computed(modules: &[(&str, &str)]) -> ComputedValues {

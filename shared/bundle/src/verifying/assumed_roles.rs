@@ -7,12 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
+use plangate_hcl::{Block, Body, Expression, JsonNode, quote};
 use plangate_records::config::aws_roles::AwsRole;
 use plangate_records::protocol::order::WorkOrder;
 
-use crate::configuration::json::Json;
-use crate::hcl::quoting::quoted;
-use crate::hcl::syntax::{Block, Body, Expression};
 use crate::verifying::overrides::{Module, SourceFile, enclosed, hcl_of_json};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, VerifiedBundle};
@@ -75,7 +73,7 @@ impl VerifiedBundle {
 /// The profile of each mapped role, as an object of HCL. `None` if no role is mapped.
 fn profiles(roles: &[AwsRole]) -> Option<String> {
     let field = |(index, one): (usize, &AwsRole)| {
-        Some(format!("{} = {}", quoted(one.role.as_ref()?), quoted(&one.profile_name(index))))
+        Some(format!("{} = {}", quote(one.role.as_ref()?), quote(&one.profile_name(index))))
     };
     let fields = Vec::from_iter(roles.iter().enumerate().filter_map(field));
     (!fields.is_empty()).then(|| format!("{{ {} }}", fields.join(", ")))
@@ -93,9 +91,13 @@ fn providers(files: &[SourceFile]) -> BTreeMap<String, Provider> {
     };
     for file in files {
         if let Some(json) = &file.json {
-            for (name, bodies) in json.all("provider").flat_map(Json::members) {
+            for (name, bodies) in json.get_all("provider").flat_map(JsonNode::members) {
                 for body in bodies.objects() {
-                    add(name, body.all("alias").find_map(Json::text), Provider::of_json(body, name == "awscc"));
+                    add(
+                        name,
+                        body.get_all("alias").find_map(JsonNode::as_str),
+                        Provider::of_json(body, name == "awscc"),
+                    );
                 }
             }
         } else {
@@ -125,10 +127,10 @@ impl Provider {
     }
 
     /// In JSON, a block looks like an object, and `awscc` takes an object.
-    fn of_json(body: &Json, takes_object: bool) -> Self {
-        let arguments = |body: &Json| -> Arguments {
+    fn of_json(body: &JsonNode, takes_object: bool) -> Self {
+        let arguments = |body: &JsonNode| -> Arguments {
             let members = body.members().into_iter().filter(|(name, _)| *name != "//");
-            let text = |name: &str, value: &Json| match value.text() {
+            let text = |name: &str, value: &JsonNode| match value.as_str() {
                 Some(iterator) if name == "iterator" => iterator.to_owned(),
                 _ => hcl_of_json(value),
             };
@@ -145,8 +147,8 @@ impl Provider {
                     .blocks
                     .extend(value.objects().into_iter().map(|one| Assumed { dynamic: None, content: arguments(one) }));
             } else if name == "dynamic" {
-                found.blocks.extend(value.all(BLOCK).flat_map(Json::objects).filter_map(|one| {
-                    Some(Assumed { dynamic: Some(arguments(one)), content: arguments(one.all("content").next()?) })
+                found.blocks.extend(value.get_all(BLOCK).flat_map(JsonNode::objects).filter_map(|one| {
+                    Some(Assumed { dynamic: Some(arguments(one)), content: arguments(one.get_all("content").next()?) })
                 }));
             }
         }
@@ -166,7 +168,7 @@ impl Provider {
         let profile = format!("nonsensitive(sensitive(try({profiles}[{last}], \"\")))");
         let choose = |own: &str, replaced: &str| format!("[{own}, {replaced}][{profile} == \"\" ? 0 : 1]");
         let (name, alias) = key.split_once('.').map_or((key, None), |(name, alias)| (name, Some(alias)));
-        let mut lines = Vec::from_iter(alias.map(|alias| format!("alias = {}", quoted(alias))));
+        let mut lines = Vec::from_iter(alias.map(|alias| format!("alias = {}", quote(alias))));
         lines.push(format!("profile = {}", choose(&enclosed(self.arguments.get("profile")), &profile)));
         lines.extend(object.map(|object| format!("{BLOCK} = {}", choose(&object, "null"))));
         for block in &self.blocks {
@@ -178,7 +180,7 @@ impl Provider {
             lines.extend(block.content.iter().map(|(name, value)| format!("{name} = {}", enclosed(Some(value)))));
             lines.push("}\n}".to_owned());
         }
-        format!("provider {} {{\n{}\n}}\n", quoted(name), lines.join("\n"))
+        format!("provider {} {{\n{}\n}}\n", quote(name), lines.join("\n"))
     }
 }
 

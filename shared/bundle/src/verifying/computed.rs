@@ -6,8 +6,8 @@ use std::collections::btree_map::Entry;
 use std::fs;
 use std::path::PathBuf;
 
-use crate::hcl::parser::parse_template;
-use crate::hcl::syntax::Expression;
+use plangate_hcl::{Expression, parse_template};
+
 use crate::secret_flow::{ComputedValues, ModuleFiles, UnmarkedCopies};
 use crate::verifying::overrides::Module;
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};

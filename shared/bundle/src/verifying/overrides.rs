@@ -4,12 +4,12 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
+use plangate_hcl::{JsonNode, escape_char, quote};
+
 use crate::analysis::definitions::file_names;
 use crate::configuration::check::join;
 use crate::configuration::config::{Facts, read_facts, without_mark};
-use crate::configuration::json::Json;
 use crate::configuration::manifest::EngineManifest;
-use crate::hcl::quoting::{escaped, quoted};
 use crate::{BundleError, CheckedConfiguration, Dialect, Limits, VerifiedBundle};
 
 /// A call of a module, or the root. Several can have the same folder.
@@ -26,7 +26,7 @@ pub(super) struct SourceFile {
     pub(super) path: String,
     pub(super) facts: Facts,
     /// Its content, if it is in JSON.
-    pub(super) json: Option<Json>,
+    pub(super) json: Option<JsonNode>,
     bytes: Vec<u8>,
 }
 
@@ -74,22 +74,24 @@ pub(super) fn enclosed(expression: Option<&String>) -> String {
 }
 
 /// An expression of a file in JSON, in HCL.
-pub(super) fn hcl_of_json(json: &Json) -> String {
+pub(super) fn hcl_of_json(json: &JsonNode) -> String {
     match json {
-        Json::Text(template) => hcl_of_template(template),
-        Json::List(items) => format!("[{}]", Vec::from_iter(items.iter().map(hcl_of_json)).join(", ")),
-        Json::Object(fields) => match fields.as_slice() {
+        JsonNode::String(template) => hcl_of_template(template),
+        JsonNode::Array(items) => format!("[{}]", Vec::from_iter(items.iter().map(hcl_of_json)).join(", ")),
+        JsonNode::Object(fields) => match fields.as_slice() {
             // serde_json hands over a long number as an object.
-            [(key, Json::Text(digits))] if key.starts_with("$serde_json::") => format!("tonumber({})", quoted(digits)),
+            [(key, JsonNode::String(digits))] if key.starts_with("$serde_json::") => {
+                format!("tonumber({})", quote(digits))
+            }
             _ => {
                 let fields =
                     fields.iter().map(|(key, field)| format!("({}) = {}", hcl_of_template(key), hcl_of_json(field)));
                 format!("{{ {} }}", Vec::from_iter(fields).join(", "))
             }
         },
-        Json::Bool(flag) => flag.to_string(),
-        Json::Number(number) => number.clone(),
-        Json::Null => "null".to_owned(),
+        JsonNode::Bool(flag) => flag.to_string(),
+        JsonNode::Number(number) => number.clone(),
+        JsonNode::Null => "null".to_owned(),
     }
 }
 
@@ -112,7 +114,7 @@ fn hcl_of_template(template: &str) -> String {
             (Some(_), '\\') => length += rest.chars().nth(1).map_or(0, char::len_utf8),
             (Some(_), _) => {}
             (None, _) => {
-                text += &escaped(first);
+                text += &escape_char(first);
                 length = 0;
             }
         }

@@ -7,12 +7,11 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use plangate_base::digest::Digest;
+use plangate_hcl::{JsonNode, quote};
 use plangate_records::protocol::order::Source;
 use serde_json::json;
 
-use crate::configuration::json::Json;
 use crate::configuration::output_uses::{ModuleUses, OutputUses, REMOTE_STATE};
-use crate::hcl::quoting::quoted;
 use crate::verifying::overrides::{Module, enclosed, hcl_of_json};
 use crate::verifying::ready::write_new;
 use crate::{BundleError, CheckedConfiguration, Dialect, VerifiedBundle};
@@ -64,7 +63,7 @@ impl VerifiedBundle {
         dialect: Dialect,
         folder: &Path,
     ) -> Result<BTreeMap<String, OutputUses>, BundleError> {
-        let locations = quoted(&folder.join(LOCATIONS_FILE).to_string_lossy());
+        let locations = quote(&folder.join(LOCATIONS_FILE).to_string_lossy());
         let (mut modules, mut blocks, mut fields) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
         for module in Module::all(self, configuration)? {
             let Module { prefix, disk, .. } = &module;
@@ -93,7 +92,9 @@ fn read_module(module: &Module, dialect: Dialect) -> Result<(Blocks, ModuleUses)
     let (files, mut blocks) = (module.files(dialect)?, Blocks::new());
     for file in &files {
         if let Some(json) = &file.json {
-            for (name, body) in json.all("data").flat_map(|kinds| kinds.all(REMOTE_STATE)).flat_map(Json::members) {
+            for (name, body) in
+                json.get_all("data").flat_map(|kinds| kinds.get_all(REMOTE_STATE)).flat_map(JsonNode::members)
+            {
                 let arguments = body.members().into_iter().map(|(key, value)| (key.to_owned(), hcl_of_json(value)));
                 blocks.entry(name.to_owned()).or_default().extend(arguments);
             }
@@ -119,7 +120,7 @@ fn overridden(name: &str, arguments: &BTreeMap<String, String>, locations: &str)
     let choose = |own: &str, replaced: &str| format!("[{own}, {replaced}][{path} == \"\" ? 0 : 1]");
     format!(
         "data \"{REMOTE_STATE}\" {} {{\n  backend = {}\n  workspace = {}\n  config = {}\n}}\n",
-        quoted(name),
+        quote(name),
         choose(&backend, "\"local\""),
         choose(&workspace, "null"),
         choose(&config, &format!("{{ path = {path} }}")),

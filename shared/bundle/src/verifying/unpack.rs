@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use plangate_base::digest::{Digest, Hasher};
+use plangate_hcl::Expression;
 use rustix::fs::OFlags;
 
 use crate::analysis::definitions::{Definitions, Files};
@@ -21,7 +22,6 @@ use crate::configuration::notes::Notes;
 use crate::configuration::values::{expressions, found_files, is_found, names_in_file};
 use crate::content::archive::read_archive;
 use crate::content::tree::{Layout, Node, Tree, is_above};
-use crate::hcl::syntax::Expression;
 use crate::{BundleError, CheckedConfiguration, Dialect, Limits, Value};
 
 /// The most disk space for copies of packages.

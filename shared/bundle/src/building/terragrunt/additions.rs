@@ -4,6 +4,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
+use plangate_hcl::{Body, parse};
+
 use super::evaluation::clean;
 use super::unit::Unit;
 use crate::analysis::definitions::file_names;
@@ -11,8 +13,6 @@ use crate::building::outline::bodies;
 use crate::configuration::config::is_configuration_file;
 use crate::configuration::values::{is_found, names_in_file};
 use crate::content::placeholder::require_content_of;
-use crate::hcl::parser::parse;
-use crate::hcl::syntax::Body;
 use crate::{BundleError, Limits};
 
 impl Unit {
@@ -25,7 +25,7 @@ impl Unit {
             let Some(path) = path else { continue };
             let name = path.trim_start_matches("./");
             // An expression that nothing defines is unknown.
-            let text = contents.partial().with_gaps_as("${unknown}");
+            let text = contents.to_partial_string().fill_gaps("${unknown}");
             if let (true, Ok(body)) = (is_configuration_file(name), parse(text.as_bytes())) {
                 found.push((format!("{} (generated)", self.source.tree().in_planned(name)), body));
             }
@@ -36,7 +36,7 @@ impl Unit {
     /// The variables that it gives a value. `None` if that can be any of them.
     pub(crate) fn given_variables(&self, limits: &Limits) -> Option<BTreeSet<String>> {
         let inputs = self.configuration.get("inputs");
-        if inputs.is_set() && inputs.has_unknown_fields() {
+        if inputs.can_be_present() && inputs.has_unknown_fields() {
             return None;
         }
         let mut names: BTreeSet<String> = inputs.fields().into_keys().collect();
@@ -51,7 +51,7 @@ impl Unit {
         for (_, path, contents) in self.generated() {
             let path = path?;
             if is_found(path.trim_start_matches("./")) {
-                names.extend(names_in_file(&path, contents.exact()?.as_bytes(), limits).ok()?);
+                names.extend(names_in_file(&path, contents.to_exact_string()?.as_bytes(), limits).ok()?);
             }
         }
         Some(names)
@@ -77,8 +77,8 @@ impl Unit {
         paths.extend(self.option_values("var-file")?);
         for block in self.extra_arguments() {
             for list in [block.get("required_var_files"), block.get("optional_var_files")] {
-                if list.is_set() {
-                    paths.extend(list.texts()?);
+                if list.can_be_present() {
+                    paths.extend(list.to_exact_strings()?);
                 }
             }
         }
@@ -88,8 +88,8 @@ impl Unit {
     /// The values of an option in `extra_arguments`: `a` for `-NAME=a` and for `-NAME a`. `None` if an argument is unknown.
     fn option_values(&self, name: &str) -> Option<Vec<String>> {
         let mut values = Vec::new();
-        for block in self.extra_arguments().filter(|block| block.get("arguments").is_set()) {
-            let mut arguments = block.get("arguments").texts()?.into_iter();
+        for block in self.extra_arguments().filter(|block| block.get("arguments").can_be_present()) {
+            let mut arguments = block.get("arguments").to_exact_strings()?.into_iter();
             while let Some(argument) = arguments.next() {
                 match argument.trim_start_matches('-').strip_prefix(name) {
                     Some("") => values.extend(arguments.next()),

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use plangate_hcl::{Body, parse};
 use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
@@ -10,8 +11,6 @@ use super::mirror::{Mirror, Replacements};
 use super::program::{self, command};
 use super::unit::Unit;
 use crate::building::root_module;
-use crate::hcl::parser::parse;
-use crate::hcl::syntax::Body;
 use crate::{Backend, BundleError, Limits, RootModule, Value};
 
 /// The beginnings of the settings in `remote_state` with which Terragrunt creates a bucket or a table. An engine refuses them.
@@ -100,7 +99,7 @@ impl Unit {
             root.backend.config.entry("assume_role".to_owned()).or_insert_with(|| json!({ "role_arn": role }));
         }
         root.engine = root_module::engine(&self.source).or(root.engine);
-        root.required_versions.extend(self.configuration.get("terraform_version_constraint").exact());
+        root.required_versions.extend(self.configuration.get("terraform_version_constraint").to_exact_string());
         Ok(root)
     }
 
@@ -109,7 +108,7 @@ impl Unit {
         let files = self.generated().into_iter().filter(|(name, ..)| name != "remote_state");
         Additions {
             remote_state: self.remote_state(),
-            generated: files.map(|(_, _, contents)| contents.partial().as_template()).collect(),
+            generated: files.map(|(_, _, contents)| contents.to_partial_string().to_template()).collect(),
             role: None,
         }
     }
@@ -139,7 +138,9 @@ impl Unit {
         Ok(Additions {
             remote_state: remote_state.map(backend),
             generated: files.map(|file| file.contents).collect(),
-            role: iam_role.filter(|role| !role.is_empty()).or_else(|| self.configuration.get("iam_role").exact()),
+            role: iam_role
+                .filter(|role| !role.is_empty())
+                .or_else(|| self.configuration.get("iam_role").to_exact_string()),
         })
     }
 }

@@ -30,20 +30,22 @@ impl Unit {
         let argument = |name| dependency.arguments.get(name);
         let commands = argument("mock_outputs_allowed_terraform_commands");
         let is_allowed = !dependency.is_enabled()
-            || !commands.is_set()
-            || commands.texts().is_some_and(|all| all.is_empty() || all.iter().any(|command| command == "plan"));
+            || !commands.can_be_present()
+            || commands
+                .to_exact_strings()
+                .is_some_and(|all| all.is_empty() || all.iter().any(|command| command == "plan"));
         let mocks = argument("mock_outputs").fields().into_iter().filter(|(name, mock)| {
             is_allowed && is_among(name, names) && doubt(&mock.all_origins(), None, self.source.settings()).is_none()
         });
-        let merge = match argument("mock_outputs_merge_strategy_with_state").exact().as_deref() {
+        let merge = match argument("mock_outputs_merge_strategy_with_state").to_exact_string().as_deref() {
             Some("shallow") => Merge::Outputs,
             Some("deep_map_only") => Merge::Fields,
-            None if argument("mock_outputs_merge_with_state").flag() == Some(true) => Merge::Outputs,
+            None if argument("mock_outputs_merge_with_state").to_bool() == Some(true) => Merge::Outputs,
             _ => Merge::Nothing,
         };
         Ok(unit::Dependency {
             workspace: dependency.has_outputs().then(workspace).transpose()?,
-            mocks: mocks.filter_map(|(name, mock)| Some((name, mock.json()?))).collect(),
+            mocks: mocks.filter_map(|(name, mock)| Some((name, mock.to_json()?))).collect(),
             merge,
         })
     }

@@ -14,17 +14,15 @@ use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
+use plangate_hcl::eval::{AbstractValue, EvalScope, OriginSet, ValueOrigin, normalize_nfc};
+use plangate_hcl::{Block, Body};
+
 use self::merges::{deeply_merged, merged_configuration};
 use self::stacks::Generator;
-use super::origin::{Origin, Origins};
 use super::references::{DEPENDENCY, Reference, references};
 use crate::analysis::definitions::file_names;
 use crate::configuration::config::parse_hcl;
 use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, UNIT_FILE, VALUES_FILE};
-use crate::evaluator::scope::Scope;
-use crate::evaluator::text::normalized;
-use crate::evaluator::value::Value;
-use crate::hcl::syntax::{Block, Body};
 use crate::{BundleError, Limits, Source};
 
 /// The most expressions inside each other, including local values and other files.
@@ -43,7 +41,7 @@ type Span = (PathBuf, Range<usize>);
 /// A dependency, after the merge of its blocks.
 pub(super) struct Dependency {
     pub(super) name: String,
-    pub(super) arguments: Value,
+    pub(super) arguments: AbstractValue,
     /// The folder of the other unit, if it is known.
     pub(super) folder: Option<PathBuf>,
     pub(super) blocks: Vec<Span>,
@@ -62,7 +60,7 @@ pub(super) struct Trace {
     /// The files and folders that decide a value, whether they exist or not.
     pub(super) read: BTreeSet<PathBuf>,
     /// Those that can be secrets.
-    pub(super) private: BTreeMap<PathBuf, Origin>,
+    pub(super) private: BTreeMap<PathBuf, ValueOrigin>,
     /// The files whose content it would use if they existed.
     pub(super) absent: BTreeSet<PathBuf>,
     /// The names that `find_in_parent_folders` has not found.
@@ -77,7 +75,7 @@ pub(super) struct Trace {
     /// Those that the CI job withholds, and that it computes with or that set anything but an input. An origin cannot account for
     /// these, because they also decide what is absent, as in `get_env("STAGE", "") == "live" ? { size = 9 } : {}`.
     pub(super) needed_from_job: BTreeSet<String>,
-    pub(super) commands: Origins,
+    pub(super) commands: OriginSet,
     /// The first byte and the end of each `get_aws_account_id()`, by its file.
     pub(super) account_calls: BTreeMap<PathBuf, BTreeSet<(usize, usize)>>,
     /// The folders that stacks generate from files that git has, and the local folders that they are copies of.
@@ -97,9 +95,9 @@ struct Frame {
     includes: Vec<Include>,
     /// The file beside it that Terragrunt merges over it.
     autoinclude: Option<Box<Self>>,
-    locals: RefCell<BTreeMap<String, Value>>,
+    locals: RefCell<BTreeMap<String, AbstractValue>>,
     /// `dependency`, `feature` and `values`, which all files of a configuration share.
-    shared: Rc<RefCell<BTreeMap<&'static str, Value>>>,
+    shared: Rc<RefCell<BTreeMap<&'static str, AbstractValue>>>,
 }
 
 struct Include {
@@ -120,7 +118,7 @@ struct Evaluation<'a> {
     passed_references: RefCell<BTreeSet<(PathBuf, usize)>>,
     /// The files whose inputs other expressions can use.
     exposed: RefCell<BTreeSet<PathBuf>>,
-    configurations: RefCell<BTreeMap<PathBuf, Value>>,
+    configurations: RefCell<BTreeMap<PathBuf, AbstractValue>>,
     /// By the folders that stacks generate.
     generators: RefCell<BTreeMap<PathBuf, Option<Generator>>>,
     depth: Cell<usize>,
@@ -134,7 +132,7 @@ struct InFile<'a> {
 }
 
 /// The configuration of the unit in `source`, as `read_terragrunt_config` would give it.
-pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<(Value, Trace), BundleError> {
+pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<(AbstractValue, Trace), BundleError> {
     let evaluation = Evaluation {
         source,
         root,
@@ -159,18 +157,20 @@ pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<
     let mut needed_from_job = std::mem::take(&mut evaluation.found.borrow_mut().needed_from_job);
     // What goes to the engine as a whole can have any output.
     let passed = ["inputs", "generate", "terraform", "remote_state"].map(|name| configuration.fields().remove(name));
-    evaluation.in_file(&frame).scope().used(passed.iter().flatten());
+    evaluation.in_file(&frame).scope().record_uses(passed.iter().flatten());
     let is_deep = frame.includes.iter().any(|include| include.strategy == "deep");
-    let inputs: Vec<Value> = frame.all().map(|one| evaluation.in_file(one).attribute("inputs")).collect();
+    let inputs: Vec<AbstractValue> = frame.all().map(|one| evaluation.in_file(one).attribute("inputs")).collect();
     let mut found = evaluation.found.take();
     let mut settings = configuration.fields();
     // Each input is judged with its variable, and `locals`, the backend and `iam_*` do not reach the plan.
     settings
         .retain(|name, _| !["inputs", "locals", "remote_state"].contains(&name.as_str()) && !name.starts_with("iam_"));
-    for origin in
-        settings.values().chain(found.dependencies.iter().map(|one| &one.arguments)).flat_map(Value::all_origins)
+    for origin in settings
+        .values()
+        .chain(found.dependencies.iter().map(|one| &one.arguments))
+        .flat_map(AbstractValue::all_origins)
     {
-        if let Origin::Withheld(name) = origin {
+        if let ValueOrigin::Withheld(name) = origin {
             needed_from_job.insert(name);
         }
     }
@@ -178,7 +178,8 @@ pub(super) fn evaluate(source: &Source, root: &Path, limits: &Limits) -> Result<
     for (one, reference) in passed_references {
         let Some(&number) = numbers.get(&reference.dependency) else { continue };
         // A deep merge looks into the values.
-        let is_merged = is_deep && inputs.iter().filter(|inputs| inputs.get(&reference.input).is_set()).count() > 1;
+        let is_merged =
+            is_deep && inputs.iter().filter(|inputs| inputs.get(&reference.input).can_be_present()).count() > 1;
         if is_merged || evaluation.exposed.borrow().contains(&one.file.path) {
             let dependency = found.dependencies.get_mut(number);
             dependency.into_iter().for_each(|dependency| dependency.computed.extend(reference.path.first().cloned()));
@@ -248,14 +249,17 @@ impl<'a> Evaluation<'a> {
         for block in own.file.body.blocks_of("include") {
             let in_file = self.in_file(&own);
             let arguments = body_value(&in_file.scope(), &block.body);
-            let found = arguments.get("path").exact().map(|path| clean(&folder.join(path)));
+            let found = arguments.get("path").to_exact_string().map(|path| clean(&folder.join(path)));
             let Some(included) = found.filter(|path| path.is_file()) else {
                 let place = in_file.place(block.line);
                 return Err(BundleError::unit(format!("{place}: the file of `include` was not found")));
             };
             let (name, strategy) = (block.label().unwrap_or_default().to_owned(), arguments.get("merge_strategy"));
-            let strategy =
-                if strategy.is_set() { strategy.exact().unwrap_or("deep".to_owned()) } else { String::new() };
+            let strategy = if strategy.can_be_present() {
+                strategy.to_exact_string().unwrap_or("deep".to_owned())
+            } else {
+                String::new()
+            };
             if self.autoinclude_of(&included).is_some() {
                 let place = in_file.place(block.line);
                 let rule = "plangate reads that file only beside a unit: move its content into the included file";
@@ -293,18 +297,18 @@ impl<'a> Evaluation<'a> {
 
     /// Evaluates `feature` and `dependency`. Returns the number of each dependency.
     fn define_shared_names(&self, frame: &Frame) -> BTreeMap<String, usize> {
-        let features = self
-            .blocks(frame, "feature")
-            .into_iter()
-            .map(|(name, (arguments, _))| (name, Value::object([("value".to_owned(), arguments.get("default"))])));
-        frame.shared.borrow_mut().insert("feature", Value::object(features));
+        let features = self.blocks(frame, "feature").into_iter().map(|(name, (arguments, _))| {
+            (name, AbstractValue::object([("value".to_owned(), arguments.get("default"))]))
+        });
+        frame.shared.borrow_mut().insert("feature", AbstractValue::object(features));
         let (mut numbers, mut all) = (BTreeMap::new(), BTreeMap::new());
         for (name, (arguments, blocks)) in self.blocks(frame, DEPENDENCY) {
-            let folder = arguments.get("config_path").exact().map(|path| unit_folder(&frame.folder, &path));
+            let folder = arguments.get("config_path").to_exact_string().map(|path| unit_folder(&frame.folder, &path));
             let dependencies = &mut self.found.borrow_mut().dependencies;
-            let outputs = Value::unknown().with([Origin::Outputs(dependencies.len())]);
-            let others = Origin::Unclear(format!("an argument of the dependency `{name}`"));
-            let dependency = Value::object([("outputs".to_owned(), outputs)]).with_other_fields([others].into());
+            let outputs = AbstractValue::unknown().with_origins([ValueOrigin::Outputs(dependencies.len())]);
+            let others = ValueOrigin::Unclear(format!("an argument of the dependency `{name}`"));
+            let dependency =
+                AbstractValue::object([("outputs".to_owned(), outputs)]).with_other_fields([others].into());
             all.insert(name.clone(), dependency);
             numbers.insert(name.clone(), dependencies.len());
             dependencies.push(Dependency {
@@ -316,20 +320,20 @@ impl<'a> Evaluation<'a> {
                 computes_all: false,
             });
         }
-        frame.shared.borrow_mut().insert(DEPENDENCY, Value::object(all));
+        frame.shared.borrow_mut().insert(DEPENDENCY, AbstractValue::object(all));
         numbers
     }
 
     /// The blocks of a kind in all files of a configuration, merged by their names.
-    fn blocks(&self, frame: &Frame, kind: &str) -> BTreeMap<String, (Value, Vec<Span>)> {
-        let mut merged: BTreeMap<String, (Value, Vec<_>)> = BTreeMap::new();
+    fn blocks(&self, frame: &Frame, kind: &str) -> BTreeMap<String, (AbstractValue, Vec<Span>)> {
+        let mut merged: BTreeMap<String, (AbstractValue, Vec<_>)> = BTreeMap::new();
         let strategies = frame.includes.iter().map(|include| (&include.frame, include.strategy == "deep"));
         let own = frame.autoinclude.as_deref().into_iter().chain([frame]).map(|one| (one, false));
         for (one, is_deep) in own.chain(strategies.rev()) {
             for block in one.file.body.blocks_of(kind) {
                 let (name, own) =
                     (block.label().unwrap_or_default().to_owned(), body_value(&self.in_file(one).scope(), &block.body));
-                let (arguments, blocks) = merged.entry(name).or_insert_with(|| (Value::failure(), Vec::new()));
+                let (arguments, blocks) = merged.entry(name).or_insert_with(|| (AbstractValue::failure(), Vec::new()));
                 if blocks.is_empty() {
                     *arguments = own;
                 } else if is_deep {
@@ -342,12 +346,12 @@ impl<'a> Evaluation<'a> {
     }
 
     /// A configuration after the merge of its includes.
-    fn merged(&self, frame: &Frame) -> Value {
+    fn merged(&self, frame: &Frame) -> AbstractValue {
         let mut merged = self.in_file(frame).own();
         if let Some(autoinclude) = &frame.autoinclude {
             let mut added = self.in_file(autoinclude).own().fields();
             added.remove("locals");
-            merged = merged_configuration(&merged, &Value::object(added), false);
+            merged = merged_configuration(&merged, &AbstractValue::object(added), false);
         }
         for include in frame.includes.iter().rev() {
             let included = self.in_file(&include.frame).own();
@@ -359,7 +363,7 @@ impl<'a> Evaluation<'a> {
     }
 
     /// The result of `read_terragrunt_config`.
-    fn configuration(&self, path: &Path) -> Result<Value, BundleError> {
+    fn configuration(&self, path: &Path) -> Result<AbstractValue, BundleError> {
         if let Some(known) = self.configurations.borrow().get(path) {
             return Ok(known.clone());
         }
@@ -373,8 +377,8 @@ impl<'a> Evaluation<'a> {
 }
 
 impl InFile<'_> {
-    fn scope(&self) -> Scope<Self> {
-        Scope::new(*self)
+    fn scope(&self) -> EvalScope<Self> {
+        EvalScope::new(*self)
     }
 
     fn place(&self, line: usize) -> String {
@@ -382,42 +386,43 @@ impl InFile<'_> {
     }
 
     /// Something that plangate cannot follow.
-    fn unclear(&self, what: &str, line: usize) -> Origin {
-        Origin::Unclear(format!("{what} in {}", self.place(line)))
+    fn unclear(&self, what: &str, line: usize) -> ValueOrigin {
+        ValueOrigin::Unclear(format!("{what} in {}", self.place(line)))
     }
 
     /// The origins of all that the file itself says.
-    fn file_origins(&self) -> Origins {
+    fn file_origins(&self) -> OriginSet {
         let file = &self.frame.file.path;
         self.evaluation.generated_origins(file).unwrap_or_else(|| self.evaluation.private(file).into_iter().collect())
     }
 
-    fn attribute(&self, name: &str) -> Value {
-        self.frame.file.body.value(name).map_or_else(Value::failure, |value| self.scope().value(value))
+    fn attribute(&self, name: &str) -> AbstractValue {
+        self.frame.file.body.value(name).map_or_else(AbstractValue::failure, |value| self.scope().evaluate(value))
     }
 
     /// The arguments and blocks of the file, without its includes.
-    fn own(&self) -> Value {
-        let mut fields = body_value(&self.scope(), &self.frame.file.body).with(self.file_origins()).fields();
+    fn own(&self) -> AbstractValue {
+        let mut fields = body_value(&self.scope(), &self.frame.file.body).with_origins(self.file_origins()).fields();
         fields.insert("locals".to_owned(), self.locals());
         fields.extend(self.frame.shared.borrow().get(DEPENDENCY).map(|all| (DEPENDENCY.to_owned(), all.clone())));
-        Value::object(fields)
+        AbstractValue::object(fields)
     }
 }
 
 /// Arguments by their names, and blocks by their kinds and labels.
-fn body_value(scope: &Scope<InFile<'_>>, body: &Body) -> Value {
-    let arguments = body.attributes.iter().map(|argument| (argument.key.clone(), scope.value(&argument.value)));
+fn body_value(scope: &EvalScope<InFile<'_>>, body: &Body) -> AbstractValue {
+    let arguments = body.attributes.iter().map(|argument| (argument.key.clone(), scope.evaluate(&argument.value)));
     let is_open = |block: &&Block| !matches!(block.kind.as_str(), "locals" | "include" | "feature" | DEPENDENCY);
-    body.blocks.iter().filter(is_open).fold(Value::object(arguments), |all, block| {
+    body.blocks.iter().filter(is_open).fold(AbstractValue::object(arguments), |all, block| {
         let names = [&block.kind].into_iter().chain(&block.labels).rev();
-        let nested = names.fold(body_value(scope, &block.body), |inner, name| Value::object([(name.clone(), inner)]));
-        all.merged(&nested, &|_, earlier, later| earlier.overridden(later))
+        let nested =
+            names.fold(body_value(scope, &block.body), |inner, name| AbstractValue::object([(name.clone(), inner)]));
+        all.merge_with(&nested, &|_, earlier, later| earlier.merge(later))
     })
 }
 
 /// Terragrunt gives a configuration further fields, which can repeat any of its values.
-fn with_other_fields(configuration: &Value) -> Value {
+fn with_other_fields(configuration: &AbstractValue) -> AbstractValue {
     let fields = configuration.fields();
     let origins = fields.iter().filter(|(name, _)| *name != DEPENDENCY).flat_map(|(_, field)| field.all_origins());
     configuration.with_other_fields(origins.collect())
@@ -454,6 +459,6 @@ fn as_on_disk(folder: &Path, name: &OsStr) -> OsString {
     if names.iter().any(|stored| name == stored.as_str()) {
         return name.to_owned();
     }
-    names.retain(|stored| name == normalized(stored.clone()).as_str());
+    names.retain(|stored| name == normalize_nfc(stored.clone()).as_str());
     names.pop().map_or_else(|| name.to_owned(), OsString::from)
 }

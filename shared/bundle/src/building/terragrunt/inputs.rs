@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::PathBuf;
 
+use plangate_hcl::eval::{AbstractValue, OriginSet, ValueOrigin};
 use serde_json::Value as Json;
 
 use super::mirror::placeholder;
-use super::origin::{Origin, Origins, doubt};
+use super::origin::doubt;
 use super::staging::Staging;
 use super::stand_in::{Call, NULLS_FILE};
 use super::unit::Unit;
@@ -20,7 +21,6 @@ use crate::configuration::config::Variable;
 use crate::configuration::unit::{INPUTS_FILE, Piece, UnitNotes, input_value};
 use crate::configuration::values::{constants_in_file, is_found, names_in_file};
 use crate::content::tree::{Layout, Tree};
-use crate::evaluator::value::Value;
 use crate::{BundleError, Dialect, Limits};
 
 /// A value, as the engine gets it.
@@ -34,7 +34,7 @@ pub(super) struct Inputs<'u> {
     unit: &'u Unit,
     variables: BTreeMap<String, Variable>,
     /// The value that wins for each variable, unless that is in a file which the engine finds by itself.
-    given: BTreeMap<String, (Given, Origins)>,
+    given: BTreeMap<String, (Given, OriginSet)>,
     /// The variable files in the checkout that the arguments name.
     pub(super) files: BTreeSet<PathBuf>,
 }
@@ -59,21 +59,23 @@ impl<'u> Inputs<'u> {
             // It wins over the input.
             match unit.source.environment().get(&variable) {
                 EnvValue::Unset | EnvValue::Withheld => {}
-                EnvValue::Assigned(text) => all.push(Value::text(text)),
+                EnvValue::Assigned(text) => all.push(AbstractValue::from_string(text)),
                 EnvValue::Inherited(_) | EnvValue::NotUnicode => {
-                    all.push(Value::unknown().with([Origin::Environment(variable)]))
+                    all.push(AbstractValue::unknown().with_origins([ValueOrigin::Environment(variable)]))
                 }
             }
-            let mut origins: Origins = all.iter().flat_map(Value::all_origins).collect();
-            if !all.iter().any(Value::is_set) {
-                origins.insert(Origin::Unclear("something that the unit's files do not show".to_owned()));
+            let mut origins: OriginSet = all.iter().flat_map(AbstractValue::all_origins).collect();
+            if !all.iter().any(AbstractValue::can_be_present) {
+                origins.insert(ValueOrigin::Unclear("something that the unit's files do not show".to_owned()));
             }
             inputs.given.insert(name, (Given::Text(text), origins));
         }
         for name in inputs.variables.keys() {
             let variable = format!("TF_VAR_{name}");
             if unit.source.environment().get(&variable) == EnvValue::Withheld {
-                inputs.given.insert(name.clone(), (Given::Text(String::new()), [Origin::Withheld(variable)].into()));
+                inputs
+                    .given
+                    .insert(name.clone(), (Given::Text(String::new()), [ValueOrigin::Withheld(variable)].into()));
             }
         }
         let mut nulls: BTreeMap<String, Json> =
@@ -96,14 +98,14 @@ impl<'u> Inputs<'u> {
         staging: &Staging<'_>,
         limits: &Limits,
     ) -> Result<(), BundleError> {
-        let mut origins = Origins::new();
+        let mut origins = OriginSet::new();
         for block in self.unit.extra_arguments() {
             let written = block.get("arguments").items().unwrap_or_else(|| vec![block.get("arguments")]);
             origins.extend(
                 written
                     .iter()
-                    .filter(|one| !is_harmless(&one.partial().with_gaps_as("?")))
-                    .flat_map(Value::all_origins),
+                    .filter(|one| !is_harmless(&one.to_partial_string().fill_gaps("?")))
+                    .flat_map(AbstractValue::all_origins),
             );
             origins.extend(
                 ["required_var_files", "optional_var_files"].iter().flat_map(|name| block.get(name).all_origins()),
@@ -136,7 +138,7 @@ impl<'u> Inputs<'u> {
     fn take_file(
         &mut self,
         path: &str,
-        mut origins: Origins,
+        mut origins: OriginSet,
         staging: &Staging<'_>,
         limits: &Limits,
     ) -> Result<(), BundleError> {
@@ -148,7 +150,7 @@ impl<'u> Inputs<'u> {
             shown = self.unit.in_repository(&original).unwrap_or_else(|| original.to_string_lossy().into_owned());
             // A hook can have written it where the checkout has none.
             if fs::canonicalize(&original).map_or(true, |real| self.unit.source.is_private(&real)) {
-                origins.insert(Origin::File(shown.clone()));
+                origins.insert(ValueOrigin::File(shown.clone()));
             }
             self.files.insert(original);
         }
@@ -160,7 +162,7 @@ impl<'u> Inputs<'u> {
 
     /// Whether a value can be that of any file.
     pub(super) fn has_unclear_value(&self) -> bool {
-        self.given.values().flat_map(|(_, origins)| origins).any(|origin| matches!(origin, Origin::Unclear(_)))
+        self.given.values().flat_map(|(_, origins)| origins).any(|origin| matches!(origin, ValueOrigin::Unclear(_)))
     }
 
     /// Writes the values into a variable file, and tells the runner of the others.

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 use std::path::{Component, Path};
 
+use plangate_hcl::eval::{AbstractValue, ValueOrigin, ValueShape};
+use plangate_hcl::{Body, parse};
+
 use super::evaluation::Dependency;
-use super::origin::{Origin, doubt};
+use super::origin::doubt;
 use super::unit::{Code, Unit};
 use crate::Obstacle;
 use crate::building::obstacles::Remedy;
 use crate::building::plan_options::is_harmless;
 use crate::configuration::config::is_configuration_file;
 use crate::content::names::UNIT_FILE;
-use crate::evaluator::value::{Shape, Value};
-use crate::hcl::parser::parse;
-use crate::hcl::syntax::Body;
 
 /// The code of all obstacles that only units have.
 const CODE: &str = "terragrunt";
@@ -32,8 +32,8 @@ pub(super) fn is_backend(name: &str, content: &[u8]) -> bool {
 }
 
 /// Whether a block can be meant for this command.
-pub(super) fn is_for(block: &Value, command: &str) -> bool {
-    block.get("commands").texts().is_none_or(|commands| commands.iter().any(|one| one == command))
+pub(super) fn is_for(block: &AbstractValue, command: &str) -> bool {
+    block.get("commands").to_exact_strings().is_none_or(|commands| commands.iter().any(|one| one == command))
 }
 
 impl Unit {
@@ -62,7 +62,7 @@ impl Unit {
     fn notes(&self) -> Vec<String> {
         let mut notes = Vec::from_iter(self.unset_variables());
         notes.extend(self.account_note());
-        if self.configuration.get("iam_role").is_set() {
+        if self.configuration.get("iam_role").can_be_present() {
             notes.push(
                 "the providers get the role of the workspace, not `iam_role` (docs/operate/accounts.md)".to_owned(),
             );
@@ -99,9 +99,11 @@ impl Unit {
         refusals.extend(self.listed().is_none().then(|| unclear("the `paths` of `dependencies`")));
         refusals.extend(self.prevents_destroy().is_none().then(|| unclear("`prevent_destroy`")));
         let exclude = self.configuration.get("exclude");
-        let can_be = |name| exclude.get(name).is_set() && exclude.get(name).flag() != Some(false);
+        let can_be = |name| exclude.get(name).can_be_present() && exclude.get(name).to_bool() != Some(false);
         let is_meant = |action: &String| ["plan", "apply", "all", "all_except_output"].contains(&action.as_str());
-        if can_be("if") && can_be("no_run") && exclude.get("actions").texts().is_none_or(|all| all.iter().any(is_meant))
+        if can_be("if")
+            && can_be("no_run")
+            && exclude.get("actions").to_exact_strings().is_none_or(|all| all.iter().any(is_meant))
         {
             refusals
                 .push("`exclude` with `no_run` keeps the unit from running: give its folder no workspace".to_owned());
@@ -111,17 +113,17 @@ impl Unit {
 
     pub(super) fn prevents_destroy(&self) -> Option<bool> {
         let setting = self.configuration.get("prevent_destroy");
-        if setting.is_set() { setting.flag() } else { Some(false) }
+        if setting.can_be_present() { setting.to_bool() } else { Some(false) }
     }
 
     /// The hooks that are not switched off, each with its kind and name.
-    fn hooks(&self) -> impl Iterator<Item = (&'static str, String, Value)> {
+    fn hooks(&self) -> impl Iterator<Item = (&'static str, String, AbstractValue)> {
         let of_kind = |kind| {
             let hooks = self.configuration.get("terraform").get(kind).fields();
             hooks.into_iter().map(move |(name, hook)| (kind, name, hook))
         };
         let hooks = ["before_hook", "after_hook", "error_hook"].into_iter().flat_map(of_kind);
-        hooks.filter(|(.., hook)| hook.get("if").flag() != Some(false))
+        hooks.filter(|(.., hook)| hook.get("if").to_bool() != Some(false))
     }
 
     /// Whether rendering runs a hook.
@@ -131,7 +133,7 @@ impl Unit {
 
     fn refused_hooks(&self) -> Vec<(Remedy, String)> {
         let public = &self.source.settings().terragrunt.public_hooks;
-        let refused = |(kind, name, hook): (&str, String, Value)| {
+        let refused = |(kind, name, hook): (&str, String, AbstractValue)| {
             let missed =
                 ["apply", "destroy", "plan"].into_iter().filter(|command| (kind, *command) != ("before_hook", "plan"));
             if let Some(command) = { missed }.find(|command| is_for(&hook, command)) {
@@ -155,29 +157,32 @@ impl Unit {
     }
 
     /// The files that Terragrunt generates, by the names of their blocks: each with its path, if that is known, and its content.
-    pub(super) fn generated(&self) -> Vec<(String, Option<String>, Value)> {
+    pub(super) fn generated(&self) -> Vec<(String, Option<String>, AbstractValue)> {
         let mut blocks = self.configuration.get("generate").fields();
-        blocks.retain(|_, block| block.get("disable").flag() != Some(true));
+        blocks.retain(|_, block| block.get("disable").to_bool() != Some(true));
         let state = self.configuration.get("remote_state");
-        if state.get("generate").is_set() {
-            let text = if state.get("encryption").is_set() { "" } else { "terraform {\n  backend \"any\" {}\n}\n" };
-            let contents = Value::text(text).with(state.all_origins());
+        if state.get("generate").can_be_present() {
+            let text =
+                if state.get("encryption").can_be_present() { "" } else { "terraform {\n  backend \"any\" {}\n}\n" };
+            let contents = AbstractValue::from_string(text).with_origins(state.all_origins());
             let fields = [("path", state.get("generate").get("path")), ("contents", contents)];
-            blocks
-                .insert("remote_state".to_owned(), Value::object(fields.map(|(name, field)| (name.to_owned(), field))));
+            blocks.insert(
+                "remote_state".to_owned(),
+                AbstractValue::object(fields.map(|(name, field)| (name.to_owned(), field))),
+            );
         }
         let is_inside = |path: &String| {
             Path::new(path).components().all(|part| matches!(part, Component::Normal(_) | Component::CurDir))
         };
-        let file = |(name, block): (String, Value)| {
+        let file = |(name, block): (String, AbstractValue)| {
             let origins = ["path", "comment_prefix"].into_iter().flat_map(|name| block.get(name).all_origins());
-            (name, block.get("path").exact().filter(is_inside), block.get("contents").with(origins))
+            (name, block.get("path").to_exact_string().filter(is_inside), block.get("contents").with_origins(origins))
         };
         blocks.into_iter().map(file).collect()
     }
 
     /// Why a generated file that has more than a backend must not be bundled.
-    pub(super) fn refused_file(&self, name: &str, contents: &Value) -> Option<String> {
+    pub(super) fn refused_file(&self, name: &str, contents: &AbstractValue) -> Option<String> {
         let doubt = doubt(&contents.all_origins(), None, self.source.settings())?;
         Some(format!(
             "the file that `{name}` generates {doubt}. A secret needs a variable, and `secrets` of the workspace"
@@ -185,14 +190,17 @@ impl Unit {
     }
 
     fn refused_files(&self) -> Vec<(Remedy, String)> {
-        let refused = |(name, path, contents): (String, Option<String>, Value)| match path {
+        let refused = |(name, path, contents): (String, Option<String>, AbstractValue)| match path {
             None => Some((
                 Remedy::Edit,
                 format!("the file that `{name}` generates needs a known `path` below the module's folder"),
             )),
             // Staging leaves it out, or refuses it.
             Some(path)
-                if is_backend(path.trim_start_matches("./"), contents.partial().with_gaps_as("gap").as_bytes()) =>
+                if is_backend(
+                    path.trim_start_matches("./"),
+                    contents.to_partial_string().fill_gaps("gap").as_bytes(),
+                ) =>
             {
                 None
             }
@@ -213,13 +221,13 @@ impl Unit {
     }
 
     /// The `extra_arguments` that can be meant for `plan`.
-    pub(super) fn extra_arguments(&self) -> impl Iterator<Item = Value> {
+    pub(super) fn extra_arguments(&self) -> impl Iterator<Item = AbstractValue> {
         let blocks = self.configuration.get("terraform").get("extra_arguments").fields();
         blocks.into_values().filter(|block| is_for(block, "plan"))
     }
 
     /// Their known `env_vars`.
-    pub(super) fn environment(&self) -> BTreeMap<String, Value> {
+    pub(super) fn environment(&self) -> BTreeMap<String, AbstractValue> {
         self.extra_arguments().flat_map(|block| block.get("env_vars").fields()).collect()
     }
 
@@ -232,12 +240,14 @@ impl Unit {
         }));
         for (name, block) in self.configuration.get("terraform").get("extra_arguments").fields() {
             let arguments = block.get("arguments");
-            let lists = arguments.shapes().iter().filter(|shape| matches!(shape, Shape::Tuple(_)));
+            let lists = arguments.shapes().iter().filter(|shape| matches!(shape, ValueShape::Tuple(_)));
             let has_effect = lists
-                .flat_map(Shape::entries)
-                .map(|(_, argument)| argument.partial().with_gaps_as("?"))
+                .flat_map(ValueShape::entries)
+                .map(|(_, argument)| argument.to_partial_string().fill_gaps("?"))
                 .any(|one| !is_harmless(&one) && one != "-auto-approve")
-                || ["required_var_files", "optional_var_files", "env_vars"].iter().any(|name| block.get(name).is_set());
+                || ["required_var_files", "optional_var_files", "env_vars"]
+                    .iter()
+                    .any(|name| block.get(name).can_be_present());
             if has_effect && is_for(&block, "apply") && !is_for(&block, "plan") {
                 refusals.push(format!("`extra_arguments` `{name}` is only for `apply`, which gets a saved plan: add `plan` to its `commands`"));
             }
@@ -256,8 +266,9 @@ impl Unit {
 
     fn refused(&self, number: usize, dependency: &Dependency) -> Option<(Remedy, String)> {
         let (name, is_bound) = (&dependency.name, self.found.bound_by_runner.iter().any(|(.., of)| *of == number));
-        let is_unclear =
-            |name: &&str| dependency.arguments.get(name).is_set() && dependency.arguments.get(name).flag().is_none();
+        let is_unclear = |name: &&str| {
+            dependency.arguments.get(name).can_be_present() && dependency.arguments.get(name).to_bool().is_none()
+        };
         let unclear = ["enabled", "skip_outputs"].into_iter().find(is_unclear);
         if let Some(argument) =
             unclear.or((dependency.is_enabled() && dependency.folder.is_none()).then_some("config_path"))
@@ -275,10 +286,10 @@ impl Unit {
 }
 
 /// Whether `plangate.yaml` can declare an origin public.
-fn has_name(origin: &Origin) -> bool {
+fn has_name(origin: &ValueOrigin) -> bool {
     match origin {
-        Origin::Unclear(_) | Origin::Identity(_) => false,
-        Origin::Command(words) => !words.is_empty(),
+        ValueOrigin::Unclear(_) | ValueOrigin::Identity(_) => false,
+        ValueOrigin::Command(words) => !words.is_empty(),
         _ => true,
     }
 }

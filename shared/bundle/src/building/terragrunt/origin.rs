@@ -1,69 +1,67 @@
 //! Which origins of a value are public, and what to do about the others.
 
+use plangate_hcl::eval::{OriginSet, ValueOrigin};
 use plangate_records::config::repository::{RepositorySettings, plain};
 
 use crate::content::tree::ancestors;
-pub(super) use crate::evaluator::origin::{Origin, Origins};
 
 /// The one function of the caller's identity that has an answer for a workspace.
 pub(super) const ACCOUNT_FUNCTION: &str = "get_aws_account_id";
 
-impl Origin {
-    /// Whether the repository says that it is no secret.
-    pub(super) fn is_public(&self, repository: &RepositorySettings) -> bool {
-        let settings = &repository.terragrunt;
-        match self {
-            Self::Environment(name) => repository.public_env().any(|public| public == name),
-            Self::Command(words) => settings.public_commands.iter().any(|public| {
-                let start = Vec::from_iter(public.split_whitespace().map(str::to_owned));
-                !start.is_empty() && words.starts_with(&start)
-            }),
-            Self::File(path) => {
-                settings.public_files.iter().any(|public| ancestors(plain(path)).any(|above| above == plain(public)))
-            }
-            Self::Unclear(_) | Self::Identity(_) | Self::Withheld(_) => false,
-            Self::Outputs(_) | Self::Account => true,
+/// Whether the repository says that it is no secret.
+pub(super) fn is_public(origin: &ValueOrigin, repository: &RepositorySettings) -> bool {
+    let settings = &repository.terragrunt;
+    match origin {
+        ValueOrigin::Environment(name) => repository.public_env().any(|public| public == name),
+        ValueOrigin::Command(words) => settings.public_commands.iter().any(|public| {
+            let start = Vec::from_iter(public.split_whitespace().map(str::to_owned));
+            !start.is_empty() && words.starts_with(&start)
+        }),
+        ValueOrigin::File(path) => {
+            settings.public_files.iter().any(|public| ancestors(plain(path)).any(|above| above == plain(public)))
         }
+        ValueOrigin::Unclear(_) | ValueOrigin::Identity(_) | ValueOrigin::Withheld(_) => false,
+        ValueOrigin::Outputs(_) | ValueOrigin::Account => true,
     }
+}
 
-    /// Whether Terragrunt would compute another value here than in a run by hand. No setting makes such a value right.
-    pub(super) const fn differs_from_by_hand(&self) -> bool {
-        matches!(self, Self::Identity(_) | Self::Withheld(_))
-    }
+/// Whether Terragrunt would compute another value here than in a run by hand. No setting makes such a value right.
+pub(super) const fn differs_from_by_hand(origin: &ValueOrigin) -> bool {
+    matches!(origin, ValueOrigin::Identity(_) | ValueOrigin::Withheld(_))
+}
 
-    /// What it is, and the name and the list that declare it public. Only the first word of a command is sure to be no secret.
-    fn described(&self) -> (String, Option<(&str, &'static str)>) {
-        match self {
-            Self::Environment(name) | Self::Withheld(name) => {
-                (format!("the environment variable `{name}`"), Some((name, "public_env")))
-            }
-            Self::Command(words) => match words.first() {
-                Some(program) => (format!("the command `{program}`"), Some((program, "public_commands"))),
-                None => ("a command with a computed name".to_owned(), None),
-            },
-            Self::File(path) => {
-                (format!("`{path}`, which is encrypted or no part of the repository"), Some((path, "public_files")))
-            }
-            Self::Unclear(what) => (what.clone(), None),
-            Self::Outputs(_) => ("a dependency".to_owned(), None),
-            Self::Account => ("the account".to_owned(), None),
-            Self::Identity(function) => (format!("`{function}()`"), None),
+/// What it is, and the name and the list that declare it public. Only the first word of a command is sure to be no secret.
+fn describe(origin: &ValueOrigin) -> (String, Option<(&str, &'static str)>) {
+    match origin {
+        ValueOrigin::Environment(name) | ValueOrigin::Withheld(name) => {
+            (format!("the environment variable `{name}`"), Some((name, "public_env")))
         }
+        ValueOrigin::Command(words) => match words.first() {
+            Some(program) => (format!("the command `{program}`"), Some((program, "public_commands"))),
+            None => ("a command with a computed name".to_owned(), None),
+        },
+        ValueOrigin::File(path) => {
+            (format!("`{path}`, which is encrypted or no part of the repository"), Some((path, "public_files")))
+        }
+        ValueOrigin::Unclear(what) => (what.clone(), None),
+        ValueOrigin::Outputs(_) => ("a dependency".to_owned(), None),
+        ValueOrigin::Account => ("the account".to_owned(), None),
+        ValueOrigin::Identity(function) => (format!("`{function}()`"), None),
     }
 }
 
 /// Why something with these origins would be another value than by hand, and what to do.
-pub(super) fn difference(origins: &Origins) -> Option<String> {
+pub(super) fn difference(origins: &OriginSet) -> Option<String> {
     origins.iter().find_map(|origin| match origin {
-        Origin::Identity(function) if function == ACCOUNT_FUNCTION => Some(format!(
+        ValueOrigin::Identity(function) if function == ACCOUNT_FUNCTION => Some(format!(
             "depends on `{function}()`, which would give the proposer's account. It gives that of the workspace if you propose to \
              a workspace that you may read, and call it in the unit, not in a stack"
         )),
-        Origin::Identity(function) => Some(format!(
+        ValueOrigin::Identity(function) => Some(format!(
             "depends on `{function}()`, which would give the proposer's identity. Write the value, or use a data source such as \
              `aws_caller_identity` in the module"
         )),
-        Origin::Withheld(name) => Some(format!(
+        ValueOrigin::Withheld(name) => Some(format!(
             "depends on the environment variable `{name}`, which the CI job does not pass on. If that is no secret, add `{name}` \
              to `public_env` in `plangate.yaml` of the target branch"
         )),
@@ -73,12 +71,12 @@ pub(super) fn difference(origins: &Origins) -> Option<String> {
 
 /// Why something with these origins can be a secret, and how to declare that it is none. `None` if it is public. `input` is its name
 /// if it is an input.
-pub(super) fn doubt(origins: &Origins, input: Option<&str>, repository: &RepositorySettings) -> Option<String> {
+pub(super) fn doubt(origins: &OriginSet, input: Option<&str>, repository: &RepositorySettings) -> Option<String> {
     if let Some(difference) = difference(origins) {
         return Some(difference);
     }
     let (causes, entries): (Vec<String>, Vec<_>) =
-        origins.iter().filter(|origin| !origin.is_public(repository)).map(Origin::described).unzip();
+        origins.iter().filter(|origin| !is_public(origin, repository)).map(describe).unzip();
     if causes.is_empty() || repository.terragrunt.public_inputs.iter().any(|public| Some(public.trim()) == input) {
         return None;
     }

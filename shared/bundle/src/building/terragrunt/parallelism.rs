@@ -33,11 +33,11 @@ pub(super) fn of_apply(unit: &Unit, of_plan: Option<NonZeroU16>) -> Result<Optio
             continue;
         }
         let arguments = block.get("arguments");
-        if let Some(known) = arguments.texts() {
+        if let Some(known) = arguments.to_exact_strings() {
             values.extend(in_arguments(&known)?);
         } else if is_for(&block, "plan") {
             values.extend(of_plan);
-        } else if arguments.all_texts().iter().any(|text| text.with_gaps_as("?").contains(OPTION)) {
+        } else if arguments.nested_strings().iter().any(|text| text.fill_gaps("?").contains(OPTION)) {
             return Err(BundleError::unit(format!(
                 "`-parallelism` in `extra_arguments` `{name}` is computed and only for `apply`: write a number, or add `plan` to its `commands`"
             )));

@@ -1,6 +1,6 @@
 //! The references to outputs that Terragrunt only passes on to inputs. The runner can put in their values later.
 
-use crate::hcl::syntax::{Body, Expression};
+use plangate_hcl::{Body, Expression};
 
 /// A plain `dependency.NAME.outputs.a.b[0]`.
 #[derive(Debug, Clone)]

@@ -10,6 +10,7 @@ use tempfile::TempDir;
 use super::dependencies::Published;
 use super::inputs::Inputs;
 use super::mirror::Mirror;
+use super::origin::is_public;
 use super::parallelism;
 use super::program::Terragrunt;
 use super::staging::Staging;
@@ -59,7 +60,7 @@ impl Unit {
         // Any file that the unit reads can have the value of an input that is left out.
         let public = self.source.settings();
         let is_secret = |file: &&PathBuf| {
-            !notes.secrets.is_empty() || self.found.private.get(*file).is_some_and(|origin| !origin.is_public(public))
+            !notes.secrets.is_empty() || self.found.private.get(*file).is_some_and(|origin| !is_public(origin, public))
         };
         let private = staging.originals.values().filter(|file| is_unclear && staging.doubt(file).is_some());
         let excluded =
@@ -92,7 +93,7 @@ impl Unit {
 
     /// Refuses what a command has written for Terragrunt to read or to copy, such as a decrypted file.
     fn refuse_written_files(&self, mirror: &Mirror<'_>) -> Result<(), BundleError> {
-        if self.found.commands.iter().all(|command| command.is_public(self.source.settings())) {
+        if self.found.commands.iter().all(|command| is_public(command, self.source.settings())) {
             return Ok(());
         }
         match mirror.written().or_else(|| self.found.absent.iter().find(|file| mirror.path(file).exists()).cloned()) {

@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use plangate_hcl::eval::ValueOrigin;
+
 use super::evaluation::clean;
 use super::mirror::Mirror;
 use super::obstacles::is_backend;
-use super::origin::{Origin, doubt};
+use super::origin::doubt;
 use super::unit::{Code, Unit};
 use super::usage::leading_path;
 use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
@@ -131,7 +133,7 @@ impl<'u> Staging<'u> {
     /// Why the real file of the checkout can be a secret, unless the repository declares it public.
     pub(super) fn doubt(&self, real: &Path) -> Option<String> {
         let path = self.unit.in_repository(real).filter(|_| self.unit.source.is_private(real))?;
-        doubt(&[Origin::File(path)].into(), None, self.unit.source.settings())
+        doubt(&[ValueOrigin::File(path)].into(), None, self.unit.source.settings())
     }
 
     fn refuse_private(&self, real: &Path, what: &str) -> Result<(), BundleError> {

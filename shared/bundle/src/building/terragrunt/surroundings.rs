@@ -1,6 +1,8 @@
 //! What a unit takes from the proposer's machine, where that differs from the workspace or from a run by hand.
 
-use super::origin::{ACCOUNT_FUNCTION, Origin, Origins, difference};
+use plangate_hcl::eval::{OriginSet, ValueOrigin};
+
+use super::origin::{ACCOUNT_FUNCTION, difference};
 use super::unit::Unit;
 use crate::building::environment::EnvValue;
 
@@ -26,7 +28,7 @@ impl Unit {
     /// Names the functions for which Terragrunt asks AWS with the proposer's credentials.
     pub(super) fn identity_functions(&self) -> Option<String> {
         let mut origins = self.configuration.all_origins();
-        origins.retain(|origin| matches!(origin, Origin::Identity(_)));
+        origins.retain(|origin| matches!(origin, ValueOrigin::Identity(_)));
         difference(&origins).map(|difference| format!("a value {difference}"))
     }
 
@@ -45,9 +47,9 @@ impl Unit {
     }
 
     pub(super) fn account_note(&self) -> Option<String> {
-        let mut origins: Origins = self.configuration.get("inputs").all_origins();
+        let mut origins: OriginSet = self.configuration.get("inputs").all_origins();
         origins.extend(self.configuration.get("generate").all_origins());
-        if !origins.contains(&Origin::Account) {
+        if !origins.contains(&ValueOrigin::Account) {
             return None;
         }
         Some(format!("`{ACCOUNT_FUNCTION}()` gives the account of the workspace, not that of your credentials"))

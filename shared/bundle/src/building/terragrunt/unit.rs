@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use plangate_hcl::eval::AbstractValue;
+
 use super::evaluation::{Dependency, Trace, clean, evaluate, unit_folder};
 use crate::content::names::{TERRAGRUNT_FILES, UNIT_FILE};
-use crate::evaluator::value::Value;
 use crate::{Backend, BundleError, Limits, Source};
 
 /// The settings of backends that say where a state is, and that are no secrets.
@@ -17,7 +18,7 @@ pub struct Unit {
     /// The top of the checkout. The top of the repository can be below it.
     pub(super) root: PathBuf,
     /// Its arguments and blocks, after the merge of its includes.
-    pub(super) configuration: Value,
+    pub(super) configuration: AbstractValue,
     pub(super) found: Trace,
 }
 
@@ -78,10 +79,10 @@ impl Unit {
     #[must_use]
     pub fn remote_state(&self) -> Option<Backend> {
         let block = self.configuration.get("remote_state");
-        let mut state = Backend::new(&block.get("backend").exact()?);
+        let mut state = Backend::new(&block.get("backend").to_exact_string()?);
         let config = block.get("config");
         for (name, value) in config.fields() {
-            match value.json().filter(|_| value.all_origins().is_empty() || LOCATION.contains(&name.as_str())) {
+            match value.to_json().filter(|_| value.all_origins().is_empty() || LOCATION.contains(&name.as_str())) {
                 Some(value) => drop(state.config.insert(name, value)),
                 None => drop(state.unknown.insert(name)),
             }
@@ -97,7 +98,7 @@ impl Unit {
     /// The paths of its `dependencies` block, if they are known.
     pub(super) fn listed(&self) -> Option<Vec<String>> {
         let paths = self.configuration.get("dependencies").get("paths");
-        if paths.is_set() { paths.texts() } else { Some(Vec::new()) }
+        if paths.can_be_present() { paths.to_exact_strings() } else { Some(Vec::new()) }
     }
 
     /// Where it is on this machine.
@@ -118,15 +119,15 @@ impl Unit {
 
     pub(super) fn code(&self) -> Code {
         let source = self.configuration.get("terraform").get("source");
-        let text = if source.is_set() { source.partial() } else { ".".into() };
-        let start = text.known_start();
+        let text = if source.can_be_present() { source.to_partial_string() } else { ".".into() };
+        let start = text.known_prefix();
         let is_path = start.starts_with(['.', '/']) || start.starts_with("file:") || self.disk().join(start).exists();
         if !is_path {
             return Code::Remote;
         }
         let path = match start.split_once('?') {
             Some((before_query, _)) => before_query,
-            None if text.exact().is_some() => start,
+            None if text.as_exact().is_some() => start,
             None => return Code::Unknown,
         };
         let path = path.trim_start_matches("file::").trim_start_matches("file://");
@@ -138,12 +139,12 @@ impl Unit {
 
 impl Dependency {
     pub(super) fn is_enabled(&self) -> bool {
-        self.arguments.get("enabled").flag() != Some(false)
+        self.arguments.get("enabled").to_bool() != Some(false)
     }
 
     /// Whether Terragrunt reads its outputs. Otherwise it has only mocks.
     pub(super) fn has_outputs(&self) -> bool {
-        self.is_enabled() && self.arguments.get("skip_outputs").flag() != Some(true)
+        self.is_enabled() && self.arguments.get("skip_outputs").to_bool() != Some(true)
     }
 
     /// Whether rendering needs its outputs.

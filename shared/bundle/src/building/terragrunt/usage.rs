@@ -2,13 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_hcl::eval::{AbstractValue, normalize_nfc};
 use serde_json::Value as Json;
 
 use super::evaluation::clean;
 use super::origin::doubt;
 use super::unit::{Code, Unit};
-use crate::evaluator::text::normalized;
-use crate::evaluator::value::Value;
 
 impl Unit {
     /// The folder of its module, if that is in the repository.
@@ -20,7 +19,7 @@ impl Unit {
     /// The inputs whose values are known.
     pub(crate) fn known_inputs(&self) -> BTreeMap<String, Json> {
         let inputs = self.configuration.get("inputs").fields();
-        inputs.into_iter().filter_map(|(name, input)| Some((name, input.json()?))).collect()
+        inputs.into_iter().filter_map(|(name, input)| Some((name, input.to_json()?))).collect()
     }
 
     /// Why an input can be a secret, and what to declare if it is none.
@@ -30,7 +29,7 @@ impl Unit {
 
     /// Whether it can have this input.
     pub(crate) fn can_give(&self, input: &str) -> bool {
-        self.configuration.get("inputs").get(input).is_set()
+        self.configuration.get("inputs").get(input).can_be_present()
     }
 
     /// The folders of the repository of which stacks generate it.
@@ -49,16 +48,16 @@ impl Unit {
         if matches!(self.code(), Code::Unknown) || !self.found.refusals.is_empty() || self.refused_job().is_some() {
             paths.insert(self.source.top().to_owned());
         }
-        let top = normalized(self.source.top().to_string_lossy().into_owned());
+        let top = normalize_nfc(self.source.top().to_string_lossy().into_owned());
         let mut texts = Vec::new();
         for name in ["inputs", "generate", "terraform"] {
             let mut fields = self.configuration.get(name).fields();
             fields.retain(|field, _| (name, field.as_str()) != ("terraform", "source"));
-            texts.extend(fields.values().flat_map(Value::all_texts));
+            texts.extend(fields.values().flat_map(AbstractValue::nested_strings));
         }
         for rest in texts.iter().flat_map(|text| text.split(&top).into_iter().skip(1)) {
-            let path = leading_path(rest.known_start());
-            let is_cut = rest.exact().is_none() && path == rest.known_start();
+            let path = leading_path(rest.known_prefix());
+            let is_cut = rest.as_exact().is_none() && path == rest.known_prefix();
             let path = if is_cut { path.rsplit_once('/').map_or("", |(folder, _)| folder) } else { path };
             paths.insert(clean(&self.source.top().join(path.trim_start_matches('/'))));
         }

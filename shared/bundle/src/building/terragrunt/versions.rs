@@ -4,12 +4,13 @@
 use std::path::Path;
 use std::process::{Command, Stdio};
 
+use plangate_hcl::Body;
+
 use super::program::output;
 use super::unit::Unit;
 use crate::BundleError;
 use crate::analysis::definitions::file_names;
 use crate::content::names::{AUTOINCLUDE_FILE, STACK_FILE, VALUES_FILE};
-use crate::hcl::syntax::Body;
 
 /// The version that the tests run.
 pub(super) const TESTED: Version = Version([1, 0, 6]);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::hcl::syntax::{Attribute, Body, Expression};
+use plangate_hcl::{Attribute, Body, Expression};
 
 /// The modules by their keys: the names of the calls that lead to them, joined by points.
 pub(crate) type Modules = BTreeMap<String, Arc<Definitions>>;

@@ -5,8 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_hcl::Expression;
+
 use crate::configuration::sole_references::modules::{Definition, Modules, names_of};
-use crate::hcl::syntax::Expression;
 
 /// The functions whose results depend on their arguments only.
 const PURE_FUNCTIONS: &str = "abs alltrue anytrue base64decode base64encode base64sha256 basename can ceil chomp chunklist \

@@ -4,20 +4,18 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use plangate_hcl::eval::{AbstractValue, EvalScope, ValueOrigin};
+use plangate_hcl::{Expression, parse, parse_template};
+
 use super::{Evaluation, InFile, body_value, clean};
-use crate::building::terragrunt::origin::Origin;
 use crate::configuration::values::is_json;
 use crate::content::names::{Disposition, UNIT_FILE, fate, is_tool_data};
-use crate::evaluator::scope::Scope;
-use crate::evaluator::value::Value;
-use crate::hcl::parser::{parse, parse_template};
-use crate::hcl::syntax::Expression;
 
 impl Evaluation<'_> {
     /// The origin of a file's content, unless it is an ordinary file of the repository.
-    pub(super) fn private(&self, path: &Path) -> Option<Origin> {
+    pub(super) fn private(&self, path: &Path) -> Option<ValueOrigin> {
         let real = fs::canonicalize(path).ok()?;
-        let origin = self.source.is_private(&real).then(|| Origin::File(self.shown(path)))?;
+        let origin = self.source.is_private(&real).then(|| ValueOrigin::File(self.shown(path)))?;
         self.found.borrow_mut().private.insert(path.to_owned(), origin.clone());
         Some(origin)
     }
@@ -25,34 +23,36 @@ impl Evaluation<'_> {
 
 impl InFile<'_> {
     /// The content of the file at `path`, relative to `base`. It is missing if the file is.
-    pub(super) fn content(&self, base: &Path, path: &Value, line: usize) -> Value {
+    pub(super) fn content(&self, base: &Path, path: &AbstractValue, line: usize) -> AbstractValue {
         let Some(file) = self.locate(base, path) else { return self.any_file(base, path, line) };
         let is_small = fs::metadata(&file)
             .ok()
             .map(|found| found.is_file() && found.len() <= self.evaluation.limits.configuration_file_bytes);
         let content = match is_small {
-            Some(true) => fs::read_to_string(&file).map_or_else(|_| Value::unknown(), Value::text),
-            Some(false) => Value::unknown(),
-            None => Value::failure(),
+            Some(true) => {
+                fs::read_to_string(&file).map_or_else(|_| AbstractValue::unknown(), AbstractValue::from_string)
+            }
+            Some(false) => AbstractValue::unknown(),
+            None => AbstractValue::failure(),
         };
         if is_small.is_none() {
             self.evaluation.found.borrow_mut().absent.insert(file.clone());
         }
-        content.with(self.evaluation.private(&file))
+        content.with_origins(self.evaluation.private(&file))
     }
 
     /// Names a file only if its path is no secret itself.
-    fn file_origin(&self, file: &Path, path: &Value, line: usize) -> Origin {
+    fn file_origin(&self, file: &Path, path: &AbstractValue, line: usize) -> ValueOrigin {
         if file.exists() || path.all_origins().is_empty() {
-            Origin::File(self.evaluation.shown(file))
+            ValueOrigin::File(self.evaluation.shown(file))
         } else {
             self.unclear("a file that does not exist", line)
         }
     }
 
     /// Notes a known path as read.
-    pub(super) fn locate(&self, base: &Path, path: &Value) -> Option<PathBuf> {
-        let path = path.exact()?;
+    pub(super) fn locate(&self, base: &Path, path: &AbstractValue) -> Option<PathBuf> {
+        let path = path.to_exact_string()?;
         let home = path.strip_prefix("~/").zip(std::env::home_dir()).map(|(rest, home)| home.join(rest));
         let file = clean(&home.unwrap_or_else(|| base.join(path)));
         self.evaluation.found.borrow_mut().read.insert(file.clone());
@@ -60,13 +60,13 @@ impl InFile<'_> {
     }
 
     /// The content of any file that a path with gaps can mean.
-    fn any_file(&self, base: &Path, path: &Value, line: usize) -> Value {
-        if !path.is_set() {
-            return Value::failure();
+    fn any_file(&self, base: &Path, path: &AbstractValue, line: usize) -> AbstractValue {
+        if !path.can_be_present() {
+            return AbstractValue::failure();
         }
-        let text = path.partial();
-        let start = text.known_start();
-        let end = text.known_end();
+        let text = path.to_partial_string();
+        let start = text.known_prefix();
+        let end = text.known_suffix();
         let folder = clean(&base.join(start.rsplit_once('/').map_or("", |(folder, _)| folder)));
         if start.is_empty()
             || start.starts_with('~')
@@ -74,45 +74,57 @@ impl InFile<'_> {
             || !folder.starts_with(self.evaluation.source.top())
         {
             self.evaluation.found.borrow_mut().read.insert(self.evaluation.source.top().to_owned());
-            return Value::unknown().with([self.unclear("a file with an unknown path", line)]);
+            return AbstractValue::unknown().with_origins([self.unclear("a file with an unknown path", line)]);
         }
         self.evaluation.found.borrow_mut().read.insert(folder.clone());
-        let (mut open, mut any) = (vec![folder], Value::unknown());
+        let (mut open, mut any) = (vec![folder], AbstractValue::unknown());
         while let Some(folder) = open.pop() {
             for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
                 let (file, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
                 if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                     open.extend((!is_tool_data(&name) && fate(&name) == Disposition::Keep).then_some(file));
                 } else if file.to_string_lossy().ends_with(end) {
-                    any = any.with(self.evaluation.private(&file));
+                    any = any.with_origins(self.evaluation.private(&file));
                 }
             }
         }
         any
     }
 
-    pub(super) fn decrypted(&self, path: &Value, line: usize) -> Value {
+    pub(super) fn decrypted(&self, path: &AbstractValue, line: usize) -> AbstractValue {
         self.evaluation.found.borrow_mut().needs_credentials = true;
-        Value::unknown().with([match self.locate(&self.frame.folder, path) {
+        AbstractValue::unknown().with_origins([match self.locate(&self.frame.folder, path) {
             Some(file) => self.file_origin(&file, path, line),
             None => self.unclear("an encrypted file with an unknown path", line),
         }])
     }
 
     /// The result of `read_tfvars_file`, which is JSON.
-    pub(super) fn variable_file(&self, path: &Value, line: usize) -> Value {
+    pub(super) fn variable_file(&self, path: &AbstractValue, line: usize) -> AbstractValue {
         let content = self.content(&self.frame.folder, path, line);
-        let Some(text) = content.exact().filter(|_| !is_json(path.partial().known_end())) else { return content };
-        let values = parse(text.as_bytes()).ok().and_then(|body| body_value(&self.scope(), &body).json());
-        values.map(|values| Value::text(values.to_string())).unwrap_or_else(Value::unknown).with(content.all_origins())
+        let Some(text) = content.to_exact_string().filter(|_| !is_json(path.to_partial_string().known_suffix())) else {
+            return content;
+        };
+        let values = parse(text.as_bytes()).ok().and_then(|body| body_value(&self.scope(), &body).to_json());
+        values
+            .map(|values| AbstractValue::from_string(values.to_string()))
+            .unwrap_or_else(AbstractValue::unknown)
+            .with_origins(content.all_origins())
     }
 
-    pub(super) fn rendered(&self, scope: &Scope<Self>, path: &Value, names: &Value, line: usize) -> Value {
+    pub(super) fn rendered(
+        &self,
+        scope: &EvalScope<Self>,
+        path: &AbstractValue,
+        names: &AbstractValue,
+        line: usize,
+    ) -> AbstractValue {
         let content = self.content(self.frame.own_folder(), path, line);
-        let Some(template) = content.exact().and_then(|text| parse_template(text.as_bytes(), line).ok()) else {
-            return Value::unknown()
-                .with(content.all_origins())
-                .with([self.unclear("a template that cannot be read", line)]);
+        let Some(template) = content.to_exact_string().and_then(|text| parse_template(text.as_bytes(), line).ok())
+        else {
+            return AbstractValue::unknown()
+                .with_origins(content.all_origins())
+                .with_origins([self.unclear("a template that cannot be read", line)]);
         };
         let mut used = BTreeMap::new();
         template.visit(&mut |part| {
@@ -120,31 +132,36 @@ impl InFile<'_> {
                 used.insert(name.clone(), names.get(name));
             }
         });
-        scope.without_names().with(used).value(&template).with(content.all_origins())
+        scope.without_bindings().with_bindings(used).evaluate(&template).with_origins(content.all_origins())
     }
 
-    pub(super) fn other_configuration(&self, path: &Value, default: Option<&Value>, line: usize) -> Value {
+    pub(super) fn other_configuration(
+        &self,
+        path: &AbstractValue,
+        default: Option<&AbstractValue>,
+        line: usize,
+    ) -> AbstractValue {
         let Some(mut file) = self.locate(&self.frame.folder, path) else {
-            if path.is_set() {
+            if path.can_be_present() {
                 let why = "plangate cannot tell which file `read_terragrunt_config` reads: make its path of texts, local values and `get_env`";
                 self.evaluation.found.borrow_mut().refusals.insert((self.place(line), why.to_owned()));
             }
-            return Value::failure();
+            return AbstractValue::failure();
         };
         if file.is_dir() {
             file.push(UNIT_FILE);
         }
         if !file.is_file() {
             self.evaluation.found.borrow_mut().absent.insert(file);
-            return default.cloned().unwrap_or_else(Value::failure);
+            return default.cloned().unwrap_or_else(AbstractValue::failure);
         }
         self.evaluation.configuration(&file).unwrap_or_else(|error| {
             self.evaluation.found.borrow_mut().refusals.insert((self.place(line), error.to_string()));
-            Value::unknown()
+            AbstractValue::unknown()
         })
     }
 
-    pub(super) fn found_above(&self, name: &str, default: Option<&Value>) -> Value {
+    pub(super) fn found_above(&self, name: &str, default: Option<&AbstractValue>) -> AbstractValue {
         let found = &mut self.evaluation.found.borrow_mut();
         for file in self.frame.folder.ancestors().skip(1).map(|folder| clean(&folder.join(name))) {
             let exists = file.exists();
@@ -154,15 +171,16 @@ impl InFile<'_> {
                 found.refusals.insert((self.evaluation.shown(&self.frame.file.path), why));
             }
             if exists {
-                return Value::text(&*file.to_string_lossy());
+                return AbstractValue::from_string(&*file.to_string_lossy());
             }
             found.read.insert(file);
         }
         found.not_found.insert(name.to_owned());
-        default.cloned().unwrap_or_else(Value::failure)
+        default.cloned().unwrap_or_else(AbstractValue::failure)
     }
 
-    pub(super) fn exists(&self, path: &Value) -> Value {
-        self.locate(self.frame.own_folder(), path).map_or_else(Value::unknown, |file| Value::boolean(file.exists()))
+    pub(super) fn exists(&self, path: &AbstractValue) -> AbstractValue {
+        self.locate(self.frame.own_folder(), path)
+            .map_or_else(AbstractValue::unknown, |file| AbstractValue::from_bool(file.exists()))
     }
 }

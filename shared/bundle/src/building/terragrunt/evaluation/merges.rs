@@ -1,33 +1,37 @@
 //! How Terragrunt merges configurations.
 
-use crate::evaluator::value::{Shape, Value};
+use plangate_hcl::eval::{AbstractValue, ValueShape};
 
 /// Two configurations, of which the later one wins.
-pub(super) fn merged_configuration(earlier: &Value, later: &Value, is_deep: bool) -> Value {
-    earlier.merged(later, &|name, earlier, later| match name {
+pub(super) fn merged_configuration(earlier: &AbstractValue, later: &AbstractValue, is_deep: bool) -> AbstractValue {
+    earlier.merge_with(later, &|name, earlier, later| match name {
         "inputs" | "exclude" if is_deep => deeply_merged(earlier, later),
-        "inputs" | "generate" => earlier.overridden(later),
+        "inputs" | "generate" => earlier.merge(later),
         "dependencies" => deeply_merged(earlier, later),
-        "terraform" => earlier.merged(later, &|name, earlier, later| {
+        "terraform" => earlier.merge_with(later, &|name, earlier, later| {
             let has_names = name.ends_with("_hook") || name == "extra_arguments";
-            if has_names { earlier.overridden(later) } else { later.clone() }
+            if has_names { earlier.merge(later) } else { later.clone() }
         }),
         _ => later.clone(),
     })
 }
 
 /// A deep merge joins lists, and may keep what an empty value would replace.
-pub(super) fn deeply_merged(earlier: &Value, later: &Value) -> Value {
-    let is_scalar =
-        |value: &Value| matches!(value.only(), Some(Shape::Null | Shape::Bool(_) | Shape::Number(_) | Shape::Text(_)));
+pub(super) fn deeply_merged(earlier: &AbstractValue, later: &AbstractValue) -> AbstractValue {
+    let is_scalar = |value: &AbstractValue| {
+        matches!(
+            value.single_shape(),
+            Some(ValueShape::Null | ValueShape::Bool(_) | ValueShape::Number(_) | ValueShape::String(_))
+        )
+    };
     if earlier.is_object() || later.is_object() {
-        return earlier.merged(later, &|_, earlier, later| deeply_merged(earlier, later));
+        return earlier.merge_with(later, &|_, earlier, later| deeply_merged(earlier, later));
     }
     if is_scalar(earlier) && is_scalar(later) {
-        return later.clone().with(earlier.all_origins());
+        return later.clone().with_origins(earlier.all_origins());
     }
     match (earlier.items(), later.items()) {
-        (Some(earlier), Some(later)) => Value::tuple([earlier, later].concat()),
-        _ => Value::unknown().with(earlier.all_origins()).with(later.all_origins()),
+        (Some(earlier), Some(later)) => AbstractValue::tuple([earlier, later].concat()),
+        _ => AbstractValue::unknown().with_origins(earlier.all_origins()).with_origins(later.all_origins()),
     }
 }

@@ -3,61 +3,62 @@
 use std::cell::Cell;
 use std::collections::BTreeMap;
 
+use plangate_hcl::eval::{
+    AbstractValue, Concatenation, EvalContext, EvalLimits, EvalScope, OriginSet, ReferencePrefix, ResolvedPrefix,
+    ValueOrigin,
+};
+use plangate_hcl::{Expression, FunctionCall};
+
 use super::functions::is_harmless;
 use super::{DEPTH, InFile, Include, with_other_fields};
-use crate::building::terragrunt::origin::{Origin, Origins};
 use crate::building::terragrunt::references::DEPENDENCY;
-use crate::evaluator::functions::Concatenation;
-use crate::evaluator::scope::{Bounds, Context, Reference, Resolved, Scope};
-use crate::evaluator::value::Value;
-use crate::hcl::syntax::{Call, Expression};
 
-impl Context for InFile<'_> {
+impl EvalContext for InFile<'_> {
     // A generated file is checked as one text, and each item of a loop keeps its own origins.
-    const BOUNDS: Bounds = Bounds {
-        depth: DEPTH,
-        loop_passes: 100_000,
-        concatenation: Concatenation { most_bytes: 16 * 1024 * 1024, keeps_alternatives: false },
+    const LIMITS: EvalLimits = EvalLimits {
+        max_nesting_levels: DEPTH,
+        max_loop_iterations: 100_000,
+        concatenation: Concatenation { max_bytes: 16 * 1024 * 1024, keeps_alternatives: false },
     };
 
     fn depth(&self) -> &Cell<usize> {
         &self.evaluation.depth
     }
 
-    fn resolve(&self, reference: &Reference<'_>) -> Resolved {
+    fn resolve(&self, reference: &ReferencePrefix<'_>) -> ResolvedPrefix {
         let value = match (reference.name, reference.keys) {
-            ("local", [name, ..]) => return Resolved { value: self.local(name), used_keys: 1 },
+            ("local", [name, ..]) => return ResolvedPrefix { value: self.local(name), used_keys: 1 },
             ("local", []) => self.locals(),
             ("include", keys) => self.includes(keys),
             (DEPENDENCY, _) if reference.offset.is_some_and(|offset| self.is_bound_by_runner(offset)) => {
-                Value::unknown()
+                AbstractValue::unknown()
             }
             (name, _) => self.frame.shared.borrow().get(name).cloned().unwrap_or_else(|| {
                 let file = self.evaluation.shown(&self.frame.file.path);
-                Value::unknown().with([Origin::Unclear(format!("`{name}` in {file}"))])
+                AbstractValue::unknown().with_origins([ValueOrigin::Unclear(format!("`{name}` in {file}"))])
             }),
         };
-        Resolved { value, used_keys: 0 }
+        ResolvedPrefix { value, used_keys: 0 }
     }
 
-    fn call(scope: &Scope<Self>, call: &Call, arguments: &[Value]) -> Option<Value> {
+    fn call(scope: &EvalScope<Self>, call: &FunctionCall, arguments: &[AbstractValue]) -> Option<AbstractValue> {
         scope.context.own_function(scope, call, arguments)
     }
 
-    fn origin_of_function(&self, call: &Call) -> Option<Origin> {
+    fn function_origin(&self, call: &FunctionCall) -> Option<ValueOrigin> {
         if call.name.starts_with("get_aws_") {
             self.evaluation.found.borrow_mut().needs_credentials = true;
-            return Some(Origin::Identity(call.name.clone()));
+            return Some(ValueOrigin::Identity(call.name.clone()));
         }
         if is_harmless(&call.name) { None } else { Some(self.unclear(&format!("`{}()`", call.name), call.line)) }
     }
 
-    fn note_use(&self, origins: &Origins, output: Option<&str>) {
+    fn record_use(&self, origins: &OriginSet, output: Option<&str>) {
         for origin in origins {
-            if let Origin::Withheld(name) = origin {
+            if let ValueOrigin::Withheld(name) = origin {
                 self.evaluation.found.borrow_mut().needed_from_job.insert(name.clone());
             }
-            if let Origin::Outputs(number) = origin
+            if let ValueOrigin::Outputs(number) = origin
                 && let Some(dependency) = self.evaluation.found.borrow_mut().dependencies.get_mut(*number)
             {
                 dependency.computed.extend(output.map(str::to_owned));
@@ -66,7 +67,7 @@ impl Context for InFile<'_> {
         }
     }
 
-    fn note_too_deep(&self) {
+    fn record_depth_exceeded(&self) {
         let place = self.evaluation.shown(&self.frame.file.path);
         let why = format!("it has more than {DEPTH} expressions and files inside each other: simplify it");
         self.evaluation.found.borrow_mut().refusals.insert((place, why));
@@ -86,29 +87,31 @@ impl InFile<'_> {
         blocks.flat_map(|block| &block.body.attributes).map(|local| (&local.key, &local.value))
     }
 
-    pub(super) fn locals(&self) -> Value {
-        Value::object(self.definitions().map(|(name, _)| (name.clone(), self.local(name))))
+    pub(super) fn locals(&self) -> AbstractValue {
+        AbstractValue::object(self.definitions().map(|(name, _)| (name.clone(), self.local(name))))
     }
 
-    fn local(&self, name: &str) -> Value {
+    fn local(&self, name: &str) -> AbstractValue {
         if let Some(known) = self.frame.locals.borrow().get(name) {
             return known.clone();
         }
-        let Some((_, expression)) = self.definitions().find(|(key, _)| *key == name) else { return Value::failure() };
+        let Some((_, expression)) = self.definitions().find(|(key, _)| *key == name) else {
+            return AbstractValue::failure();
+        };
         // Terragrunt refuses a circle.
-        self.frame.locals.borrow_mut().insert(name.to_owned(), Value::failure());
-        let value = self.scope().value(expression).with(self.file_origins());
+        self.frame.locals.borrow_mut().insert(name.to_owned(), AbstractValue::failure());
+        let value = self.scope().evaluate(expression).with_origins(self.file_origins());
         self.frame.locals.borrow_mut().insert(name.to_owned(), value.clone());
         value
     }
 
     /// The variable `include`. `keys` are the known ones behind it.
-    fn includes(&self, keys: &[&str]) -> Value {
+    fn includes(&self, keys: &[&str]) -> AbstractValue {
         let mut all = BTreeMap::new();
         for Include { name, frame, .. } in &self.frame.includes {
             let included = self.evaluation.in_file(frame);
             let exposed = if keys.get(usize::from(!name.is_empty())) == Some(&"locals") {
-                Value::object([("locals".to_owned(), included.locals())])
+                AbstractValue::object([("locals".to_owned(), included.locals())])
             } else {
                 self.evaluation.exposed.borrow_mut().insert(frame.file.path.clone());
                 with_other_fields(&included.own())
@@ -118,6 +121,6 @@ impl InFile<'_> {
             }
             all.insert(name.clone(), exposed);
         }
-        Value::object(all)
+        AbstractValue::object(all)
     }
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::hcl::syntax::{Attribute, Block, Body, Call, Expression, For, Operator};
-use crate::hcl::template::{Piece, assemble, dedent};
+use crate::syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionCall, Operator};
+use crate::template::{TemplateToken, assemble, dedent};
 
 /// The most blocks, expressions and directives inside each other.
-const DEPTH: usize = 128;
+const MAX_NESTING_LEVELS: usize = 128;
 
 /// Binary operators. A longer one stands before its beginning.
 const OPERATORS: [&str; 13] = ["||", "&&", "==", "!=", "<=", ">=", "<", ">", "+", "-", "*", "/", "%"];
@@ -14,31 +14,31 @@ const OPERATORS: [&str; 13] = ["||", "&&", "==", "!=", "<=", ">=", "<", ">", "+"
 /// Where a text stops being HCL. It quotes nothing of the text.
 #[derive(Debug, thiserror::Error)]
 #[error("line {line}: expected {expected}")]
-pub(crate) struct SyntaxError {
+pub struct SyntaxError {
     line: usize,
     expected: &'static str,
 }
 
-type Parsed<T> = Result<T, SyntaxError>;
+type ParseResult<T> = Result<T, SyntaxError>;
 
 /// Parses a file. As for the engines, only its comments may be in another encoding than UTF-8.
-pub(crate) fn parse(bytes: &[u8]) -> Parsed<Body> {
+pub fn parse(bytes: &[u8]) -> ParseResult<Body> {
     let mut parser = Parser::new(bytes, 1);
     parser.take("\u{feff}");
-    let body = parser.body()?;
+    let body = parser.parse_body()?;
     if parser.rest.is_empty() { Ok(body) } else { parser.fail("a name") }
 }
 
 /// Parses a template file, or a string of JSON that stands in `line`.
-pub(crate) fn parse_template(bytes: &[u8], line: usize) -> Parsed<Expression> {
+pub fn parse_template(bytes: &[u8], line: usize) -> ParseResult<Expression> {
     let mut parser = Parser::new(bytes, line);
-    let pieces = parser.pieces(End::File)?;
-    parser.template(pieces)
+    let pieces = parser.tokenize_template(TemplateEnd::File)?;
+    parser.assemble_template(pieces)
 }
 
 /// What ends a template.
 #[derive(Clone, Copy, PartialEq)]
-enum End<'a> {
+enum TemplateEnd<'a> {
     Quote,
     Marker(&'a str),
     File,
@@ -54,7 +54,7 @@ struct Parser<'a> {
     joins_lines: bool,
 }
 
-const fn is_in_name(byte: u8) -> bool {
+const fn is_identifier_byte(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || byte == b'_' || byte == b'-' || !byte.is_ascii()
 }
 
@@ -64,7 +64,7 @@ impl<'a> Parser<'a> {
         Self { rest, offset: 0, line, depth: 0, joins_lines: false }
     }
 
-    const fn fail<T>(&self, expected: &'static str) -> Parsed<T> {
+    const fn fail<T>(&self, expected: &'static str) -> ParseResult<T> {
         Err(SyntaxError { line: self.line, expected })
     }
 
@@ -80,7 +80,7 @@ impl<'a> Parser<'a> {
         self.advance(self.rest.iter().position(|byte| !fits(*byte)).unwrap_or(usize::MAX))
     }
 
-    fn text(&self, bytes: &'a [u8]) -> Parsed<&'a str> {
+    fn decode_utf8(&self, bytes: &'a [u8]) -> ParseResult<&'a str> {
         std::str::from_utf8(bytes).or_else(|_| self.fail("UTF-8: save the file in this encoding"))
     }
 
@@ -94,7 +94,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Skips spaces and comments, and line ends if `lines`.
-    fn skip(&mut self, lines: bool) {
+    fn skip_trivia(&mut self, lines: bool) {
         loop {
             match self.rest {
                 [b' ' | b'\t' | b'\r', ..] => self.advance_while(|byte| matches!(byte, b' ' | b'\t' | b'\r')),
@@ -110,16 +110,16 @@ impl<'a> Parser<'a> {
     }
 
     /// A parser at the next token.
-    fn ahead(mut self) -> Self {
-        self.skip(self.joins_lines);
+    fn lookahead(mut self) -> Self {
+        self.skip_trivia(self.joins_lines);
         self
     }
 
     /// Takes the next token if it is this sign or keyword.
     fn eat(&mut self, token: &str) -> bool {
-        let mut next = self.ahead();
+        let mut next = self.lookahead();
         let is_word = token.starts_with(char::is_alphabetic);
-        let found = next.take(token) && !(is_word && next.rest.first().is_some_and(|byte| is_in_name(*byte)));
+        let found = next.take(token) && !(is_word && next.rest.first().is_some_and(|byte| is_identifier_byte(*byte)));
         if found {
             *self = next;
         }
@@ -127,19 +127,19 @@ impl<'a> Parser<'a> {
     }
 
     /// Takes the token between the backticks of `quoted`.
-    fn require(&mut self, quoted: &'static str) -> Parsed<()> {
-        if self.eat(quoted.trim_matches('`')) { Ok(()) } else { self.ahead().fail(quoted) }
+    fn require(&mut self, quoted: &'static str) -> ParseResult<()> {
+        if self.eat(quoted.trim_matches('`')) { Ok(()) } else { self.lookahead().fail(quoted) }
     }
 
-    fn name(&mut self) -> Parsed<String> {
-        *self = self.ahead();
-        match self.advance_while(is_in_name) {
+    fn parse_identifier(&mut self) -> ParseResult<String> {
+        *self = self.lookahead();
+        match self.advance_while(is_identifier_byte) {
             [] | [b'0'..=b'9' | b'-', ..] => self.fail("a name"),
-            name => self.text(name).map(str::to_owned),
+            name => self.decode_utf8(name).map(str::to_owned),
         }
     }
 
-    fn number(&mut self) -> Parsed<String> {
+    fn parse_number(&mut self) -> ParseResult<String> {
         let mut start = *self;
         loop {
             self.advance_while(|byte| byte.is_ascii_digit());
@@ -151,16 +151,16 @@ impl<'a> Parser<'a> {
             };
         }
         let digits = start.advance(self.offset - start.offset);
-        Ok(self.text(digits)?.to_owned())
+        Ok(self.decode_utf8(digits)?.to_owned())
     }
 
-    fn end_of_item(&self) -> Parsed<()> {
-        if matches!(self.ahead().rest, [] | [b'\n' | b'}', ..]) { Ok(()) } else { self.fail("the end of the line") }
+    fn require_item_end(&self) -> ParseResult<()> {
+        if matches!(self.lookahead().rest, [] | [b'\n' | b'}', ..]) { Ok(()) } else { self.fail("the end of the line") }
     }
 
     /// Reads something one level deeper.
-    fn nested<T>(&mut self, joins_lines: bool, read: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
-        if self.depth >= DEPTH {
+    fn descend<T>(&mut self, joins_lines: bool, read: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
+        if self.depth >= MAX_NESTING_LEVELS {
             return self.fail("at most 128 levels inside each other");
         }
         let outer = *self;
@@ -175,91 +175,95 @@ impl<'a> Parser<'a> {
 
 /// Bodies and expressions.
 impl Parser<'_> {
-    fn body(&mut self) -> Parsed<Body> {
+    fn parse_body(&mut self) -> ParseResult<Body> {
         let mut body = Body::default();
         let mut keys = BTreeSet::new();
         loop {
-            self.skip(true);
+            self.skip_trivia(true);
             if matches!(self.rest, [] | [b'}', ..]) {
                 return Ok(body);
             }
             let line = self.line;
             let start = self.offset;
-            let name = self.name()?;
+            let name = self.parse_identifier()?;
             if self.eat("=") {
                 if !keys.insert(name.clone()) {
                     return self.fail("each argument only once");
                 }
-                let value_start = self.ahead().offset;
-                let value = self.expression()?;
+                let value_start = self.lookahead().offset;
+                let value = self.parse_expression()?;
                 body.attributes.push(Attribute { key: name, value, line, span: value_start..self.offset });
             } else {
-                let labels = self.labels()?;
-                let inner = self.nested(false, Self::body)?;
+                let labels = self.parse_labels()?;
+                let inner = self.descend(false, Self::parse_body)?;
                 self.require("`}`")?;
                 body.blocks.push(Block { kind: name, labels, body: inner, line, span: start..self.offset });
             }
-            self.end_of_item()?;
+            self.require_item_end()?;
         }
     }
 
-    fn labels(&mut self) -> Parsed<Vec<String>> {
+    fn parse_labels(&mut self) -> ParseResult<Vec<String>> {
         let mut labels = Vec::new();
         while !self.eat("{") {
-            let label = if self.eat("\"") { self.quoted()?.as_str().map(str::to_owned) } else { self.name().ok() };
+            let label = if self.eat("\"") {
+                self.parse_quoted()?.as_str().map(str::to_owned)
+            } else {
+                self.parse_identifier().ok()
+            };
             let Some(label) = label else { return self.fail("`=`, a label or `{`") };
             labels.push(label);
         }
         Ok(labels)
     }
 
-    fn expression(&mut self) -> Parsed<Expression> {
-        let first = self.operand()?;
+    fn parse_expression(&mut self) -> ParseResult<Expression> {
+        let first = self.parse_operand()?;
         let mut rest = Vec::new();
         loop {
-            let mut next = self.ahead();
+            let mut next = self.lookahead();
             let Some(operator) = OPERATORS.into_iter().find(|operator| next.take(operator)) else { break };
             *self = next;
-            rest.push((operator, self.operand()?));
+            rest.push((operator, self.parse_operand()?));
         }
-        let condition = grouped(first, rest);
+        let condition = group_by_precedence(first, rest);
         if !self.eat("?") {
             return Ok(condition);
         }
-        self.nested(self.joins_lines, |parser| {
-            let then = parser.expression()?;
+        self.descend(self.joins_lines, |parser| {
+            let then = parser.parse_expression()?;
             parser.require("`:`")?;
-            let otherwise = parser.expression()?;
+            let otherwise = parser.parse_expression()?;
             Ok(Expression::Conditional(Box::new([condition, then, otherwise])))
         })
     }
 
-    fn operand(&mut self) -> Parsed<Expression> {
-        *self = self.ahead();
+    fn parse_operand(&mut self) -> ParseResult<Expression> {
+        *self = self.lookahead();
         if self.take("!") {
-            let operand = self.nested(self.joins_lines, Self::operand)?;
+            let operand = self.descend(self.joins_lines, Self::parse_operand)?;
             return Ok(Expression::Operation(Operator::Not, vec![operand]));
         }
         if self.take("-") {
-            return Ok(match self.nested(self.joins_lines, Self::operand)? {
+            return Ok(match self.descend(self.joins_lines, Self::parse_operand)? {
                 Expression::Number(digits) if !digits.starts_with('-') => Expression::Number(format!("-{digits}")),
                 operand => Expression::Operation(Operator::Other, vec![operand]),
             });
         }
         let offset = self.offset;
-        let term = self.term()?;
-        let keys = self.keys()?;
+        let term = self.parse_term()?;
+        let keys = self.parse_traversal_keys()?;
         Ok(if keys.is_empty() { term } else { Expression::Traversal(Box::new(term), keys, offset) })
     }
 
     /// The steps of a traversal, such as `.name` and `[0]`. A splat is `None`.
-    fn keys(&mut self) -> Parsed<Vec<Option<Expression>>> {
+    fn parse_traversal_keys(&mut self) -> ParseResult<Vec<Option<Expression>>> {
         let mut keys = Vec::new();
-        while !self.ahead().rest.starts_with(b"...") {
+        while !self.lookahead().rest.starts_with(b"...") {
             if self.eat("[") {
-                keys.push(self.nested(true, Self::key_in_brackets)?);
+                keys.push(self.descend(true, Self::parse_bracket_key)?);
             } else if self.eat(".") {
-                keys.push(self.key_after_dot()?);
+                keys.push(self.parse_dot_key()?);
             } else {
                 break;
             }
@@ -267,59 +271,65 @@ impl Parser<'_> {
         Ok(keys)
     }
 
-    fn key_in_brackets(&mut self) -> Parsed<Option<Expression>> {
-        let key = if self.eat("*") { None } else { Some(self.expression()?) };
+    fn parse_bracket_key(&mut self) -> ParseResult<Option<Expression>> {
+        let key = if self.eat("*") { None } else { Some(self.parse_expression()?) };
         self.require("`]`")?;
         Ok(key)
     }
 
-    fn key_after_dot(&mut self) -> Parsed<Option<Expression>> {
+    fn parse_dot_key(&mut self) -> ParseResult<Option<Expression>> {
         if self.eat("*") {
             return Ok(None);
         }
-        *self = self.ahead();
+        *self = self.lookahead();
         if self.rest.first().is_some_and(u8::is_ascii_digit) {
-            return Ok(Some(Expression::Number(self.number()?)));
+            return Ok(Some(Expression::Number(self.parse_number()?)));
         }
-        Ok(Some(Expression::String(self.name()?)))
+        Ok(Some(Expression::String(self.parse_identifier()?)))
     }
 
-    fn in_parentheses(&mut self) -> Parsed<Expression> {
-        let inner = self.expression()?;
+    fn parse_parenthesized(&mut self) -> ParseResult<Expression> {
+        let inner = self.parse_expression()?;
         self.require("`)`")?;
         Ok(inner)
     }
 
-    fn term(&mut self) -> Parsed<Expression> {
+    fn parse_term(&mut self) -> ParseResult<Expression> {
         if self.take("\"") {
-            self.quoted()
+            self.parse_quoted()
         } else if self.take("<<") {
-            self.heredoc()
+            self.parse_heredoc()
         } else if self.take("(") {
-            self.nested(true, Self::in_parentheses)
+            self.descend(true, Self::parse_parenthesized)
         } else if self.take("[") {
-            self.nested(true, Self::array)
+            self.descend(true, Self::parse_array)
         } else if self.take("{") {
-            self.nested(true, Self::object)
+            self.descend(true, Self::parse_object)
         } else {
             match self.rest.first() {
-                Some(b'0'..=b'9') => self.number().map(Expression::Number),
-                Some(byte) if is_in_name(*byte) => self.variable_or_call(),
+                Some(b'0'..=b'9') => self.parse_number().map(Expression::Number),
+                Some(byte) if is_identifier_byte(*byte) => self.parse_variable_or_call(),
                 _ => self.fail("a value"),
             }
         }
     }
 
-    fn variable_or_call(&mut self) -> Parsed<Expression> {
+    fn parse_variable_or_call(&mut self) -> ParseResult<Expression> {
         let line = self.line;
         let start = self.offset;
-        let mut name = self.name()?;
+        let mut name = self.parse_identifier()?;
         while self.eat("::") {
-            name = if name == "core" { self.name()? } else { name + "::" + &self.name()? };
+            name = if name == "core" { self.parse_identifier()? } else { name + "::" + &self.parse_identifier()? };
         }
         if self.eat("(") {
-            let (arguments, expands) = self.nested(true, |parser| parser.items("`)`"))?;
-            return Ok(Expression::Call(Box::new(Call { name, arguments, expands, line, span: start..self.offset })));
+            let (arguments, expands) = self.descend(true, |parser| parser.parse_items("`)`"))?;
+            return Ok(Expression::Call(Box::new(FunctionCall {
+                name,
+                arguments,
+                expands,
+                line,
+                span: start..self.offset,
+            })));
         }
         Ok(match name.as_str() {
             "null" => Expression::Null,
@@ -329,10 +339,10 @@ impl Parser<'_> {
     }
 
     /// Expressions with commas between them, and whether `...` follows.
-    fn items(&mut self, end: &'static str) -> Parsed<(Vec<Expression>, bool)> {
+    fn parse_items(&mut self, end: &'static str) -> ParseResult<(Vec<Expression>, bool)> {
         let mut items = Vec::new();
         while self.require(end).is_err() {
-            items.push(self.expression()?);
+            items.push(self.parse_expression()?);
             if !self.eat(",") {
                 let expands = self.eat("...");
                 self.require(end)?;
@@ -342,23 +352,23 @@ impl Parser<'_> {
         Ok((items, false))
     }
 
-    fn array(&mut self) -> Parsed<Expression> {
-        if self.eat("for") { self.for_loop("`]`") } else { Ok(Expression::Array(self.items("`]`")?.0)) }
+    fn parse_array(&mut self) -> ParseResult<Expression> {
+        if self.eat("for") { self.parse_for("`]`") } else { Ok(Expression::Array(self.parse_items("`]`")?.0)) }
     }
 
-    fn object(&mut self) -> Parsed<Expression> {
+    fn parse_object(&mut self) -> ParseResult<Expression> {
         if self.eat("for") {
-            return self.for_loop("`}`");
+            return self.parse_for("`}`");
         }
         self.joins_lines = false;
         let mut fields = Vec::new();
         loop {
-            self.skip(true);
+            self.skip_trivia(true);
             if self.take("}") {
                 return Ok(Expression::Object(fields));
             }
             let is_in_parentheses = self.rest.starts_with(b"(");
-            let key = match self.expression()? {
+            let key = match self.parse_expression()? {
                 Expression::Variable(name) if !is_in_parentheses => Expression::String(name),
                 Expression::Null if !is_in_parentheses => Expression::String("null".to_owned()),
                 Expression::Bool(flag) => Expression::String(flag.to_string()),
@@ -367,38 +377,46 @@ impl Parser<'_> {
             if !self.eat(":") {
                 self.require("`=`")?;
             }
-            fields.push((key, self.expression()?));
+            fields.push((key, self.parse_expression()?));
             if !self.eat(",") {
-                self.end_of_item()?;
+                self.require_item_end()?;
             }
         }
     }
 
     /// The names and the collection behind `for`.
-    fn for_head(&mut self) -> Parsed<Box<For>> {
+    fn parse_for_header(&mut self) -> ParseResult<Box<ForExpression>> {
         let mut key_name = None;
-        let mut value_name = self.name()?;
+        let mut value_name = self.parse_identifier()?;
         if self.eat(",") {
             key_name = Some(value_name);
-            value_name = self.name()?;
+            value_name = self.parse_identifier()?;
         }
         self.require("`in`")?;
-        let collection = self.expression()?;
+        let collection = self.parse_expression()?;
         let value = Expression::Null;
-        Ok(Box::new(For { key_name, value_name, collection, key: None, value, groups: false, condition: None }))
+        Ok(Box::new(ForExpression {
+            key_name,
+            value_name,
+            collection,
+            key: None,
+            value,
+            groups: false,
+            condition: None,
+        }))
     }
 
-    fn for_loop(&mut self, end: &'static str) -> Parsed<Expression> {
-        let mut each = self.for_head()?;
+    fn parse_for(&mut self, end: &'static str) -> ParseResult<Expression> {
+        let mut each = self.parse_for_header()?;
         self.require("`:`")?;
-        each.value = self.expression()?;
+        each.value = self.parse_expression()?;
         if self.eat("=>") {
             each.key = Some(each.value);
-            each.value = self.expression()?;
+            each.value = self.parse_expression()?;
         }
         each.groups = self.eat("...");
         if self.eat("if") {
-            each.condition = Some(self.expression()?);
+            each.condition = Some(self.parse_expression()?);
         }
         self.require(end)?;
         Ok(Expression::For(each))
@@ -406,11 +424,11 @@ impl Parser<'_> {
 }
 
 /// Groups a chain of operators by their precedence.
-fn grouped(first: Expression, rest: Vec<(&str, Expression)>) -> Expression {
+fn group_by_precedence(first: Expression, rest: Vec<(&str, Expression)>) -> Expression {
     if rest.is_empty() {
         return first;
     }
-    let (weakest, operator) = weakest_operator(&rest);
+    let (weakest, operator) = lowest_precedence_operator(&rest);
     let mut groups = vec![(first, Vec::new())];
     for (sign, operand) in rest {
         match groups.last_mut() {
@@ -418,11 +436,11 @@ fn grouped(first: Expression, rest: Vec<(&str, Expression)>) -> Expression {
             _ => groups.push((operand, Vec::new())),
         }
     }
-    Expression::Operation(operator, groups.into_iter().map(|(first, rest)| grouped(first, rest)).collect())
+    Expression::Operation(operator, groups.into_iter().map(|(first, rest)| group_by_precedence(first, rest)).collect())
 }
 
 /// The operator of a chain that binds last, with its sign. A chain that the analysis does not evaluate has `Other`.
-fn weakest_operator(chain: &[(&str, Expression)]) -> (&'static str, Operator) {
+fn lowest_precedence_operator(chain: &[(&str, Expression)]) -> (&'static str, Operator) {
     let count = |sign: &str| chain.iter().filter(|(operator, _)| *operator == sign).count();
     if count("||") > 0 {
         ("||", Operator::Or)
@@ -439,59 +457,63 @@ fn weakest_operator(chain: &[(&str, Expression)]) -> (&'static str, Operator) {
 
 /// Strings and heredocs.
 impl Parser<'_> {
-    fn quoted(&mut self) -> Parsed<Expression> {
-        let pieces = self.pieces(End::Quote)?;
-        self.template(pieces)
+    fn parse_quoted(&mut self) -> ParseResult<Expression> {
+        let pieces = self.tokenize_template(TemplateEnd::Quote)?;
+        self.assemble_template(pieces)
     }
 
-    fn heredoc(&mut self) -> Parsed<Expression> {
+    fn parse_heredoc(&mut self) -> ParseResult<Expression> {
         let is_indented = self.take("-");
-        let marker = self.name()?;
+        let marker = self.parse_identifier()?;
         if !self.take("\n") && !self.take("\r\n") {
             return self.fail("the end of the line");
         }
-        let mut pieces = self.pieces(End::Marker(&marker))?;
+        let mut pieces = self.tokenize_template(TemplateEnd::Marker(&marker))?;
         if is_indented {
             dedent(&mut pieces);
         }
-        self.template(pieces)
+        self.assemble_template(pieces)
     }
 
-    fn template(&self, pieces: Vec<Piece>) -> Parsed<Expression> {
+    fn assemble_template(&self, pieces: Vec<TemplateToken>) -> ParseResult<Expression> {
         match assemble(&mut pieces.into_iter()) {
             Some((whole, None)) => Ok(whole),
             _ => self.fail("one end for each `%{ if }` and `%{ for }`"),
         }
     }
 
-    fn pieces(&mut self, end: End<'_>) -> Parsed<Vec<Piece>> {
+    fn tokenize_template(&mut self, end: TemplateEnd<'_>) -> ParseResult<Vec<TemplateToken>> {
         let outer_depth = self.depth;
         let mut pieces = Vec::new();
         let mut begins_line = true;
         // `~}` strips the spaces that follow.
         let mut strips_next = false;
-        while !self.takes_end(end, begins_line)? {
+        while !self.take_template_end(end, begins_line)? {
             let is_value = self.take("${");
             if !is_value && !self.take("%{") {
-                let text = self.literal(end == End::Quote)?;
+                let text = self.parse_literal(end == TemplateEnd::Quote)?;
                 begins_line = text.ends_with('\n');
-                pieces.push(Piece::Text(if strips_next { text.trim_start().to_owned() } else { text }));
+                pieces.push(TemplateToken::Text(if strips_next { text.trim_start().to_owned() } else { text }));
                 strips_next = false;
                 continue;
             }
             let strips_previous = self.take("~");
-            if strips_previous && let Some(Piece::Text(before)) = pieces.last_mut() {
+            if strips_previous && let Some(TemplateToken::Text(before)) = pieces.last_mut() {
                 before.truncate(before.trim_end().len());
             }
-            let piece = self.nested(true, |parser| {
-                let piece = if is_value { Piece::Value(parser.expression()?) } else { parser.directive()? };
+            let piece = self.descend(true, |parser| {
+                let piece = if is_value {
+                    TemplateToken::Value(parser.parse_expression()?)
+                } else {
+                    parser.parse_directive()?
+                };
                 strips_next = parser.eat("~");
                 parser.require("`}`")?;
                 Ok(piece)
             })?;
             match piece {
-                Piece::If(_) | Piece::For(_) => self.depth += 1,
-                Piece::EndIf | Piece::EndFor if self.depth > outer_depth => self.depth -= 1,
+                TemplateToken::If(_) | TemplateToken::For(_) => self.depth += 1,
+                TemplateToken::EndIf | TemplateToken::EndFor if self.depth > outer_depth => self.depth -= 1,
                 _ => {}
             }
             pieces.push(piece);
@@ -500,15 +522,17 @@ impl Parser<'_> {
         Ok(pieces)
     }
 
-    fn takes_end(&mut self, end: End<'_>, begins_line: bool) -> Parsed<bool> {
+    fn take_template_end(&mut self, end: TemplateEnd<'_>, begins_line: bool) -> ParseResult<bool> {
         match end {
-            End::File => Ok(self.rest.is_empty()),
+            TemplateEnd::File => Ok(self.rest.is_empty()),
             _ if self.rest.is_empty() => self.fail("the end of a string"),
-            End::Quote => Ok(self.take("\"")),
-            End::Marker(marker) => {
+            TemplateEnd::Quote => Ok(self.take("\"")),
+            TemplateEnd::Marker(marker) => {
                 let mut next = *self;
                 let is_end = begins_line
-                    && self.text(next.advance_while(|byte| byte != b'\n')).is_ok_and(|line| line.trim() == marker);
+                    && self
+                        .decode_utf8(next.advance_while(|byte| byte != b'\n'))
+                        .is_ok_and(|line| line.trim() == marker);
                 if is_end {
                     *self = next;
                 }
@@ -517,28 +541,28 @@ impl Parser<'_> {
         }
     }
 
-    fn directive(&mut self) -> Parsed<Piece> {
-        match self.name()?.as_str() {
-            "if" => self.expression().map(Piece::If),
-            "for" => self.for_head().map(Piece::For),
-            "else" => Ok(Piece::Else),
-            "endif" => Ok(Piece::EndIf),
-            "endfor" => Ok(Piece::EndFor),
+    fn parse_directive(&mut self) -> ParseResult<TemplateToken> {
+        match self.parse_identifier()?.as_str() {
+            "if" => self.parse_expression().map(TemplateToken::If),
+            "for" => self.parse_for_header().map(TemplateToken::For),
+            "else" => Ok(TemplateToken::Else),
+            "endif" => Ok(TemplateToken::EndIf),
+            "endfor" => Ok(TemplateToken::EndFor),
             _ => self.fail("`if` or `for`"),
         }
     }
 
     /// Text up to the next `${` or `%{`, or to the end of the string or the line.
-    fn literal(&mut self, is_quoted: bool) -> Parsed<String> {
+    fn parse_literal(&mut self, is_quoted: bool) -> ParseResult<String> {
         let mut text = String::new();
         loop {
             let plain = self.advance_while(|byte| !matches!(byte, b'$' | b'%' | b'"' | b'\\' | b'\n'));
-            text.push_str(self.text(plain)?);
+            text.push_str(self.decode_utf8(plain)?);
             match self.rest {
                 [] | [b'$' | b'%', b'{', ..] => return Ok(text),
                 [b'"', ..] if is_quoted => return Ok(text),
                 [b'\n', ..] if is_quoted => return self.fail("the end of a string"),
-                [b'\\', ..] if is_quoted => text.push(self.escape()?),
+                [b'\\', ..] if is_quoted => text.push(self.parse_escape()?),
                 [b'$', b'$', b'{', ..] | [b'%', b'%', b'{', ..] => {
                     text.extend(self.advance(3).iter().skip(1).copied().map(char::from));
                 }
@@ -553,7 +577,7 @@ impl Parser<'_> {
         }
     }
 
-    fn escape(&mut self) -> Parsed<char> {
+    fn parse_escape(&mut self) -> ParseResult<char> {
         let digits = match self.advance(2) {
             br"\n" => return Ok('\n'),
             br"\r" => return Ok('\r'),
@@ -563,7 +587,7 @@ impl Parser<'_> {
             br"\U" => self.advance(8),
             _ => &[],
         };
-        let letter = u32::from_str_radix(self.text(digits)?, 16).ok().and_then(char::from_u32);
+        let letter = u32::from_str_radix(self.decode_utf8(digits)?, 16).ok().and_then(char::from_u32);
         letter.map_or_else(|| self.fail("a known escape behind `\\`"), Ok)
     }
 }

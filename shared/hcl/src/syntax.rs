@@ -4,9 +4,9 @@ use std::ops::Range;
 
 /// The content of a file or a block.
 #[derive(Clone, Default, PartialEq, Eq)]
-pub(crate) struct Body {
-    pub(crate) attributes: Vec<Attribute>,
-    pub(crate) blocks: Vec<Block>,
+pub struct Body {
+    pub attributes: Vec<Attribute>,
+    pub blocks: Vec<Block>,
 }
 
 /// Shows no content: it may be a secret.
@@ -17,27 +17,27 @@ impl std::fmt::Debug for Body {
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct Attribute {
-    pub(crate) key: String,
-    pub(crate) value: Expression,
-    pub(crate) line: usize,
+pub struct Attribute {
+    pub key: String,
+    pub value: Expression,
+    pub line: usize,
     /// The bytes of the value in its file.
-    pub(crate) span: Range<usize>,
+    pub span: Range<usize>,
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct Block {
-    pub(crate) kind: String,
-    pub(crate) labels: Vec<String>,
-    pub(crate) body: Body,
-    pub(crate) line: usize,
+pub struct Block {
+    pub kind: String,
+    pub labels: Vec<String>,
+    pub body: Body,
+    pub line: usize,
     /// Its bytes in its file.
-    pub(crate) span: Range<usize>,
+    pub span: Range<usize>,
 }
 
 /// Chains of operators and of keys are flat, so only nesting makes a tree deep.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) enum Expression {
+pub enum Expression {
     Null,
     Bool(bool),
     /// As it is written.
@@ -50,15 +50,15 @@ pub(crate) enum Expression {
     Variable(String),
     /// A value, the keys behind it, and the byte at which it begins. `None` is a splat.
     Traversal(Box<Expression>, Vec<Option<Expression>>, usize),
-    Call(Box<Call>),
+    Call(Box<FunctionCall>),
     /// The condition and both results.
     Conditional(Box<[Expression; 3]>),
     Operation(Operator, Vec<Expression>),
-    For(Box<For>),
+    For(Box<ForExpression>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Operator {
+pub enum Operator {
     Or,
     And,
     Not,
@@ -69,45 +69,45 @@ pub(crate) enum Operator {
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct Call {
+pub struct FunctionCall {
     /// With its namespace, unless that is `core`.
-    pub(crate) name: String,
-    pub(crate) arguments: Vec<Expression>,
+    pub name: String,
+    pub arguments: Vec<Expression>,
     /// Whether `...` follows the last argument.
-    pub(crate) expands: bool,
-    pub(crate) line: usize,
+    pub expands: bool,
+    pub line: usize,
     /// Its bytes in the file.
-    pub(crate) span: Range<usize>,
+    pub span: Range<usize>,
 }
 
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) struct For {
-    pub(crate) key_name: Option<String>,
-    pub(crate) value_name: String,
-    pub(crate) collection: Expression,
+pub struct ForExpression {
+    pub key_name: Option<String>,
+    pub value_name: String,
+    pub collection: Expression,
     /// Present if the result is an object.
-    pub(crate) key: Option<Expression>,
-    pub(crate) value: Expression,
+    pub key: Option<Expression>,
+    pub value: Expression,
     /// Whether `...` follows the value.
-    pub(crate) groups: bool,
-    pub(crate) condition: Option<Expression>,
+    pub groups: bool,
+    pub condition: Option<Expression>,
 }
 
 impl Body {
-    pub(crate) fn attribute(&self, key: &str) -> Option<&Attribute> {
+    pub fn attribute(&self, key: &str) -> Option<&Attribute> {
         self.attributes.iter().rfind(|attribute| attribute.key == key)
     }
 
-    pub(crate) fn value(&self, key: &str) -> Option<&Expression> {
+    pub fn value(&self, key: &str) -> Option<&Expression> {
         self.attribute(key).map(|attribute| &attribute.value)
     }
 
-    pub(crate) fn blocks_of<'b>(&'b self, kind: &'b str) -> impl Iterator<Item = &'b Block> {
+    pub fn blocks_of<'b>(&'b self, kind: &'b str) -> impl Iterator<Item = &'b Block> {
         self.blocks.iter().filter(move |block| block.kind == kind)
     }
 
     /// Visits each expression at any depth, with the line of its attribute.
-    pub(crate) fn visit<'b>(&'b self, visit: &mut dyn FnMut(&'b Expression, usize)) {
+    pub fn visit<'b>(&'b self, visit: &mut dyn FnMut(&'b Expression, usize)) {
         for attribute in &self.attributes {
             attribute.value.visit(&mut |expression| visit(expression, attribute.line));
         }
@@ -116,35 +116,35 @@ impl Body {
 }
 
 impl Block {
-    pub(crate) fn label(&self) -> Option<&str> {
+    pub fn label(&self) -> Option<&str> {
         self.labels.first().map(String::as_str)
     }
 }
 
 impl Expression {
-    pub(crate) fn as_str(&self) -> Option<&str> {
+    pub fn as_str(&self) -> Option<&str> {
         if let Self::String(text) = self { Some(text) } else { None }
     }
 
-    pub(crate) fn as_array(&self) -> Option<&[Self]> {
+    pub fn as_array(&self) -> Option<&[Self]> {
         if let Self::Array(items) = self { Some(items) } else { None }
     }
 
     /// A field of an object. Of a repeated key, the last one counts.
-    pub(crate) fn field(&self, name: &str) -> Option<&Self> {
+    pub fn field(&self, name: &str) -> Option<&Self> {
         let Self::Object(fields) = self else { return None };
         fields.iter().rfind(|(key, _)| key.as_str() == Some(name)).map(|(_, value)| value)
     }
 
     /// The first two names of a reference such as `var.size`.
-    pub(crate) fn reference(&self) -> Option<(&str, &str)> {
+    pub fn reference(&self) -> Option<(&str, &str)> {
         let Self::Traversal(start, keys, _) = self else { return None };
         let Self::Variable(name) = &**start else { return None };
         Some((name, keys.first()?.as_ref()?.as_str()?))
     }
 
     /// A keyword or an address, with or without quotes. Empty for anything else.
-    pub(crate) fn address(&self) -> String {
+    pub fn address(&self) -> String {
         match self {
             Self::String(text) | Self::Variable(text) => text.clone(),
             Self::Traversal(start, keys, _) => {
@@ -156,7 +156,7 @@ impl Expression {
     }
 
     /// The expressions directly in this one.
-    pub(crate) fn parts(&self) -> Vec<&Self> {
+    pub fn parts(&self) -> Vec<&Self> {
         match self {
             Self::Null | Self::Bool(_) | Self::Number(_) | Self::String(_) | Self::Variable(_) => Vec::new(),
             Self::Template(parts) | Self::Array(parts) | Self::Operation(_, parts) => parts.iter().collect(),
@@ -171,7 +171,7 @@ impl Expression {
     }
 
     /// Visits this expression and all in it.
-    pub(crate) fn visit<'e>(&'e self, visit: &mut dyn FnMut(&'e Self)) {
+    pub fn visit<'e>(&'e self, visit: &mut dyn FnMut(&'e Self)) {
         visit(self);
         self.parts().into_iter().for_each(|part| part.visit(visit));
     }

@@ -1,13 +1,13 @@
 //! Writes texts as strings of HCL.
 
 /// A text in quotes. The engines read `${` and `%{` as the beginning of a template, so `${x}` becomes `"$${x}"`.
-pub(crate) fn quoted(text: &str) -> String {
-    let escaped: String = text.chars().map(escaped).collect();
+pub fn quote(text: &str) -> String {
+    let escaped: String = text.chars().map(escape_char).collect();
     format!("\"{}\"", escaped.replace("${", "$${").replace("%{", "%%{"))
 }
 
 /// Escapes a character for a quoted string. The engines do not know JSON's `\b` and `\f`.
-pub(crate) fn escaped(character: char) -> String {
+pub fn escape_char(character: char) -> String {
     match character {
         '"' | '\\' => format!("\\{character}"),
         '\n' => "\\n".to_owned(),
@@ -21,14 +21,14 @@ pub(crate) fn escaped(character: char) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::hcl::parser::parse;
+    use crate::parser::parse;
 
     #[test]
     fn the_parser_reads_a_quoted_text_as_it_was() {
         for text in
             ["plain", "a \"b\" \\ c", "one\r\ntwo\t\u{8}\u{c}", "${var.x} %{ if y }", "$${kept}", "100% $5 {}", "ü"]
         {
-            let body = parse(format!("x = {}\n", quoted(text)).as_bytes()).unwrap();
+            let body = parse(format!("x = {}\n", quote(text)).as_bytes()).unwrap();
             assert_eq!(body.attributes[0].value.as_str(), Some(text));
         }
     }

@@ -3,36 +3,40 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::configuration::json::Json;
-use crate::hcl::parser::{parse, parse_template};
-use crate::hcl::syntax::{Attribute, Block, Body, Expression, Operator};
+use crate::json::JsonNode;
+use crate::parser::{parse, parse_template};
+use crate::syntax::{Attribute, Block, Body, Expression, Operator};
 
 /// The tree of a configuration file. `bytes` are its text.
-pub(crate) fn body(json: &Json, bytes: &[u8]) -> Body {
-    Lines::of(bytes).body("", json)
+pub fn json_to_body(json: &JsonNode, bytes: &[u8]) -> Body {
+    LineIndex::new(bytes).convert_body("", json)
 }
 
 /// A value in which strings are no templates, as in a variable file.
-pub(crate) fn constant(json: &Json) -> Expression {
-    expression(json, &mut |text| Expression::String(text.to_owned()))
+pub fn json_to_constant(json: &JsonNode) -> Expression {
+    convert_expression(json, &mut |text| Expression::String(text.to_owned()))
 }
 
-fn expression(json: &Json, string: &mut dyn FnMut(&str) -> Expression) -> Expression {
+fn convert_expression(json: &JsonNode, string: &mut dyn FnMut(&str) -> Expression) -> Expression {
     match json {
-        Json::Text(text) => string(text),
-        Json::List(items) => Expression::Array(items.iter().map(|item| expression(item, string)).collect()),
-        // serde_json hands over a long number as an object.
-        Json::Object(fields) if !fields.iter().any(|(key, _)| key.starts_with("$serde_json::")) => {
-            Expression::Object(fields.iter().map(|(key, field)| (string(key), expression(field, string))).collect())
+        JsonNode::String(text) => string(text),
+        JsonNode::Array(items) => {
+            Expression::Array(items.iter().map(|item| convert_expression(item, string)).collect())
         }
-        Json::Bool(flag) => Expression::Bool(*flag),
-        Json::Null => Expression::Null,
-        Json::Object(_) | Json::Number(_) => Expression::Operation(Operator::Other, Vec::new()),
+        // serde_json hands over a long number as an object.
+        JsonNode::Object(fields) if !fields.iter().any(|(key, _)| key.starts_with("$serde_json::")) => {
+            Expression::Object(
+                fields.iter().map(|(key, field)| (string(key), convert_expression(field, string))).collect(),
+            )
+        }
+        JsonNode::Bool(flag) => Expression::Bool(*flag),
+        JsonNode::Null => Expression::Null,
+        JsonNode::Object(_) | JsonNode::Number(_) => Expression::Operation(Operator::Other, Vec::new()),
     }
 }
 
 /// The number of labels, if `kind` is a block inside of `parent`.
-fn labels(parent: &str, kind: &str) -> Option<usize> {
+fn label_count(parent: &str, kind: &str) -> Option<usize> {
     match (parent, kind) {
         ("" | "check", "resource" | "data" | "ephemeral" | "action") => Some(2),
         ("", "module" | "provider" | "variable" | "output" | "check")
@@ -44,10 +48,10 @@ fn labels(parent: &str, kind: &str) -> Option<usize> {
 }
 
 /// The lines in which each string stands. They are taken in the order of the file.
-struct Lines(BTreeMap<String, VecDeque<usize>>);
+struct LineIndex(BTreeMap<String, VecDeque<usize>>);
 
-impl Lines {
-    fn of(bytes: &[u8]) -> Self {
+impl LineIndex {
+    fn new(bytes: &[u8]) -> Self {
         let mut lines: BTreeMap<String, VecDeque<usize>> = BTreeMap::new();
         for (number, mut rest) in (1..).zip(bytes.split(|byte| *byte == b'\n')) {
             while let Some(start) = rest.iter().position(|byte| *byte == b'"').and_then(|at| rest.get(at..)) {
@@ -60,21 +64,21 @@ impl Lines {
         Self(lines)
     }
 
-    fn take(&mut self, text: &str) -> usize {
+    fn take_line(&mut self, text: &str) -> usize {
         self.0.get_mut(text).and_then(VecDeque::pop_front).unwrap_or(1)
     }
 
-    fn body(&mut self, parent: &str, json: &Json) -> Body {
+    fn convert_body(&mut self, parent: &str, json: &JsonNode) -> Body {
         let mut body = Body::default();
         for (key, value) in json.members().into_iter().filter(|(key, _)| *key != "//") {
-            let line = self.take(key);
-            if let Some(count) = labels(parent, key) {
+            let line = self.take_line(key);
+            if let Some(count) = label_count(parent, key) {
                 let head = Block { kind: key.to_owned(), labels: Vec::new(), body: Body::default(), line, span: 0..0 };
-                self.blocks(&head, count, value, &mut body.blocks);
+                self.convert_blocks(&head, count, value, &mut body.blocks);
                 continue;
             }
-            let value = expression(value, &mut |text| {
-                let line = self.take(text);
+            let value = convert_expression(value, &mut |text| {
+                let line = self.take_line(text);
                 let parsed = match (parent, key) {
                     ("variable", "default" | "description") => None,
                     ("variable", "type") => {
@@ -89,16 +93,16 @@ impl Lines {
         body
     }
 
-    fn blocks(&mut self, head: &Block, labels: usize, json: &Json, found: &mut Vec<Block>) {
+    fn convert_blocks(&mut self, head: &Block, labels: usize, json: &JsonNode, found: &mut Vec<Block>) {
         if head.labels.len() == labels {
-            let bodies = json.objects().into_iter().map(|body| self.body(&head.kind, body));
+            let bodies = json.objects().into_iter().map(|body| self.convert_body(&head.kind, body));
             found.extend(bodies.map(|body| Block { body, ..head.clone() }));
             return;
         }
         for (label, inner) in json.members() {
-            let mut head = Block { line: self.take(label), ..head.clone() };
+            let mut head = Block { line: self.take_line(label), ..head.clone() };
             head.labels.push(label.to_owned());
-            self.blocks(&head, labels, inner, found);
+            self.convert_blocks(&head, labels, inner, found);
         }
     }
 }

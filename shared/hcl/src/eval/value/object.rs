@@ -2,44 +2,44 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{MOST_KEYS, Shape, Value};
-use crate::evaluator::origin::{Origin, Origins};
-use crate::evaluator::text::{Gap, Text, normalized};
+use super::{AbstractValue, MAX_KEY_ALTERNATIVES, ValueShape};
+use crate::eval::origin::{OriginSet, ValueOrigin};
+use crate::eval::string::{Gap, PartialString, normalize_nfc};
 
 /// With unknown variables, `merge({ a = 1 }, var.b ? { b = 2 } : {}, { "c${var.c}" = 3 })` has one field of each kind.
 #[derive(Clone, Default)]
-pub(crate) struct Object {
+pub struct PartialObject {
     /// A value here includes all that can have replaced it.
-    certain: BTreeMap<String, Value>,
-    optional: BTreeMap<String, Value>,
+    certain: BTreeMap<String, AbstractValue>,
+    optional: BTreeMap<String, AbstractValue>,
     /// Any number of fields whose names have gaps.
-    unnamed: BTreeMap<Text, Value>,
+    unnamed: BTreeMap<PartialString, AbstractValue>,
 }
 
-impl FromIterator<(String, Value)> for Object {
-    fn from_iter<I: IntoIterator<Item = (String, Value)>>(fields: I) -> Self {
-        let certain = fields.into_iter().map(|(name, field)| (normalized(name), field)).collect();
+impl FromIterator<(String, AbstractValue)> for PartialObject {
+    fn from_iter<I: IntoIterator<Item = (String, AbstractValue)>>(fields: I) -> Self {
+        let certain = fields.into_iter().map(|(name, field)| (normalize_nfc(name), field)).collect();
         Self { certain, ..Self::default() }
     }
 }
 
-fn add_alternative<K: Ord>(fields: &mut BTreeMap<K, Value>, key: K, value: Value) {
+fn add_alternative<K: Ord>(fields: &mut BTreeMap<K, AbstractValue>, key: K, value: AbstractValue) {
     let earlier = fields.remove(&key);
     fields.insert(key, earlier.into_iter().chain([value]).collect());
 }
 
-impl Object {
+impl PartialObject {
     /// Whether exactly its names are known.
-    pub(crate) fn is_closed(&self) -> bool {
+    pub fn is_closed(&self) -> bool {
         self.optional.is_empty() && self.unnamed.is_empty()
     }
 
-    pub(crate) fn is_certain_to_have(&self, name: &str) -> bool {
+    pub fn is_certain_to_have(&self, name: &str) -> bool {
         self.certain.contains_key(name)
     }
 
     /// The value of a field if it is present.
-    pub(crate) fn field(&self, name: &str) -> Value {
+    pub fn field(&self, name: &str) -> AbstractValue {
         match self.certain.get(name) {
             Some(field) => field.clone(),
             None => self.optional.get(name).into_iter().chain(self.unnamed.values()).cloned().collect(),
@@ -50,16 +50,16 @@ impl Object {
         self.certain.keys().chain(self.optional.keys())
     }
 
-    pub(super) fn values(&self) -> impl Iterator<Item = &Value> {
+    pub(super) fn values(&self) -> impl Iterator<Item = &AbstractValue> {
         self.unnamed.values().chain(self.certain.values()).chain(self.optional.values())
     }
 
-    pub(crate) fn entries(&self) -> impl Iterator<Item = (Text, &Value)> {
-        let names = self.names().map(|name| Text::from(name.as_str()));
+    pub fn entries(&self) -> impl Iterator<Item = (PartialString, &AbstractValue)> {
+        let names = self.names().map(|name| PartialString::from(name.as_str()));
         self.unnamed.keys().cloned().chain(names).zip(self.values())
     }
 
-    pub(crate) fn map_values(&self, mut change: impl FnMut(&Value) -> Value) -> Self {
+    pub fn map_values(&self, mut change: impl FnMut(&AbstractValue) -> AbstractValue) -> Self {
         let mut changed = self.clone();
         let named = changed.certain.values_mut().chain(changed.optional.values_mut());
         for value in named.chain(changed.unnamed.values_mut()) {
@@ -68,25 +68,25 @@ impl Object {
         changed
     }
 
-    pub(crate) fn insert(&mut self, name: String, value: Value) {
+    pub fn insert(&mut self, name: String, value: AbstractValue) {
         self.optional.remove(&name);
         self.certain.insert(name, value);
     }
 
     /// Adds a field that can be absent, under each name that `key` can be.
-    pub(crate) fn insert_optional(&mut self, key: &Value, value: &Value) {
-        let mut keys = BTreeSet::from_iter(key.possible_texts());
+    pub fn insert_optional(&mut self, key: &AbstractValue, value: &AbstractValue) {
+        let mut keys = BTreeSet::from_iter(key.possible_strings());
         // A loop gives the same value to all of its keys. Many of them would each be compared with each.
-        if keys.len() > MOST_KEYS {
-            keys = keys.iter().map(|key| key.as_gap().into()).collect();
+        if keys.len() > MAX_KEY_ALTERNATIVES {
+            keys = keys.iter().map(|key| key.to_gap().into()).collect();
         }
         for key in keys {
             self.add(key, value.clone());
         }
     }
 
-    fn add(&mut self, key: Text, value: Value) {
-        match key.exact() {
+    fn add(&mut self, key: PartialString, value: AbstractValue) {
+        match key.as_exact() {
             Some(name) if self.is_certain_to_have(name) => add_alternative(&mut self.certain, name.to_owned(), value),
             Some(name) => add_alternative(&mut self.optional, name.to_owned(), value),
             None => {
@@ -99,16 +99,16 @@ impl Object {
     }
 }
 
-impl Value {
+impl AbstractValue {
     /// All alternatives as one object, whose fields have the origins of the whole. Null has no fields.
-    pub(crate) fn as_object(&self) -> Object {
-        let mut all = Object::default();
+    pub fn to_object(&self) -> PartialObject {
+        let mut all = PartialObject::default();
         let mut named: BTreeMap<&String, Vec<Self>> = BTreeMap::new();
         let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
         for shape in self.shapes() {
             match shape {
-                Shape::Null => {}
-                Shape::Object(object) => {
+                ValueShape::Null => {}
+                ValueShape::Object(object) => {
                     for (name, field) in object.certain.iter().chain(&object.optional) {
                         named.entry(name).or_default().push(field.clone());
                         *counts.entry(name).or_default() += usize::from(object.is_certain_to_have(name));
@@ -118,8 +118,8 @@ impl Value {
                     }
                 }
                 other => {
-                    let gap = other.as_text().map_or(Gap::Anything, |text| text.as_gap());
-                    all.add(gap.into(), Self::unknown_of(gap).with(self.all_origins()));
+                    let gap = other.to_partial_string().map_or(Gap::Anything, |text| text.to_gap());
+                    all.add(gap.into(), Self::from_gap(gap).with_origins(self.all_origins()));
                 }
             }
         }
@@ -128,56 +128,57 @@ impl Value {
             let fields = if is_certain { &mut all.certain } else { &mut all.optional };
             fields.insert(name.clone(), alternatives.into_iter().collect());
         }
-        all.map_values(|field| field.clone().with(self.origins.clone()))
+        all.map_values(|field| field.clone().with_origins(self.origins.clone()))
     }
 
     /// Whether each alternative is an object with this field.
-    pub(crate) fn is_certain_to_have(&self, name: &str) -> bool {
-        let has_it = |shape: &Shape| matches!(shape, Shape::Object(object) if object.is_certain_to_have(name));
+    pub fn is_certain_to_have(&self, name: &str) -> bool {
+        let has_it =
+            |shape: &ValueShape| matches!(shape, ValueShape::Object(object) if object.is_certain_to_have(name));
         !self.is_failure() && self.shapes().iter().all(has_it)
     }
 
     /// A field, for a reader to whom an absent field is no error. So one that is only present in some cases is not known.
-    pub(crate) fn get(&self, name: &str) -> Self {
+    pub fn get(&self, name: &str) -> Self {
         let field = self.map_shapes(|shape| match shape {
-            Shape::Object(object) => object.field(name),
-            Shape::Unknown(gap) => Self::unknown_of(*gap),
-            Shape::Block(_) => Self::unknown(),
+            ValueShape::Object(object) => object.field(name),
+            ValueShape::Unknown(gap) => Self::from_gap(*gap),
+            ValueShape::Block(_) => Self::unknown(),
             _ => Self::failure(),
         });
         if field.is_failure() || self.is_certain_to_have(name) { field } else { field.or(Self::unknown()) }
     }
 
     /// The fields with known names that it can have, as [`Self::get`] gives them.
-    pub(crate) fn fields(&self) -> BTreeMap<String, Self> {
-        self.as_object().names().map(|name| (name.clone(), self.get(name))).collect()
+    pub fn fields(&self) -> BTreeMap<String, Self> {
+        self.to_object().names().map(|name| (name.clone(), self.get(name))).collect()
     }
 
     /// Whether it is set, and the names of its fields are not exactly known.
-    pub(crate) fn has_unknown_fields(&self) -> bool {
-        self.is_set() && !matches!(self.only(), Some(Shape::Object(object)) if object.is_closed())
+    pub fn has_unknown_fields(&self) -> bool {
+        self.can_be_present() && !matches!(self.single_shape(), Some(ValueShape::Object(object)) if object.is_closed())
     }
 
     /// The object with any further fields, which have these origins.
-    pub(crate) fn with_other_fields(&self, origins: Origins) -> Self {
-        let mut object = self.as_object();
-        add_alternative(&mut object.unnamed, Gap::Anything.into(), Self::unknown().with(origins));
-        self.like(object)
+    pub fn with_other_fields(&self, origins: OriginSet) -> Self {
+        let mut object = self.to_object();
+        add_alternative(&mut object.unnamed, Gap::Anything.into(), Self::unknown().with_origins(origins));
+        self.wrap_object(object)
     }
 
     /// An object if this value is one, otherwise an object or a map.
-    fn like(&self, object: Object) -> Self {
+    fn wrap_object(&self, object: PartialObject) -> Self {
         if self.is_object() && self.is_literal() { Self::literal_object(object) } else { Self::map(object) }
     }
 
     /// The fields of both. `both` makes a field that both have, of its name, its earlier and its later value.
-    pub(crate) fn merged(&self, later: &Self, both: &dyn Fn(&str, &Self, &Self) -> Self) -> Self {
+    pub fn merge_with(&self, later: &Self, both: &dyn Fn(&str, &Self, &Self) -> Self) -> Self {
         let combined = |name: &str, field: &Self| {
             let earlier = self.get(name);
-            if earlier.is_set() { both(name, &earlier, field) } else { field.clone() }
+            if earlier.can_be_present() { both(name, &earlier, field) } else { field.clone() }
         };
-        let mut merged = self.as_object();
-        let added = later.as_object();
+        let mut merged = self.to_object();
+        let added = later.to_object();
         for (key, field) in &added.unnamed {
             merged.add(key.clone(), field.clone());
         }
@@ -187,37 +188,38 @@ impl Value {
         for (name, field) in &added.certain {
             merged.insert(name.clone(), combined(name, field));
         }
-        if later.is_object() && later.is_literal() { later.like(merged) } else { self.like(merged) }
+        if later.is_object() && later.is_literal() { later.wrap_object(merged) } else { self.wrap_object(merged) }
     }
 
     /// As `merge` makes it.
-    pub(crate) fn overridden(&self, later: &Self) -> Self {
-        self.merged(later, &|_, _, later| later.clone())
+    pub fn merge(&self, later: &Self) -> Self {
+        self.merge_with(later, &|_, _, later| later.clone())
     }
 
     /// Adds the origins of a value that the engine is not expected to choose, so that an error here lets no secret through. Of two
     /// objects, each field gets those of the field with its name.
-    pub(crate) fn with_secrets_of(self, other: &Self) -> Self {
-        let secrets =
-            |value: &Self| -> Origins { value.all_origins().into_iter().filter(Origin::can_be_secret).collect() };
+    pub fn with_secrets_of(self, other: &Self) -> Self {
+        let secrets = |value: &Self| -> OriginSet {
+            value.all_origins().into_iter().filter(ValueOrigin::can_be_secret).collect()
+        };
         if secrets(other).is_empty() || !self.is_object() || !other.is_object() {
-            return self.with(secrets(other));
+            return self.with_origins(secrets(other));
         }
-        let mut object = self.as_object();
+        let mut object = self.to_object();
         for (name, field) in object.certain.iter_mut().chain(&mut object.optional) {
             *field = field.clone().with_secrets_of(&other.get(name));
         }
         let is_own = |name: &str| object.certain.contains_key(name) || object.optional.contains_key(name);
-        let mut of_further_fields = Origins::new();
-        for (key, field) in other.as_object().entries() {
-            if !key.exact().is_some_and(is_own) {
+        let mut of_further_fields = OriginSet::new();
+        for (key, field) in other.to_object().entries() {
+            if !key.as_exact().is_some_and(is_own) {
                 of_further_fields.extend(secrets(field));
             }
         }
-        let mut result = self.like(object);
+        let mut result = self.wrap_object(object);
         if !of_further_fields.is_empty() {
             result = result.with_other_fields(of_further_fields);
         }
-        result.with(self.origins)
+        result.with_origins(self.origins)
     }
 }

@@ -11,12 +11,12 @@ use serde_json::{Value as Json, json};
 
 use self::generator::{FUNCTIONS, Generator, VARIABLES};
 use super::functions::Concatenation;
-use super::origin::Origin;
-use super::scope::{Bounds, Context, Reference, Resolved, Scope};
-use super::text::{Gap, Part};
-use super::value::{Shape, Value};
-use crate::hcl::parser::parse;
-use crate::hcl::syntax::Expression;
+use super::origin::ValueOrigin;
+use super::scope::{EvalContext, EvalLimits, EvalScope, ReferencePrefix, ResolvedPrefix};
+use super::string::{Gap, StringPart};
+use super::value::{AbstractValue, ValueShape};
+use crate::parser::parse;
+use crate::syntax::Expression;
 
 /// What the engine gives in place of an error.
 const FAILED: &str = "the engine failed";
@@ -26,29 +26,31 @@ const FAILED: &str = "the engine failed";
 #[derive(Clone)]
 struct Names<'a, const BY_PASS: bool>(&'a Cell<usize>);
 
-impl<const BY_PASS: bool> Context for Names<'_, BY_PASS> {
-    const BOUNDS: Bounds = Bounds {
-        depth: 96,
-        loop_passes: if BY_PASS { 256 } else { 0 },
-        concatenation: Concatenation { most_bytes: 2048, keeps_alternatives: !BY_PASS },
+impl<const BY_PASS: bool> EvalContext for Names<'_, BY_PASS> {
+    const LIMITS: EvalLimits = EvalLimits {
+        max_nesting_levels: 96,
+        max_loop_iterations: if BY_PASS { 256 } else { 0 },
+        concatenation: Concatenation { max_bytes: 2048, keeps_alternatives: !BY_PASS },
     };
 
     fn depth(&self) -> &Cell<usize> {
         self.0
     }
 
-    fn resolve(&self, reference: &Reference<'_>) -> Resolved {
-        let scope = Scope::new(self.clone());
+    fn resolve(&self, reference: &ReferencePrefix<'_>) -> ResolvedPrefix {
+        let scope = EvalScope::new(self.clone());
         let value = match (reference.name, reference.keys) {
             ("var", [name, ..]) => {
                 let (_, kind, default) = VARIABLES.iter().find(|(own, ..)| own == name).unwrap();
-                let value = scope.typed(&scope.value(&parsed(default)), Some(&parsed(kind)));
-                return Resolved { value, used_keys: 1 };
+                let value = scope.convert_to_type(&scope.evaluate(&parsed(default)), Some(&parsed(kind)));
+                return ResolvedPrefix { value, used_keys: 1 };
             }
-            ("secret", _) => Value::text("sesame").with([Origin::Environment("SECRET".to_owned())]),
-            _ => Value::unknown(),
+            ("secret", _) => {
+                AbstractValue::from_string("sesame").with_origins([ValueOrigin::Environment("SECRET".to_owned())])
+            }
+            _ => AbstractValue::unknown(),
         };
-        Resolved { value, used_keys: 0 }
+        ResolvedPrefix { value, used_keys: 0 }
     }
 }
 
@@ -57,8 +59,8 @@ fn parsed(expression: &str) -> Expression {
     body.value("a").unwrap().clone()
 }
 
-fn evaluated<const BY_PASS: bool>(expression: &str) -> Value {
-    Scope::new(Names::<BY_PASS>(&Cell::new(0))).value(&parsed(expression))
+fn evaluated<const BY_PASS: bool>(expression: &str) -> AbstractValue {
+    EvalScope::new(Names::<BY_PASS>(&Cell::new(0))).evaluate(&parsed(expression))
 }
 
 /// `PLANGATE_ENGINE`, else `tofu`, else `terraform`.
@@ -113,19 +115,21 @@ fn url_decoded(encoded: &str) -> Json {
 }
 
 /// Whether `real` is one of the alternatives.
-fn fits(value: &Value, real: &Json) -> bool {
+fn fits(value: &AbstractValue, real: &Json) -> bool {
     value.shapes().iter().any(|shape| match (shape, real) {
-        (Shape::Unknown(_), _) | (Shape::Null, Json::Null) => true,
-        (Shape::Bool(flag), Json::Bool(real)) => flag == real,
-        (Shape::Number(number), Json::Number(real)) => number.as_str() == real.to_string(),
-        (Shape::Text(text), Json::String(real)) => text_fits(text.parts(), real),
-        (Shape::Tuple(items), Json::Array(real)) => {
+        (ValueShape::Unknown(_), _) | (ValueShape::Null, Json::Null) => true,
+        (ValueShape::Bool(flag), Json::Bool(real)) => flag == real,
+        (ValueShape::Number(number), Json::Number(real)) => number.as_str() == real.to_string(),
+        (ValueShape::String(text), Json::String(real)) => text_fits(text.parts(), real),
+        (ValueShape::Tuple(items), Json::Array(real)) => {
             items.len() == real.len() && items.iter().zip(real).all(|(item, real)| fits(item, real))
         }
-        (Shape::Set { is_single: true, .. }, Json::Array(real)) if real.len() != 1 => false,
-        (Shape::List(item) | Shape::Set { item, .. }, Json::Array(real)) => real.iter().all(|real| fits(item, real)),
-        (Shape::Object(object), Json::Object(real)) => {
-            let mut names = object.entries().filter_map(|(key, _)| key.exact().map(str::to_owned));
+        (ValueShape::Set { is_single: true, .. }, Json::Array(real)) if real.len() != 1 => false,
+        (ValueShape::List(item) | ValueShape::Set { item, .. }, Json::Array(real)) => {
+            real.iter().all(|real| fits(item, real))
+        }
+        (ValueShape::Object(object), Json::Object(real)) => {
+            let mut names = object.entries().filter_map(|(key, _)| key.as_exact().map(str::to_owned));
             names.all(|name| real.contains_key(&name) || !object.is_certain_to_have(&name))
                 && real.iter().all(|(name, real)| fits(&object.field(name), real))
         }
@@ -133,11 +137,15 @@ fn fits(value: &Value, real: &Json) -> bool {
     })
 }
 
-fn text_fits(parts: &[Part], real: &str) -> bool {
+fn text_fits(parts: &[StringPart], real: &str) -> bool {
     match parts {
         [] => real.is_empty(),
-        [Part::Known(known), rest @ ..] => real.strip_prefix(known.as_str()).is_some_and(|real| text_fits(rest, real)),
-        [Part::Gap(_), rest @ ..] => (0..=real.len()).filter_map(|at| real.get(at..)).any(|real| text_fits(rest, real)),
+        [StringPart::Known(known), rest @ ..] => {
+            real.strip_prefix(known.as_str()).is_some_and(|real| text_fits(rest, real))
+        }
+        [StringPart::Gap(_), rest @ ..] => {
+            (0..=real.len()).filter_map(|at| real.get(at..)).any(|real| text_fits(rest, real))
+        }
     }
 }
 
@@ -165,12 +173,12 @@ fn the_result_of_the_engine_is_one_that_the_evaluator_has_foreseen() {
             succeeded += 1;
             judged_functions.extend(FUNCTIONS.iter().filter(|name| expression.starts_with(&format!("{name}("))));
             let value = evaluated::<true>(expression);
-            if let Some(json) = value.json() {
+            if let Some(json) = value.to_json() {
                 known += 1;
                 if json != real {
                     wrong.push(format!("{expression} is {real}, not {json}"));
                 }
-            } else if value.partial().parts().len() > 1 {
+            } else if value.to_partial_string().parts().len() > 1 {
                 partly_known += 1;
             }
         }
@@ -184,14 +192,15 @@ fn the_result_of_the_engine_is_one_that_the_evaluator_has_foreseen() {
 
 #[test]
 fn a_control_character_is_a_letter_like_any_other() {
-    assert_eq!(evaluated::<true>(r#""a\u0000${"\u0001"}""#).json(), Some(json!("a\u{0}\u{1}")));
+    assert_eq!(evaluated::<true>(r#""a\u0000${"\u0001"}""#).to_json(), Some(json!("a\u{0}\u{1}")));
 }
 
 #[test]
 fn a_text_keeps_its_known_parts() {
-    let text = evaluated::<true>(r#"format("%s/%s.yaml", "envs", "${local.a}-${md5("a")}")"#).partial();
-    let known = |text: &str| Part::Known(text.to_owned());
-    let expected = [known("envs/"), Part::Gap(Gap::Anything), known("-"), Part::Gap(Gap::NoParent), known(".yaml")];
+    let text = evaluated::<true>(r#"format("%s/%s.yaml", "envs", "${local.a}-${md5("a")}")"#).to_partial_string();
+    let known = |text: &str| StringPart::Known(text.to_owned());
+    let expected =
+        [known("envs/"), StringPart::Gap(Gap::Anything), known("-"), StringPart::Gap(Gap::NoParent), known(".yaml")];
     assert_eq!(text.parts(), expected);
 }
 
@@ -252,8 +261,10 @@ fn values_that_share_their_parts_take_no_exponential_time() {
     for doubled in ["[a, a]", "concat(a, a)", "local.flag ? { b = a, c = a } : { b = a }", "\"${a}${a}\""] {
         let mut value = evaluated::<true>(if doubled.starts_with('"') { "\"a\"" } else { "[1]" });
         for _ in 0..200 {
-            value = Scope::new(Names::<true>(&depth)).with([("a".to_owned(), value)]).value(&parsed(doubled));
+            value = EvalScope::new(Names::<true>(&depth))
+                .with_bindings([("a".to_owned(), value)])
+                .evaluate(&parsed(doubled));
         }
-        assert_eq!(value.json(), None, "{doubled}");
+        assert_eq!(value.to_json(), None, "{doubled}");
     }
 }

@@ -1,28 +1,28 @@
 //! Decimal numbers in the form in which the engines write them.
 
 /// The engines round a number with about 150 digits.
-const MOST_DIGITS: usize = 60;
+const MAX_DIGITS: usize = 60;
 
 /// Without an exponent and without needless zeros: `01.50e1` is `15`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Number(String);
+pub struct Decimal(String);
 
-impl Number {
+impl Decimal {
     /// `None` for any other text, for a very long number, and for a negative zero.
-    pub(crate) fn parse(text: &str) -> Option<Self> {
+    pub fn parse(text: &str) -> Option<Self> {
         let sign = if text.starts_with('-') { "-" } else { "" };
         let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
         let (decimal, exponent) = unsigned.split_once(['e', 'E']).unwrap_or((unsigned, "0"));
         let (whole, fraction) = decimal.split_once('.').unwrap_or((decimal, ""));
         let digits = format!("{whole}{fraction}");
-        if digits.is_empty() || digits.len() > MOST_DIGITS || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
+        if digits.is_empty() || digits.len() > MAX_DIGITS || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
 
         // The zeros on both sides leave room to move the point.
-        let zeros = "0".repeat(MOST_DIGITS);
+        let zeros = "0".repeat(MAX_DIGITS);
         let padded = format!("{zeros}{digits}{zeros}");
-        let point = (MOST_DIGITS + whole.len()).checked_add_signed(exponent.parse().ok()?)?;
+        let point = (MAX_DIGITS + whole.len()).checked_add_signed(exponent.parse().ok()?)?;
         let (whole, fraction) = padded.split_at_checked(point)?;
         match (whole.trim_start_matches('0'), fraction.trim_end_matches('0')) {
             ("", "") if sign == "-" => None,
@@ -33,16 +33,16 @@ impl Number {
         }
     }
 
-    pub(crate) fn as_str(&self) -> &str {
+    pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    pub(crate) fn is_whole(&self) -> bool {
+    pub fn is_integer(&self) -> bool {
         !self.0.contains('.')
     }
 }
 
-impl From<usize> for Number {
+impl From<usize> for Decimal {
     fn from(number: usize) -> Self {
         Self(number.to_string())
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Origin {
+pub enum ValueOrigin {
     /// An environment variable.
     Environment(String),
     /// A command, with its words up to the first one that is not known to be public.
@@ -22,10 +22,10 @@ pub(crate) enum Origin {
     Withheld(String),
 }
 
-pub(crate) type Origins = BTreeSet<Origin>;
+pub type OriginSet = BTreeSet<ValueOrigin>;
 
-impl Origin {
-    pub(crate) const fn can_be_secret(&self) -> bool {
+impl ValueOrigin {
+    pub const fn can_be_secret(&self) -> bool {
         !matches!(self, Self::Outputs(_))
     }
 }

@@ -1,0 +1,25 @@
+//! Evaluates expressions, templates and functions by abstract interpretation.
+//!
+//! An [`AbstractValue`] over-approximates the result of OpenTofu or Terraform: it lists every alternative that the
+//! result can be. It also carries taint labels ([`ValueOrigin`]) for the inputs that can influence the result.
+//!
+//! Implement [`EvalContext`] to resolve references, then call [`EvalScope::evaluate`].
+//! docs/decisions/one-evaluator.md has an example.
+
+mod conversion;
+mod functions;
+mod number;
+mod origin;
+mod scope;
+mod string;
+#[cfg(test)]
+mod tests;
+mod value;
+
+pub use conversion::widen;
+pub use functions::{Concatenation, unknown_result};
+pub use number::Decimal;
+pub use origin::{OriginSet, ValueOrigin};
+pub use scope::{EvalContext, EvalLimits, EvalScope, ReferencePrefix, ResolvedPrefix};
+pub use string::{Gap, PartialChar, PartialString, StringPart, normalize_nfc};
+pub use value::{AbstractValue, BlockRef, Conversion, MAX_KEY_ALTERNATIVES, PartialObject, ValueShape};

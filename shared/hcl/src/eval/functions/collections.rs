@@ -1,0 +1,87 @@
+//! Functions of collections. Most results have the items that can occur, but not their number or order.
+
+use crate::eval::conversion::{Conversion, to_set, to_string, widen};
+use crate::eval::value::{AbstractValue, PartialObject, ValueShape};
+
+/// `flatten` follows this many lists inside each other.
+const MAX_FLATTENED_LEVELS: usize = 8;
+
+pub(super) fn call(name: &str, arguments: &[AbstractValue]) -> Option<AbstractValue> {
+    let any_argument = || arguments.iter().cloned().collect::<AbstractValue>();
+    // The items of a list or a set get one type.
+    let any_unified_item = || unify_items(&any_argument().any_item());
+    Some(match (name, arguments) {
+        ("tostring", [value]) => to_string(value),
+        ("coalesce", _) => coalesce(arguments),
+        ("coalescelist", _) => any_argument(),
+        ("tomap", [map]) => unify_items(map),
+        ("toset", [list]) => preserve_null(to_set(&unify_items(list)), list),
+        ("tolist", [list]) => preserve_null(AbstractValue::list(any_unified_item()), list),
+        ("setunion" | "setintersection", _) => AbstractValue::set(any_unified_item()),
+        ("setsubtract", [set, other]) => {
+            let conversion = if other.has_evident_type() { implicit_conversion(set) } else { Conversion::ListToSet };
+            AbstractValue::set(widen(&set.any_item(), conversion))
+        }
+        ("concat" | "distinct", _) => AbstractValue::list(any_unified_item()),
+        ("sort" | "compact", [list]) => AbstractValue::list(to_string(&list.any_item())),
+        ("slice" | "reverse" | "values", [list, ..]) => AbstractValue::list(list.any_item()),
+        ("element", [list, _]) => list.any_item(),
+        ("one", [list]) => list.any_item().or(AbstractValue::null()),
+        ("flatten", [list]) => AbstractValue::list(flatten(list, MAX_FLATTENED_LEVELS)),
+        ("keys", [map]) => AbstractValue::list(map.any_key()),
+        ("zipmap", [keys, values]) => {
+            let mut object = PartialObject::default();
+            object.insert_optional(&keys.any_item(), &values.any_item());
+            AbstractValue::map(object)
+        }
+        _ => return None,
+    })
+}
+
+fn implicit_conversion(value: &AbstractValue) -> Conversion {
+    if value.has_evident_type() { Conversion::ScalarToString } else { Conversion::ListToSet }
+}
+
+/// After a conversion that gives its parts one type.
+fn unify_items(value: &AbstractValue) -> AbstractValue {
+    widen(value, implicit_conversion(value))
+}
+
+/// A conversion keeps null.
+fn preserve_null(converted: AbstractValue, original: &AbstractValue) -> AbstractValue {
+    if original.can_be_null() { converted.or(AbstractValue::null()) } else { converted }
+}
+
+/// The first argument that is neither null nor an empty text.
+fn coalesce(arguments: &[AbstractValue]) -> AbstractValue {
+    let is_skipped = |shape: &ValueShape| match shape {
+        ValueShape::Null => true,
+        ValueShape::String(text) => text.as_exact() == Some(""),
+        _ => false,
+    };
+    let mut candidates = Vec::new();
+    for argument in arguments {
+        let candidate = argument
+            .map_shapes(|shape| if is_skipped(shape) { AbstractValue::failure() } else { shape.clone().into() });
+        candidates.push(widen(&candidate, Conversion::ListToSet));
+        if argument.to_exact_string().is_some_and(|text| !text.is_empty()) {
+            break;
+        }
+    }
+    candidates.into_iter().collect()
+}
+
+fn flatten(value: &AbstractValue, levels: usize) -> AbstractValue {
+    let is_list =
+        |shape: &&ValueShape| matches!(shape, ValueShape::List(_) | ValueShape::Tuple(_) | ValueShape::Set { .. });
+    let (lists, others): (Vec<&ValueShape>, Vec<&ValueShape>) = value.shapes().iter().partition(is_list);
+    if lists.is_empty() {
+        return value.clone();
+    }
+    if levels == 0 {
+        return AbstractValue::unknown();
+    }
+    let any_of =
+        |shapes: Vec<&ValueShape>| shapes.into_iter().cloned().map(AbstractValue::from).collect::<AbstractValue>();
+    any_of(others).or(flatten(&any_of(lists).any_item(), levels - 1))
+}

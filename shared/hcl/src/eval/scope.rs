@@ -1,0 +1,260 @@
+//! The value of an expression at one place. Each result has the origins of all that can decide it.
+
+mod calls;
+mod loops;
+mod traversals;
+mod types;
+
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use crate::eval::conversion::{are_equal, have_same_type, unify_branch};
+use crate::eval::functions::Concatenation;
+use crate::eval::origin::{OriginSet, ValueOrigin};
+use crate::eval::string::Gap;
+use crate::eval::value::{AbstractValue, BlockRef, PartialObject, ValueShape};
+use crate::syntax::{Expression, FunctionCall, Operator};
+
+/// How much work an evaluation may take. Beyond a bound, less is known.
+pub struct EvalLimits {
+    /// The most expressions inside each other, including those that they refer to.
+    pub max_nesting_levels: usize,
+    /// The most passes through loops inside each other. A longer loop has one pass, with all items as alternatives.
+    pub max_loop_iterations: usize,
+    pub concatenation: Concatenation,
+}
+
+/// The beginning of a reference: `local.sizes[var.stage]` has the name `local` and the key `sizes`.
+pub struct ReferencePrefix<'e> {
+    pub name: &'e str,
+    /// The keys up to the first one that is not written as a name or a text.
+    pub keys: &'e [&'e str],
+    /// The byte of its file at which it begins, if anything follows the name.
+    pub offset: Option<usize>,
+}
+
+/// The value of the name of a reference and of its first keys.
+pub struct ResolvedPrefix {
+    pub value: AbstractValue,
+    pub used_keys: usize,
+}
+
+/// What differs between the users of the evaluator: their names and their own functions.
+pub trait EvalContext: Clone {
+    const LIMITS: EvalLimits;
+
+    /// The current number of expressions inside each other, which all scopes of an evaluation share.
+    fn depth(&self) -> &Cell<usize>;
+
+    fn resolve(&self, reference: &ReferencePrefix<'_>) -> ResolvedPrefix;
+
+    /// The result of an own function, with all its origins. `None` leaves the call to the evaluator.
+    fn call(_scope: &EvalScope<Self>, _call: &FunctionCall, _arguments: &[AbstractValue]) -> Option<AbstractValue> {
+        None
+    }
+
+    /// The origin that any other function adds to those of its arguments.
+    fn function_origin(&self, _call: &FunctionCall) -> Option<ValueOrigin> {
+        None
+    }
+
+    /// An attribute of a [`ValueShape::Block`] that [`Self::resolve`] has returned.
+    fn attribute(&self, _block: &BlockRef, _name: &str) -> AbstractValue {
+        AbstractValue::unknown()
+    }
+
+    /// Called when a result depends on one field of a value with these origins, or on all of it.
+    fn record_use(&self, _origins: &OriginSet, _field: Option<&str>) {}
+
+    /// Called when an expression is unknown because of [`Bounds::depth`].
+    fn record_depth_exceeded(&self) {}
+}
+
+#[derive(Clone)]
+pub struct EvalScope<C> {
+    pub context: C,
+    /// The names of the loops and templates around it.
+    bindings: BTreeMap<String, AbstractValue>,
+    /// False in a branch that the engine does not choose.
+    is_chosen: bool,
+    /// The product of the lengths of the loops around it.
+    passes: usize,
+    /// Set by each step that is not certain to succeed. `try` reads it.
+    can_fail: Rc<Cell<bool>>,
+}
+
+impl<C: EvalContext> EvalScope<C> {
+    pub fn new(context: C) -> Self {
+        Self { context, bindings: BTreeMap::new(), is_chosen: true, passes: 1, can_fail: Rc::default() }
+    }
+
+    /// The same place with further names.
+    pub fn with_bindings(&self, names: impl IntoIterator<Item = (String, AbstractValue)>) -> Self {
+        let mut inner = self.clone();
+        inner.bindings.extend(names);
+        inner
+    }
+
+    /// The same place without the names of loops, as a template file has it.
+    pub fn without_bindings(&self) -> Self {
+        Self { bindings: BTreeMap::new(), ..self.clone() }
+    }
+
+    pub const fn is_chosen(&self) -> bool {
+        self.is_chosen
+    }
+
+    pub fn evaluate(&self, expression: &Expression) -> AbstractValue {
+        let depth = self.context.depth().get();
+        if depth >= C::LIMITS.max_nesting_levels {
+            self.context.record_depth_exceeded();
+            return self.track_failure(AbstractValue::unknown());
+        }
+        self.context.depth().set(depth + 1);
+        let value = self.evaluate_node(expression);
+        self.context.depth().set(depth);
+        self.track_failure(value)
+    }
+
+    /// Notes that a result is computed from these values. Returns their origins.
+    pub fn record_uses<'v>(&self, values: impl IntoIterator<Item = &'v AbstractValue>) -> OriginSet {
+        let origins = values.into_iter().flat_map(AbstractValue::all_origins).collect();
+        if self.is_chosen {
+            self.context.record_use(&origins, None);
+        }
+        origins
+    }
+
+    /// A step can fail if it takes or gives a value that is not exactly known. The parts of a collection count when a step takes them.
+    fn track_failure(&self, value: AbstractValue) -> AbstractValue {
+        let is_definite = match value.single_shape() {
+            Some(
+                ValueShape::Null
+                | ValueShape::Bool(_)
+                | ValueShape::Number(_)
+                | ValueShape::Tuple(_)
+                | ValueShape::Object(_),
+            ) => true,
+            Some(ValueShape::String(text)) => text.as_exact().is_some(),
+            _ => false,
+        };
+        if !is_definite {
+            self.can_fail.set(true);
+        }
+        value
+    }
+
+    fn evaluate_all(&self, expressions: &[Expression]) -> Vec<AbstractValue> {
+        expressions.iter().map(|expression| self.evaluate(expression)).collect()
+    }
+
+    fn evaluate_node(&self, expression: &Expression) -> AbstractValue {
+        match expression {
+            Expression::Null => AbstractValue::null(),
+            Expression::Bool(flag) => AbstractValue::from_bool(*flag),
+            Expression::Number(digits) => AbstractValue::from_digits(digits),
+            Expression::String(text) => C::LIMITS.concatenation.limit(text.as_str().into()),
+            Expression::Template(parts) => self.evaluate_template(parts),
+            Expression::Array(items) => AbstractValue::tuple(self.evaluate_all(items)),
+            Expression::Object(fields) => self.evaluate_object(fields),
+            Expression::Variable(_) => self.evaluate_traversal(expression, &[], None),
+            Expression::Traversal(start, keys, offset) => self.evaluate_traversal(start, keys, Some(*offset)),
+            Expression::Call(call) => self.evaluate_call(call),
+            Expression::Conditional(parts) => self.evaluate_conditional(parts),
+            Expression::Operation(operator, operands) => {
+                self.evaluate_operation(*operator, &self.evaluate_all(operands))
+            }
+            Expression::For(each) => self.evaluate_for(each),
+        }
+    }
+
+    fn evaluate_template(&self, parts: &[Expression]) -> AbstractValue {
+        match self.evaluate_all(parts).as_slice() {
+            // `"${a}"` is `a`, whatever its type is.
+            [only] => only.clone(),
+            parts => C::LIMITS.concatenation.concat(parts).with_origins(self.record_uses(parts)),
+        }
+    }
+
+    fn evaluate_object(&self, fields: &[(Expression, Expression)]) -> AbstractValue {
+        let entries = fields.iter().map(|(key, field)| (self.evaluate(key), self.evaluate(field)));
+        self.build_object(entries.collect())
+    }
+
+    /// Of a repeated key, the last one counts. Each field also gets the origins of its key.
+    fn build_object(&self, entries: Vec<(AbstractValue, AbstractValue)>) -> AbstractValue {
+        let mut object = PartialObject::default();
+        let mut origins = OriginSet::new();
+        for (key, field) in entries {
+            let field = field.with_origins(self.record_uses([&key]));
+            if let Some(name) = key.to_exact_string() {
+                object.insert(name, field);
+                continue;
+            }
+            self.can_fail.set(true);
+            if key.possible_strings().is_empty() {
+                origins.extend(field.all_origins());
+            }
+            object.insert_optional(&key, &field);
+        }
+        AbstractValue::literal_object(object).with_origins(origins)
+    }
+
+    fn evaluate_conditional(&self, [condition, then, otherwise]: &[Expression; 3]) -> AbstractValue {
+        let condition = self.evaluate(condition);
+        // The keyword `null` fits any type. Any other null can have a type of its own.
+        let has_null = [then, otherwise].contains(&&Expression::Null);
+        let converted = |chosen: &AbstractValue, other: &AbstractValue| {
+            if has_null || have_same_type(chosen, other) {
+                return chosen.clone();
+            }
+            self.can_fail.set(true);
+            unify_branch(chosen, other)
+        };
+        let result = match condition.to_bool() {
+            Some(flag) => {
+                let [chosen, other] = if flag { [then, otherwise] } else { [otherwise, then] };
+                let other = Self { is_chosen: false, can_fail: Rc::default(), ..self.clone() }.evaluate(other);
+                converted(&self.evaluate(chosen), &other).with_secrets_of(&other)
+            }
+            None => {
+                self.can_fail.set(true);
+                let then = self.evaluate(then);
+                let otherwise = self.evaluate(otherwise);
+                converted(&then, &otherwise).or(converted(&otherwise, &then))
+            }
+        };
+        result.with_origins(self.record_uses([&condition]))
+    }
+
+    fn evaluate_operation(&self, operator: Operator, operands: &[AbstractValue]) -> AbstractValue {
+        let result = match (operator, operands) {
+            (Operator::Not, [operand]) => operand.to_bool().map(|flag| !flag),
+            (Operator::And, _) => self.evaluate_logical(operands, false),
+            (Operator::Or, _) => self.evaluate_logical(operands, true),
+            (Operator::Equal, [one, other]) => are_equal(one, other),
+            (Operator::NotEqual, [one, other]) => are_equal(one, other).map(|is_equal| !is_equal),
+            _ => None,
+        };
+        result
+            .map_or_else(|| AbstractValue::from_gap(Gap::NoParent), AbstractValue::from_bool)
+            .with_origins(self.record_uses(operands))
+    }
+
+    /// One operand with the value `decisive` is the result, whatever the others are.
+    fn evaluate_logical(&self, operands: &[AbstractValue], decisive: bool) -> Option<bool> {
+        let flags: Vec<Option<bool>> = operands.iter().map(AbstractValue::to_bool).collect();
+        let has_unknown = flags.contains(&None);
+        if has_unknown {
+            self.can_fail.set(true);
+        }
+        if flags.contains(&Some(decisive)) {
+            Some(decisive)
+        } else if has_unknown {
+            None
+        } else {
+            Some(!decisive)
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! The conversion of a variable's value to its declared type.
+
+use super::{EvalContext, EvalScope};
+use crate::eval::conversion::{Conversion, to_bool, to_number, to_set, to_string, widen};
+use crate::eval::functions::unknown_result;
+use crate::eval::value::{AbstractValue, PartialObject, ValueShape};
+use crate::syntax::Expression;
+
+impl<C: EvalContext> EvalScope<C> {
+    /// `value` as the variable with this `type` has it, with the defaults of optional attributes.
+    pub fn convert_to_type(&self, value: &AbstractValue, kind: Option<&Expression>) -> AbstractValue {
+        match kind {
+            Some(Expression::Variable(name)) if name == "string" => to_string(value),
+            Some(Expression::Variable(name)) if name == "number" => to_number(value),
+            Some(Expression::Variable(name)) if name == "bool" => to_bool(value),
+            Some(Expression::Variable(name)) if name != "any" => widen(value, Conversion::ListToSet),
+            Some(Expression::Call(kind)) => {
+                let converted =
+                    value.map_shapes(|shape| self.convert_collection(shape, &kind.name, kind.arguments.first()));
+                if value.can_be_null() { converted.or(AbstractValue::null()) } else { converted }
+            }
+            // The items of `list(any)` get one type, and a number from the environment arrives as a text.
+            _ => widen(value, Conversion::ScalarToString),
+        }
+    }
+
+    /// One alternative as `name(inner)`, such as `list(string)`.
+    fn convert_collection(&self, shape: &ValueShape, name: &str, inner: Option<&Expression>) -> AbstractValue {
+        let value = AbstractValue::from(shape.clone());
+        let typed = |item: &AbstractValue| self.convert_to_type(item, inner);
+        match (name, inner, shape) {
+            (_, _, ValueShape::Null) => value,
+            // The engine parses a text from the command line.
+            (_, _, ValueShape::String(_)) => unknown_result(&[value]),
+            ("object", Some(Expression::Object(attributes)), _) => self.convert_object(&value, attributes),
+            ("map", ..) => AbstractValue::map(value.to_object().map_values(typed)),
+            ("list", _, ValueShape::Tuple(items)) => ValueShape::Tuple(items.iter().map(typed).collect()).into(),
+            ("set", _, ValueShape::Tuple(items)) => {
+                to_set(&ValueShape::Tuple(items.iter().map(typed).collect()).into())
+            }
+            ("tuple", Some(Expression::Array(kinds)), ValueShape::Tuple(items)) => {
+                AbstractValue::tuple(items.iter().zip(kinds).map(|(item, kind)| self.convert_to_type(item, Some(kind))))
+            }
+            ("list", ..) => AbstractValue::list(typed(&value.any_item())),
+            ("set", ..) => AbstractValue::set(typed(&value.any_item())),
+            _ => AbstractValue::list(widen(&value.any_item(), Conversion::AnyType)),
+        }
+    }
+
+    fn convert_object(&self, value: &AbstractValue, attributes: &[(Expression, Expression)]) -> AbstractValue {
+        let mut object = PartialObject::default();
+        for (key, kind) in attributes {
+            let key = self.evaluate(key);
+            let Some(name) = key.to_exact_string() else { return unknown_result(std::slice::from_ref(value)) };
+            let given = self.index(value, &key);
+            let field = match kind {
+                Expression::Call(optional) if optional.name == "optional" => {
+                    let default =
+                        optional.arguments.get(1).map_or_else(AbstractValue::null, |default| self.evaluate(default));
+                    let can_be_absent = !value.is_certain_to_have(&name);
+                    let field = if can_be_absent { given.or(AbstractValue::null()) } else { given };
+                    self.convert_to_type(&field.with_default(default), optional.arguments.first())
+                }
+                kind => self.convert_to_type(&given, Some(kind)),
+            };
+            object.insert(name, field);
+        }
+        AbstractValue::literal_object(object)
+    }
+}
+
+impl AbstractValue {
+    /// The value with `default` in place of null.
+    pub fn with_default(self, default: Self) -> Self {
+        if !self.can_be_null() {
+            return self;
+        }
+        let given = self
+            .map_shapes(|shape| if matches!(shape, ValueShape::Null) { Self::failure() } else { shape.clone().into() });
+        given.or(default)
+    }
+}

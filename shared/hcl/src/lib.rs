@@ -1,0 +1,37 @@
+//! Parses and evaluates HCL, the language of OpenTofu, Terraform and Terragrunt, without running any of them.
+//!
+//! ```text
+//! .tf, .hcl ── parse ────────────────────┐
+//! .tf.json ─── JsonNode ── json_to_body ─┴─ Body ─┐
+//! template ─── parse_template ────────────────────┴─ Expression ── eval::EvalScope ── eval::AbstractValue
+//! ```
+//!
+//! The crate does no I/O. A configuration can contain secrets, so neither a [`SyntaxError`] nor the `Debug` output of
+//! a [`Body`] quotes it. docs/decisions/hcl-parser.md explains why plangate has its own parser.
+//!
+//! # Example
+//!
+//! ```
+//! use plangate_hcl::{Expression, parse};
+//!
+//! let file = parse(br#"resource "aws_db_instance" "main" { password = var.password }"#)?;
+//!
+//! let resource = &file.blocks[0];
+//! assert_eq!(resource.labels, ["aws_db_instance", "main"]);
+//! assert_eq!(resource.body.value("password").and_then(Expression::reference), Some(("var", "password")));
+//! # Ok::<(), plangate_hcl::SyntaxError>(())
+//! ```
+
+pub mod eval;
+mod json;
+mod json_syntax;
+mod parser;
+mod quoting;
+mod syntax;
+mod template;
+
+pub use json::JsonNode;
+pub use json_syntax::{json_to_body, json_to_constant};
+pub use parser::{SyntaxError, parse, parse_template};
+pub use quoting::{escape_char, quote};
+pub use syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionCall, Operator};
