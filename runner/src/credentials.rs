@@ -90,7 +90,7 @@ impl Credentials {
         credentials.assume_roles(context, folder, &mut issued)?;
         credentials.read_environment(context, folder, &mut issued)?;
         let secrets = issued.iter().flat_map(|(_, _, one)| &one.secrets);
-        context.log.learn(secrets.chain(credentials.secrets.get_mut().iter()))?;
+        context.log.learn(secrets.chain(credentials.secrets.get_mut().iter()));
         for (grant, file, one) in issued {
             folder.give(&file, &one.content)?;
             credentials.leased.get_mut().extend(one.secrets.iter().cloned());
@@ -200,16 +200,15 @@ impl Credentials {
             return;
         }
         // The log hides a secret before the engine can print it.
-        let given = log.learn(renewed.iter().flat_map(|(_, issued)| &issued.secrets)).and_then(|()| {
-            renewed.iter().try_for_each(|(lease, issued)| {
-                if matches!(lease.grant, Grant::Token(_)) {
-                    self.secrets.borrow_mut().extend(issued.secrets.iter().cloned());
-                }
-                self.leased.borrow_mut().extend(issued.secrets.iter().cloned());
-                folder.give_anew(&lease.file, &issued.content)?;
-                lease.due.set(Instant::now() + issued.usable());
-                Ok(())
-            })
+        log.learn(renewed.iter().flat_map(|(_, issued)| &issued.secrets));
+        let given = renewed.iter().try_for_each(|(lease, issued)| {
+            if matches!(lease.grant, Grant::Token(_)) {
+                self.secrets.borrow_mut().extend(issued.secrets.iter().cloned());
+            }
+            self.leased.borrow_mut().extend(issued.secrets.iter().cloned());
+            folder.give_anew(&lease.file, &issued.content)?;
+            lease.due.set(Instant::now() + issued.usable());
+            Ok(())
         });
         if let Err(error) = given {
             log.text(&format!("plangate: credentials were not renewed, trying again: {error}"));

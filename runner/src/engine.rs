@@ -5,10 +5,7 @@ pub(crate) mod abilities;
 pub(crate) mod leftovers;
 pub(crate) mod lines;
 mod missing;
-mod new_ids;
 pub(crate) mod output;
-pub(crate) mod script_output;
-mod withheld_texts;
 
 use std::ffi::{OsStr, OsString};
 use std::io::Read;

@@ -1,19 +1,17 @@
 //! The phase's log: printed as it happens, kept up to a limit, and never without the masker in between.
 
-pub mod mask;
 mod overflow;
 pub(crate) mod printed;
 
 use std::io::Write;
 use std::path::Path;
 
-use plangate_bundle::ComputingBlocks;
-use plangate_plan::projection::SensitiveText;
 use plangate_records::protocol::log_parts::MAX_PARTS;
+use plangate_secrets::SensitiveText;
+use plangate_secrets::log::{Masker, MessageFilter};
 
 use crate::cloud::Secret;
 use crate::error::Result;
-use crate::log::mask::Masker;
 use crate::log::overflow::Overflow;
 
 /// What the last line of a part takes at most.
@@ -34,8 +32,8 @@ pub struct Log {
     lost: u64,
     masker: Masker,
     held: Option<Diagnostics>,
-    /// The blocks about which the engine's texts are left out.
-    pub(crate) computing: ComputingBlocks,
+    /// Removes the engine's texts that can repeat a value which is computed from a secret.
+    pub(crate) filter: MessageFilter,
 }
 
 /// The engine's errors and warnings, as it wrote them.
@@ -57,8 +55,8 @@ impl Log {
     #[must_use]
     pub fn new(out: Box<dyn Write + Send>, limit: u64) -> Self {
         let limit = usize::try_from(limit).unwrap_or(usize::MAX);
-        let (masker, computing) = Default::default();
-        Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, computing }
+        let (masker, filter) = Default::default();
+        Self { out, kept: Vec::new(), overflow: None, limit, lost: 0, masker, held: None, filter }
     }
 
     /// The same log with room for more parts, in a file below `folder` that has no name.
@@ -67,22 +65,14 @@ impl Log {
         Self { overflow: Some(Overflow::new(folder, self.limit.saturating_sub(LAST_LINE), MAX_PARTS - 1)), ..self }
     }
 
-    /// Hides these too from now on.
-    ///
-    /// # Errors
-    /// More or longer secrets than can be searched for.
-    pub fn learn<'s>(&mut self, secrets: impl IntoIterator<Item = &'s Secret>) -> Result<()> {
-        self.masker = self.masker.with(secrets)?;
-        Ok(())
+    /// Redacts these secrets of the workspace from now on.
+    pub fn learn<'s>(&mut self, secrets: impl IntoIterator<Item = &'s Secret>) {
+        self.masker = self.masker.with_workspace_secrets(secrets.into_iter().map(Secret::expose));
     }
 
-    /// Hides texts that the engine marks as sensitive, from now on and in what is kept.
-    ///
-    /// # Errors
-    /// More or longer texts than can be searched for.
-    pub fn learn_sensitive(&mut self, texts: Vec<SensitiveText>) -> Result<()> {
-        self.masker = self.masker.with_sensitive(texts)?;
-        Ok(())
+    /// Redacts secrets of a plan or a state, from now on and in what is kept.
+    pub fn learn_sensitive(&mut self, texts: Vec<SensitiveText>) {
+        self.masker = self.masker.with_sensitive(texts);
     }
 
     /// What hides secrets.
@@ -223,7 +213,7 @@ mod tests {
         log.text(lines.trim_end());
         assert!(std::fs::read_dir(folder.path()).unwrap().next().is_none(), "the file has no name");
         assert_eq!(log.parts(), MAX_PARTS);
-        log.learn([&Secret::new("line 0005".to_owned())]).unwrap();
+        log.learn([&Secret::new("line 0005".to_owned())]);
         let all = log.all().replace("(secret)", "line 0005");
         let (kept, last) = all.trim_end().rsplit_once('\n').unwrap();
         assert!(lines.starts_with(&format!("{kept}\n")), "{kept}");
@@ -234,7 +224,7 @@ mod tests {
     #[test]
     fn a_secret_over_several_lines_is_hidden_whole_and_line_by_line() {
         let mut log = log(1000);
-        log.learn([&Secret::new("first line\nsecond line\n".to_owned())]).unwrap();
+        log.learn([&Secret::new("first line\nsecond line\n".to_owned())]);
         log.text("key:\nfirst line\nsecond line\n.");
         log.text("second line");
         assert_eq!(log.all(), "key:\n(secret).\n(secret)\n");
@@ -244,7 +234,7 @@ mod tests {
     fn what_becomes_known_as_a_secret_is_hidden_in_what_is_kept() {
         let mut log = log(1000);
         log.text("it was late-known-1");
-        log.learn_sensitive(vec![SensitiveText { text: "late-known-1".to_owned(), is_word: false }]).unwrap();
+        log.learn_sensitive(vec![SensitiveText { text: "late-known-1".to_owned(), is_word: false }]);
         assert_eq!(log.all(), "it was (secret)\n");
     }
 }

@@ -4,6 +4,7 @@ use std::io::{Cursor, Read};
 
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
+use plangate_plan::state::State;
 use plangate_records::config::workspace::StateLocation;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::OrphanedLock;
@@ -12,13 +13,6 @@ use serde::Deserialize;
 
 use crate::cloud::{Cloud, Place};
 use crate::error::{Result, RunnerError};
-
-/// The two fields of a state that its identity needs; the rest is passed over.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
-struct Header {
-    lineage: String,
-    serial: u64,
-}
 
 /// Reads the identity of the state that stands at `state` now.
 ///
@@ -35,12 +29,14 @@ pub(crate) fn identity(cloud: &dyn Cloud, state: &StateLocation, limit: u64) -> 
 pub(crate) fn read(cloud: &dyn Cloud, state: &StateLocation, limit: u64) -> Result<(StateIdentity, Vec<u8>)> {
     let place = Place { bucket: &state.bucket, key: &state.key };
     let Some(found) = cloud.fetch(place, limit)? else { return Ok((StateIdentity::None, Vec::new())) };
-    let header: Header = serde_json::from_slice(&found.bytes)
-        .map_err(|_| RunnerError::gate(format!("`{place}` is not a state: it has no lineage and serial")))?;
+    let parsed = State::parse(&found.bytes);
+    let (lineage, serial) = parsed
+        .identity()
+        .ok_or_else(|| RunnerError::gate(format!("`{place}` is not a state: it has no lineage and serial")))?;
     let version_id =
         found.version_id.ok_or_else(|| RunnerError::gate(format!("the bucket of `{place}` has no versioning")))?;
     let digest = Digest::of(&found.bytes);
-    Ok((StateIdentity::Present { lineage: header.lineage, serial: header.serial, version_id, digest }, found.bytes))
+    Ok((StateIdentity::Present { lineage: lineage.to_owned(), serial, version_id, digest }, found.bytes))
 }
 
 /// The state in a plan file: the one that the plan was made from, refreshed, with the results of data sources.
@@ -67,18 +63,19 @@ pub(crate) fn of_plan_file(artifact: &[u8], limit: u64) -> Result<Vec<u8>> {
 /// # Errors
 /// `state-moved-during-plan` if not, `plan-errored` for a file that is no plan file.
 pub(crate) fn check_artifact(artifact: &[u8], state: &StateIdentity, limit: u64) -> Result<()> {
-    let header: Header = serde_json::from_slice(&of_plan_file(artifact, limit)?).map_err(|_| {
+    let bytes = of_plan_file(artifact, limit)?;
+    let parsed = State::parse(&bytes);
+    let planned @ (_, serial) = parsed.identity().ok_or_else(|| {
         RunnerError::failed(FailureReason::PlanErrored, "the plan file cannot be read: its `tfstate` is not a state")
     })?;
     let same = match state {
-        StateIdentity::None => header.lineage.is_empty() && header.serial == 0,
-        StateIdentity::Present { lineage, serial, .. } => header.lineage == *lineage && header.serial == *serial,
+        StateIdentity::None => planned == ("", 0),
+        StateIdentity::Present { lineage, serial, .. } => planned == (lineage.as_str(), *serial),
     };
     if same {
         return Ok(());
     }
-    let detail =
-        format!("the plan was made from state serial {}, and the state in the bucket is: {state}", header.serial);
+    let detail = format!("the plan was made from state serial {serial}, and the state in the bucket is: {state}");
     Err(RunnerError::failed(FailureReason::StateMovedDuringPlan, detail))
 }
 

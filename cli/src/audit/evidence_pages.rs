@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_overview::Overview;
 use plangate_page::evidence::{Evidence, Facts, Section};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::{AuditEvent, EventKind};
 use plangate_records::config::grant::Action;
 use plangate_records::run::DecisionRecord;
@@ -59,7 +59,7 @@ impl RunEvidence<'_> {
     /// The projection that was shown for the decision, or without one that of the plan.
     pub(super) fn projection(&self) -> Option<StoredProjection> {
         let named = self.decisions().last().map(|decision| decision.projection);
-        StoredProjection::of(self.workspace, self.run, &self.events, named)
+        StoredProjection::from_plan(self.workspace, self.run, &self.events, named)
     }
 
     fn heading(&self) -> String {

@@ -6,7 +6,7 @@ use plangate_base::ids::RunId;
 use plangate_base::pattern::Pattern;
 use plangate_base::time::Timestamp;
 use plangate_page::csv::csv;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::Chain;
 use serde::Serialize;
 

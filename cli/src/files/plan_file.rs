@@ -1,10 +1,11 @@
 //! Reads the plan document that a person names on the command line, and explains a file that is none.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use plangate_bundle::WorkingDirectory;
 use plangate_bundle::encoding::GZIP;
-use plangate_bundle::sole_references_in;
 use plangate_plan::document::{DocumentError, PlanDocument};
+use plangate_secrets::{RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::Value;
@@ -56,18 +57,27 @@ impl<'p> PlanFile<'p> {
         Ok(Self { path, bytes, configuration: configuration.or_else(|| folder_of(path)) })
     }
 
-    /// Reads the document. Unless a runner made it, the files of the configuration prove its references.
+    /// Parses the plan and finds its secrets. Unless a runner has done so, the configuration is used to mark computed secrets and to
+    /// prove references.
     ///
     /// # Errors
-    /// The file is not a plan document; see [`PlanFile::explain`].
-    pub(crate) fn document(&self) -> Result<PlanDocument<'_>, DocumentError> {
-        let mut document = PlanDocument::parse_untrusted(&self.bytes)?;
-        if document.is_bare()
-            && let Some(references) = self.configuration.and_then(|folder| sole_references_in(folder, &document))
-        {
-            document.set_sole_references(references);
+    /// The file is not plan JSON; see [`PlanFile::explain`].
+    pub(crate) fn analyze(&self, policy: &RedactionPolicy) -> Result<(PlanDocument<'_>, SecretSearch), DocumentError> {
+        let mut plan = PlanDocument::parse_untrusted(&self.bytes)?;
+        let data_directory = std::env::var_os("TF_DATA_DIR").filter(|path| !path.is_empty()).map(PathBuf::from);
+        let root = self.configuration.filter(|_| plan.is_bare());
+        let directory = root.and_then(|root| WorkingDirectory::read(root, data_directory.as_deref(), &plan));
+
+        let configuration =
+            directory.as_ref().map(|directory| directory.to_configuration(policy.secret_variables.clone()));
+        let inputs =
+            SecretInputs { plan: Some(&mut plan), configuration: configuration.as_ref(), ..SecretInputs::default() };
+        let secrets = find_secrets(policy, inputs);
+
+        if let Some(directory) = directory {
+            plan.set_sole_references(directory.sole_references(&plan));
         }
-        Ok(document)
+        Ok((plan, secrets.search))
     }
 
     /// The error for a file that is not a plan document: what it is, and how to make the right one.

@@ -2,9 +2,8 @@
 //! value.
 
 use plangate_bundle::encoding::without_mark;
+use plangate_plan::state::State;
 use plangate_records::config::plain;
-use serde::Deserialize;
-use serde::de::IgnoredAny;
 
 /// How to get the state of a configuration from any backend.
 const PULL: &str = "in the folder of the configuration, `tofu state pull` or `terraform state pull` prints the state";
@@ -18,33 +17,6 @@ pub(crate) struct StateFile {
     pub(crate) serial: u64,
     /// The number of managed resource instances. `None` if the state is encrypted.
     pub(crate) resources: Option<usize>,
-}
-
-/// The fields that distinguish a state from other files.
-#[derive(Deserialize)]
-struct Fields {
-    version: Option<u64>,
-    terraform_version: Option<String>,
-    lineage: Option<String>,
-    serial: Option<u64>,
-    #[serde(default)]
-    resources: Vec<Resource>,
-    /// Present if OpenTofu encrypted the state.
-    encrypted_data: Option<IgnoredAny>,
-    /// Present in the engine's record of its backend.
-    backend: Option<IgnoredAny>,
-    /// Present in the output of `show -json`.
-    format_version: Option<IgnoredAny>,
-    /// Present in an answer of HCP Terraform's API.
-    data: Option<IgnoredAny>,
-}
-
-#[derive(Deserialize)]
-struct Resource {
-    #[serde(default)]
-    mode: String,
-    #[serde(default)]
-    instances: Vec<IgnoredAny>,
 }
 
 impl StateFile {
@@ -63,11 +35,13 @@ impl StateFile {
         if bytes.starts_with(b"PK\x03\x04") {
             return Err(format!("this is a plan file or another archive, not a state; {PULL}"));
         }
-        let fields: Fields = serde_json::from_slice(&bytes).map_err(|error| {
-            let (line, column) = (error.line(), error.column());
-            format!("this is not a state: its JSON has an error at line {line} column {column}; {PULL}")
-        })?;
-        let resources = if fields.encrypted_data.is_some() {
+        let state = State::parse(&bytes);
+        if let Some(before) = state.error_offset.map(|offset| bytes.get(..offset).unwrap_or(&bytes)) {
+            let line = before.split(|byte| *byte == b'\n').count();
+            let column = before.rsplit(|byte| *byte == b'\n').next().unwrap_or_default().len() + 1;
+            return Err(format!("this is not a state: its JSON has an error at line {line} column {column}; {PULL}"));
+        }
+        let resources = if state.is_encrypted() {
             if !encrypted {
                 return Err(format!(
                     "OpenTofu has encrypted this state. If the configuration has an `encryption` block with the same key, repeat the \
@@ -76,47 +50,43 @@ impl StateFile {
             }
             None
         } else {
-            Some(fields.count_resources()?)
+            Some(count_resources(&state)?)
         };
-        let lineage = fields.lineage.filter(|lineage| plain(lineage, 128));
-        let (Some(lineage), Some(serial)) = (lineage, fields.serial) else {
+        let Some((lineage, serial)) = state.identity().filter(|(lineage, _)| plain(lineage, 128)) else {
             return Err(format!("this state has no lineage and serial; {PULL}"));
         };
-        Ok(Self { bytes, lineage, serial, resources })
+        Ok(Self { lineage: lineage.to_owned(), bytes, serial, resources })
     }
 }
 
-impl Fields {
-    /// The number of managed resource instances in a plain state of the current format.
-    fn count_resources(&self) -> Result<usize, String> {
-        if self.format_version.is_some() {
-            return Err(format!("this is the output of `show -json`, not a state; {PULL}"));
-        }
-        if self.backend.is_some() {
-            return Err(format!("this is the engine's record of its backend, not the state itself; {PULL}"));
-        }
-        match self.version {
-            Some(4) => {}
-            Some(0..4) => {
-                let next = "run `terraform apply` once with Terraform 0.12 or newer, which writes the current format";
-                return Err(format!("this state has the format of Terraform 0.11 or older; {next}"));
-            }
-            Some(version) => {
-                let engine = self.terraform_version.as_deref().filter(|text| plain(text, 32)).unwrap_or("unknown");
-                return Err(format!(
-                    "this state has format {version}, which a newer engine wrote (version {engine}), and plangate supports format 4"
-                ));
-            }
-            None if self.data.is_some() => {
-                return Err("this is an answer of HCP Terraform's API, not a state; download the file from its \
-                            `hosted-state-download-url`"
-                    .to_owned());
-            }
-            None => return Err(format!("this is not a state: it has no `version`; {PULL}")),
-        }
-        let managed = self.resources.iter().filter(|resource| resource.mode == "managed");
-        Ok(managed.map(|resource| resource.instances.len()).sum())
+/// The number of managed resource instances in a plain state of the current format.
+fn count_resources(state: &State<'_>) -> Result<usize, String> {
+    if state.has_key("format_version") {
+        return Err(format!("this is the output of `show -json`, not a state; {PULL}"));
     }
+    if state.has_key("backend") {
+        return Err(format!("this is the engine's record of its backend, not the state itself; {PULL}"));
+    }
+    match state.version {
+        Some(4) => {}
+        Some(0..4) => {
+            let next = "run `terraform apply` once with Terraform 0.12 or newer, which writes the current format";
+            return Err(format!("this state has the format of Terraform 0.11 or older; {next}"));
+        }
+        Some(version) => {
+            let engine = state.engine_version.as_deref().filter(|text| plain(text, 32)).unwrap_or("unknown");
+            return Err(format!(
+                "this state has format {version}, which a newer engine wrote (version {engine}), and plangate supports format 4"
+            ));
+        }
+        None if state.has_key("data") => {
+            return Err("this is an answer of HCP Terraform's API, not a state; download the file from its \
+                            `hosted-state-download-url`"
+                .to_owned());
+        }
+        None => return Err(format!("this is not a state: it has no `version`; {PULL}")),
+    }
+    Ok(state.objects.iter().filter(|object| object.is_managed).count())
 }
 
 #[cfg(test)]
@@ -146,7 +116,7 @@ mod tests {
             ("PK\u{3}\u{4}hunter2", "a plan file"),
             ("hunter2", "error at line 1 column 1"),
             ("[]", "not a state"),
-            (r#"{"serial":"hunter2"}"#, "error at line 1 column 19"),
+            (r#"{"serial":"hunter2"}"#, "error at line 1 column 20"),
             (r#"{"format_version":"1.0","values":{}}"#, "the output of `show -json`"),
             (r#"{"version":3,"serial":1,"lineage":"l","backend":{"type":"s3"}}"#, "the engine's record of its backend"),
             (r#"{"version":3,"serial":1,"lineage":"l","modules":[]}"#, "Terraform 0.11 or older"),

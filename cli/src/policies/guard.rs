@@ -10,8 +10,8 @@ use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApprov
 use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
 use plangate_overview::Judged;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Proof};
 use plangate_plan::provider_target::Setting;
+use plangate_projection::{Projection, ProjectionView, Proof};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_rules::{Explanation, Sandbox};
 use serde::Serialize;
@@ -43,7 +43,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), file.explain(error)));
     }
     let redactions = policy.withhold().map_err(|error| invalid(&args.policy, error))?;
-    let projection = document.as_ref().ok().map(|document| Projection::of(document, &redactions));
+    let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &redactions));
     let engine = ExplainingEngine::default();
     let (document, projection) = (document.as_ref(), projection.as_ref());
     // Only the control plane knows the last applied run. An unknown role is a finding whatever that was.

@@ -5,8 +5,9 @@ use std::path::Path;
 use plangate_guardrails::providers;
 use plangate_overview::Overview;
 use plangate_page::Page;
-use plangate_plan::projection::{Projection, Redactions, Rules};
+use plangate_projection::Projection;
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
+use plangate_secrets::{RedactionPolicy, RulesVersion};
 
 use crate::args::offline::Project;
 use crate::error::CliError;
@@ -30,15 +31,15 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     let redactions = match (&args.policy, &args.order) {
         (Some(path), _) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         (None, Some(path)) => redactions_of_order(path)?,
-        (None, None) => Redactions::nothing(),
+        (None, None) => RedactionPolicy::default(),
     };
     if args.plan_json {
-        let projected = Projection::of(&document, &redactions);
+        let projected = Projection::from_plan(&document, &redactions);
         change::print_plan_json(console, &projection::view(projected.bytes())?)?;
         return Ok(Exit::Success);
     }
     if console.json {
-        console.out_exact(Projection::by(Rules::NEWEST, args.format, &document, &redactions).bytes())?;
+        console.out_exact(Projection::with_rules(RulesVersion::NEWEST, args.format, &document, &redactions).bytes())?;
         return Ok(Exit::Success);
     }
     let (projected, explainer) = Projection::explained(&document, &redactions);
@@ -61,11 +62,11 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
 }
 
 /// What the run of an apply order has hidden, apart from the marks of the plan.
-fn redactions_of_order(path: &Path) -> Result<Redactions, CliError> {
+fn redactions_of_order(path: &Path) -> Result<RedactionPolicy, CliError> {
     let bytes = read_file(path, ORDER_LIMIT as u64)?;
     let order = WorkOrder::parse_untrusted(&bytes).map_err(|error| invalid(path, error))?;
     let approved = order.approved.ok_or_else(|| invalid(path, "this is not an apply order"))?;
-    let withheld = Redactions::of(&approved.withhold).map_err(|error| invalid(path, error))?;
+    let withheld = RedactionPolicy::from_rules(&approved.withhold).map_err(|error| invalid(path, error))?;
     let secret_variables = order.secrets.into_iter().map(|secret| secret.variable).collect();
     Ok(withheld.with_public(&approved.public_values).with_secret_variables(secret_variables))
 }

@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 
 use http::Method;
-use plangate_plan::own_account;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::FORMAT;
+use plangate_projection::Projection;
+use plangate_projection::own_account;
 use plangate_records::review::Cause;
 use plangate_records::review::rules::{self, Circumstances};
 use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_rules::{Explanation, Sandbox};
+use plangate_secrets::RedactionPolicy;
 use plangate_wire::ReviewerTest;
 use serde_json::json;
 
@@ -81,11 +83,11 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     let own = if args.rules.is_empty() { BTreeMap::new() } else { read_rules(&args.rules)?.modules };
     let redactions = match &args.policy {
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
-        None => Redactions::nothing(),
+        None => RedactionPolicy::default(),
     };
     let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
-    let document = file.document().map_err(|error| file.explain(&error))?;
-    let projected = Projection::of(&document, &redactions);
+    let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
+    let projected = Projection::new(&search, FORMAT, &document, &redactions);
     let view = projection::view(projected.bytes())?;
     let account = args.account.clone().or_else(|| own_account::of(&document, &view)).unwrap_or_default();
     let circumstances = Circumstances { policy: &args.review_policy, account: &account };

@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_overview::{Overview, Unreadable};
-use plangate_plan::projection::{Cause, Explainer, Explanation};
+use plangate_secrets::{Explainer, SecretCause};
 
 /// Each explanation takes as long as a search for all secrets of the plan.
 const EXPLAINED: usize = 50;
@@ -32,7 +32,9 @@ const IF_PUBLIC: &str =
 
 fn in_words(explanation: Option<Explanation>, own_place: &str) -> (String, &'static str) {
     let (cause, place) = match explanation {
-        Some(Explanation::Copy(Cause::Credential | Cause::CredentialOrName, place)) if place == own_place => {
+        Some(Explanation::Copy(SecretCause::Credential | SecretCause::CredentialOrName, place))
+            if place == own_place =>
+        {
             return ("has a credential, by its form or its name".to_owned(), BY_REFERENCE);
         }
         Some(Explanation::Copy(cause, place)) => {
@@ -48,24 +50,24 @@ fn in_words(explanation: Option<Explanation>, own_place: &str) -> (String, &'sta
         None => return ("is marked, or has a copy of a secret".to_owned(), "See docs/guides/masking.md."),
     };
     match cause {
-        Cause::Withheld => {
+        SecretCause::Withheld => {
             (format!("has a copy of a withheld value or a workspace's secret, from {place}"), BY_REFERENCE)
         }
-        Cause::Marked => (format!("has a copy of {place}, which is marked as sensitive"), IF_PUBLIC),
-        Cause::Contained => (format!("has a part of {place}, which is marked as a whole"), IF_PUBLIC),
-        Cause::Former => ("has what was a secret before this change".to_owned(), IF_PUBLIC),
-        Cause::Credential | Cause::CredentialOrName => {
+        SecretCause::Marked => (format!("has a copy of {place}, which is marked as sensitive"), IF_PUBLIC),
+        SecretCause::Contained => (format!("has a part of {place}, which is marked as a whole"), IF_PUBLIC),
+        SecretCause::Former => ("has what was a secret before this change".to_owned(), IF_PUBLIC),
+        SecretCause::Credential | SecretCause::CredentialOrName => {
             (format!("has a credential, by the form or the name of {place}"), BY_REFERENCE)
         }
-        Cause::Random => (
+        SecretCause::Random => (
             format!("has a value of {place}, which also makes a secret"),
             "Give the secret a random resource of its own.",
         ),
-        Cause::Computed => (format!("has a value that {place} computes beside a secret"), BY_REFERENCE),
-        Cause::Undecodable => {
+        SecretCause::Computed => (format!("has a value that {place} computes beside a secret"), BY_REFERENCE),
+        SecretCause::Undecodable => {
             ("is compressed or nested beyond the limits of decoding".to_owned(), "Put large content into a file.")
         }
-        Cause::Unrecorded => (
+        SecretCause::Unrecorded => (
             "loses a line that may have held a secret".to_owned(),
             "A run shows that line if its workspace has recorded that it held none.",
         ),

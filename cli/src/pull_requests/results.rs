@@ -6,7 +6,7 @@ use std::time::Duration;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 use serde::Serialize;

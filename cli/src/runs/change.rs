@@ -6,7 +6,7 @@ use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_overview::{Content, Mark, Marks, Overview, Tense, TextStyle};
 use plangate_page::Page;
-use plangate_plan::projection::{ProjectionView, plan_json};
+use plangate_projection::{ProjectionView, plan_json};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;

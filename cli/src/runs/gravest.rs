@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::RunId;
 use plangate_overview::{Explained, gravest_first};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_wire::RunView;
 
 use crate::api::Api;

@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_wire::{ProjectionAnswer, Reason, RunView};
 
 use crate::api::Api;

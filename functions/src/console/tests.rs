@@ -12,10 +12,11 @@ use plangate_control::ports::store::Store as _;
 use plangate_control::table::keys::{config_key, lock_key};
 use plangate_control::table::rows::RunRow;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{PinnedWorkspace, PlanRecord, Run, Surface};
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 use super::provider::Provider;
@@ -152,8 +153,10 @@ impl World {
         let resource =
             json!({ "address": format!("terraform_data.run{number}"), "type": "terraform_data", "change": change });
         let document = json!({ "format_version": "1.2", "resource_changes": [resource] }).to_string();
-        let projection =
-            Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
+        let projection = Projection::from_plan(
+            &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
+            &RedactionPolicy::default(),
+        );
         self.project(&self.record(&run.id).await, projection.bytes()).await;
         let spec = plangate_control::documents::known_workspace(&self.store, workspace).await.unwrap();
         let plan = PlanRecord { approvers: None, ..plan_to_sign(self.now().plus_seconds(7200)) };

@@ -17,7 +17,7 @@ use plangate_control::table::rows::RunRow;
 use plangate_control::waiting::decision::waiting;
 use plangate_overview::{Judged, Overview, explain};
 use plangate_page::{Page, RunPart, content_security_policy, notice};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 
 use crate::browser::{BrowserAnswer, PROJECTION_LIMIT};

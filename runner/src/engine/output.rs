@@ -2,14 +2,12 @@
 //! values, of everything else the text, and all of it through the masker.
 
 use plangate_plan::setup::EngineWarnings;
+use plangate_secrets::log::{Masker, ScriptOutput, StreamMasker, is_fixed_headline, redact_new_id};
 use serde_json::Value;
 
 use crate::engine::lines::Piece;
 use crate::engine::missing::Missing;
-use crate::engine::script_output::ScriptOutput;
-use crate::engine::{new_ids, withheld_texts};
 use crate::log::Log;
-use crate::log::mask::{Masker, StreamMasker};
 
 /// The words in every error of Terraform and OpenTofu about that file.
 const LOCK_FILE: &str = "lock file";
@@ -25,33 +23,6 @@ const STATE_DUMP: &str = "Emergency state dump";
 
 /// The field of each line about the work on one resource.
 const HOOK: &str = r#""hook":{"#;
-
-/// The headlines of errors that are fixed texts of the engines. Others can have values.
-const FIXED_HEADLINES: &[&str] = &[
-    "Call to unknown function",
-    "Error in function call",
-    "Incorrect attribute value type",
-    "Invalid count argument",
-    "Invalid data source",
-    "Invalid for_each argument",
-    "Invalid function argument",
-    "Invalid index",
-    "Invalid reference",
-    "Invalid resource type",
-    "Invalid value for input variable",
-    "Invalid value for variable",
-    "Missing required argument",
-    "No value for required variable",
-    "Reference to undeclared input variable",
-    "Reference to undeclared local value",
-    "Reference to undeclared module",
-    "Reference to undeclared resource",
-    "Resource postcondition failed",
-    "Resource precondition failed",
-    "Unsupported argument",
-    "Unsupported attribute",
-    "Unsupported block type",
-];
 
 /// Which of the engine's streams.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,7 +53,7 @@ pub(crate) struct Renderer {
 }
 
 /// A line of a stream that comes in parts.
-#[derive(Debug, Default)]
+#[derive(Default)]
 struct PartialLine {
     bytes: usize,
     seam: StreamMasker,
@@ -147,7 +118,7 @@ impl Renderer {
                     self.missing.learn(&text);
                 }
                 count_warning(&text, log.masker(), &mut self.warnings);
-                let Some(shown) = withheld_texts::shown(&text, &log.computing, FIXED_HEADLINES) else { return };
+                let Some(shown) = log.filter.apply(&text, log.masker()) else { return };
                 if self.first_error.is_none() && is_error(&text) {
                     self.first_error =
                         place_of_error(&shown, log.masker()).map(|place| place + &cause_of_error(&shown));
@@ -207,7 +178,7 @@ fn print_lines(lines: Vec<String>, log: &mut Log) {
 /// repeat sensitive values that `log` does not know.
 pub(crate) fn print_held(log: &mut Log, knows_values: bool) {
     for line in log.take_held() {
-        let Some(line) = withheld_texts::shown(&line, &log.computing, FIXED_HEADLINES) else { continue };
+        let Some(line) = log.filter.apply(&line, log.masker()) else { continue };
         let shown = if knows_values {
             render(&line, log.masker())
         } else {
@@ -292,9 +263,7 @@ fn count_warning(line: &str, masker: &Masker, warnings: &mut EngineWarnings) {
 fn cause_of_error(line: &str) -> String {
     let message: Value = serde_json::from_str(line).unwrap_or_default();
     let summary = message.pointer("/diagnostic/summary").and_then(Value::as_str);
-    summary
-        .filter(|summary| FIXED_HEADLINES.contains(summary))
-        .map_or_else(String::new, |summary| format!(" ({summary})"))
+    summary.filter(|summary| is_fixed_headline(summary)).map_or_else(String::new, |summary| format!(" ({summary})"))
 }
 
 /// Where an error is, without its text, which can have values.
@@ -318,7 +287,7 @@ fn render(line: &str, masker: &Masker) -> String {
     match serde_json::from_str::<Value>(line) {
         Ok(Value::Object(message)) if message.contains_key("@message") => match message.get("diagnostic") {
             Some(diagnostic) => render_diagnostic(diagnostic, masker),
-            None => plain(&masker.mask(&new_ids::text_of(&message))),
+            None => plain(&masker.mask(&redact_new_id(&message))),
         },
         Ok(Value::Object(_)) => "(a machine-readable line of an unknown form was omitted)".to_owned(),
         _ => plain(&masker.mask(line)),
@@ -373,7 +342,7 @@ mod tests {
 
     fn rendered(pieces: Vec<(Stream, Piece)>, secret: &str) -> String {
         let mut log = Log::new(Box::new(std::io::sink()), 64 * 1024 * 1024);
-        log.learn([&Secret::new(secret.to_owned())]).unwrap();
+        log.learn([&Secret::new(secret.to_owned())]);
         let mut renderer = Renderer::default();
         for (stream, piece) in pieces {
             renderer.piece(stream, piece, &mut log);
@@ -434,7 +403,7 @@ mod tests {
         ] {
             renderer.piece(Stream::Out, Piece::Line(text.as_bytes().to_vec()), &mut log);
         }
-        log.learn([&Secret::new("made-by-apply".to_owned())]).unwrap();
+        log.learn([&Secret::new("made-by-apply".to_owned())]);
         print_held(&mut log, true);
         log.text("end");
         let shown = log.all();

@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use plangate_base::digest::Digest;
 use plangate_base::types::StoredObject;
-use plangate_bundle::ComputedValues;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{HiddenPlaces, Projection, Redactions};
+use plangate_plan::state::State;
+use plangate_projection::Projection;
 use plangate_records::failure::{FailureReason, TASK_STOPPED};
 use plangate_records::protocol::keys::{artifact_key, claim_key, errored_state_key, result_key};
 use plangate_records::protocol::order::ApprovedPlan;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, ClaimSchema, ResultSchema};
 use plangate_records::state::StateIdentity;
+use plangate_secrets::ComputedPlaces;
+use plangate_secrets::{HiddenPlaces, RedactionPolicy};
 
 use crate::cloud::{Fetched, Place, Protection, Put, store, store_verified};
 use crate::engine::output::print_held;
@@ -24,12 +26,11 @@ use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::interruption::{INTERRUPTED, Interruption, release_own_lock};
 use crate::phases::prepare::{Prepared, variable_argument};
-use crate::phases::publish::{Publisher, SearchedState};
-use crate::phases::sensitive_state;
+use crate::phases::publish::Publisher;
 use crate::phases::show::GivenPlan;
 use crate::phases::signed_variables::GivenValues;
 use crate::phases::{
-    approvers, computed, hidden_places, new_attributes, partial, secrets, sections, sensitive, show, written_files,
+    approvers, hidden_places, new_attributes, partial, redaction, secrets, sections, show, written_files,
 };
 use crate::schemas::Schemas;
 use crate::{order, state};
@@ -94,22 +95,16 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     let plan = GivenPlan::new(&prepared, compared.as_ref().unwrap_or(&artifact))?;
     let document = show::document(context, &mut prepared, &plan, &schemas.stored)?;
     show::store_schemas(context, &mut prepared, &plan, &schemas, &document);
-    let document = computed::document::marked(document, &prepared.computed)?;
     prepared.reads.learn(context.order, &document)?;
     let copies = Copies::of_plan_file(&artifact, context)?;
     let former = hidden_places::of_plan_file(&artifact, context)?;
     let new = new_attributes::of_plan_file(&artifact, context)?;
-    let (document, mut unmarked) =
-        sections::add(document, context.order, &prepared, &copies, &former, &new, &context.config.region)?;
+    let document = sections::add(document, context.order, &prepared, &copies, &former, &new, &context.config.region)?;
     let withhold = check_projection(&document, &approved, is_signed)?;
     if let Some(given) = given {
         given.check(&prepared, &document)?;
     }
-    sensitive::learn_plan(&document, &withhold, &prepared.configuration, context.log)?;
-    context.log.computing.extend(prepared.flow.computed(&unmarked).computing());
-    // Scripts print before any state tells what the new results are.
-    computed::document::add_unknown(&document, &mut unmarked)?;
-    context.log.computing.extend_scripts(prepared.flow.computed(&unmarked).computing());
+    redaction::learn_plan(context, &prepared.configuration, &prepared.modules, &document, &withhold)?;
     let ephemeral = prepared.configuration.ephemeral_variables();
     let again = prepared.variables.for_apply(ephemeral, prepared.dialect, &document, context.log)?;
     let variables = if again.is_empty() {
@@ -127,8 +122,7 @@ fn ready(context: &mut PhaseContext<'_>) -> Result<Ready> {
     prepared.reads.verify(context)?;
     context.check_stop()?;
     Interruption::of(context).check()?;
-    let of_configuration = sensitive::of_configuration(&prepared.configuration);
-    let publisher = Publisher { document, redactions: withhold, of_configuration };
+    let publisher = Publisher { document, redactions: withhold };
     Ok(Ready { prepared, plan: plan.path, variables, before, copies, publisher })
 }
 
@@ -166,10 +160,10 @@ fn fetch_artifact(context: &PhaseContext<'_>, approved: &ApprovedPlan) -> Result
 }
 
 /// What the artifact shows now must be what was decided on, to the byte. Returns what the policy withholds.
-pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<Redactions> {
+pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_signed: bool) -> Result<RedactionPolicy> {
     let mismatch = |detail: String| RunnerError::failed(FailureReason::ProjectionMismatch, detail);
     let document = PlanDocument::parse_untrusted(document).map_err(|error| mismatch(error.to_string()))?;
-    let withhold = Redactions::of(&approved.withhold).map_err(|error| mismatch(error.to_string()))?;
+    let withhold = RedactionPolicy::from_rules(&approved.withhold).map_err(|error| mismatch(error.to_string()))?;
     let withhold = withhold.with_public(&approved.public_values);
     // Functions of 0.1 and 0.2 project by their own rules. Format 1 does not show everything, so nobody signs it.
     if Projection::with_digest(approved.projection, &document, &withhold)
@@ -177,7 +171,7 @@ pub(super) fn check_projection(document: &[u8], approved: &ApprovedPlan, is_sign
     {
         return Ok(withhold);
     }
-    let digest = Projection::of(&document, &withhold).digest();
+    let digest = Projection::from_plan(&document, &withhold).digest();
     Err(mismatch(format!("the projection of the plan file is {digest}, and {} was approved", approved.projection)))
 }
 
@@ -220,22 +214,24 @@ fn start(context: &mut PhaseContext<'_>, order_digest: Digest, ready: Ready) -> 
             // An error can repeat a value that this apply has made.
             let is_readable = matches!(unsaved, UnsavedState::Nothing | UnsavedState::Kept { is_readable: true, .. })
                 && !ended.as_ref().is_ok_and(|ended| ended.state_dumped);
-            let searched = publisher.search(context, prepared, state);
-            print_held(context.log, is_readable && searched.is_ok());
+            let bytes = prepared.decrypt(context, state).ok();
+            let searched = bytes.as_deref().and_then(|bytes| publisher.search(context, prepared, bytes));
+            print_held(context.log, is_readable && (searched.is_some() || state_after == StateIdentity::None));
             // Before the result, because later runs begin as soon as that is known.
-            if let Ok(searched) = &searched {
-                remember_copies(context, prepared, &copies, &searched.state);
+            if let Some(bytes) = &bytes {
+                remember_copies(context, prepared, &copies, bytes);
+            }
+            if let Some((state, secrets)) = &searched {
+                let places = HiddenPlaces::new(state, &secrets.texts, &secrets.search);
+                remember_places(context, prepared, &places, &secrets.unsearchable_places(state));
             }
             let is_whole = !failure.as_ref().is_some_and(|failure| failure.is(FailureReason::ApplyOutcomeUnknown));
-            if let Ok(SearchedState { state, after, beyond_search }) = searched
-                && !state.is_empty()
-            {
-                if let Some(after) = &after {
-                    remember_places(context, prepared, &after.places, &beyond_search);
-                }
-                if is_whole {
-                    publisher.publish(context, &prepared.folder, &state, after.as_ref().map(|after| &after.secrets));
-                }
+            if is_whole && bytes.as_ref().is_some_and(|bytes| !bytes.is_empty()) {
+                publisher.publish(
+                    context,
+                    &prepared.folder,
+                    searched.as_ref().map(|(state, secrets)| (state, &secrets.search)),
+                );
             }
             state_after
         }
@@ -296,7 +292,7 @@ fn remember_places(
     context: &mut PhaseContext<'_>,
     prepared: &Prepared,
     places: &HiddenPlaces,
-    computed: &ComputedValues,
+    computed: &ComputedPlaces,
 ) {
     let kept = retry(context, "cannot store the hidden places", |context| {
         hidden_places::keep(places, computed, context, &prepared.folder)
@@ -352,10 +348,9 @@ fn keep_errored_state(context: &mut PhaseContext<'_>, prepared: &Prepared) -> Un
         Ok(Some(bytes)) => bytes,
         Err(error) => return UnsavedState::Lost(error),
     };
-    let is_readable = !sensitive_state::is_encrypted(&bytes)
-        && sensitive_state::learn_state(context, prepared, bytes.clone())
-            .and_then(|state| sensitive_state::follow(context.log, prepared, state))
-            .is_ok();
+    let mut state = State::parse(&bytes);
+    redaction::learn_state(context, &prepared.modules, &mut state);
+    let is_readable = state.is_complete() && !state.is_encrypted();
     let key = errored_state_key(&context.order.run);
     let kept = retry(context, "cannot store the state that the engine could not save", |context| {
         let sealed = &context.order.sealed;

@@ -7,11 +7,11 @@
 use std::collections::BTreeSet;
 
 use plangate_records::protocol::keys::COPIES_KEY;
+use plangate_secrets::log::find_copied_parts;
 
 use crate::cloud::{Place, Secret, overwrite};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
-use crate::log::mask::copied_parts;
 use crate::phase_context::PhaseContext;
 use crate::plan_file;
 
@@ -44,7 +44,7 @@ impl Copies {
 
     fn read(list: &[u8], context: &mut PhaseContext<'_>) -> Result<Self> {
         let copies = Self(serde_json::from_slice(list).map_err(damaged)?);
-        context.log.learn(&copies.secrets())?;
+        context.log.learn(&copies.secrets());
         Ok(copies)
     }
 
@@ -63,7 +63,7 @@ impl Copies {
         }
         let content = String::from_utf8_lossy(content);
         let known = self.0.iter().map(String::as_str).chain(more.iter().map(Secret::expose));
-        Self(known.flat_map(|secret| copied_parts(secret, &content)).collect())
+        Self(known.flat_map(|secret| find_copied_parts(secret, &content)).collect())
     }
 
     /// The plan file with the list.

@@ -1,16 +1,17 @@
 //! What was hidden at the last apply. An apply stores the places beside the state. A plan reads their values from the state, and hands them
 //! to its apply in the plan file, so that both make the same projection.
 
-use plangate_bundle::ComputedValues;
 use plangate_plan::document::FormerSecrets;
-use plangate_plan::projection::{HiddenPlaces, sensitive_texts_of_former};
+use plangate_plan::state::State;
 use plangate_records::protocol::keys::HIDDEN_PLACES_KEY;
+use plangate_secrets::{ComputedPlaces, HiddenPlaces};
 use serde::{Deserialize, Serialize};
 
 use crate::cloud::{Place, overwrite};
 use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
+use crate::phases::redaction;
 use crate::plan_file;
 
 /// The name of the values in a plan file.
@@ -22,7 +23,7 @@ const MEMBER: &str = "plangate/former.json";
 pub(crate) struct Former {
     pub(crate) secrets: FormerSecrets,
     /// The computed values that no search finds.
-    pub(crate) computed: ComputedValues,
+    pub(crate) computed: ComputedPlaces,
 }
 
 /// The stored form of both.
@@ -30,18 +31,18 @@ pub(crate) struct Former {
 struct Record<'r> {
     #[serde(flatten)]
     places: &'r HiddenPlaces,
-    #[serde(skip_serializing_if = "ComputedValues::is_empty")]
-    computed: &'r ComputedValues,
+    #[serde(skip_serializing_if = "ComputedPlaces::is_empty")]
+    computed: &'r ComputedPlaces,
 }
 
 /// What `state` has in these places. From here on the log hides it.
-pub(crate) fn of_state(context: &mut PhaseContext<'_>, state: &[u8]) -> Result<Former> {
+pub(crate) fn of_state(context: &mut PhaseContext<'_>, state: &State<'_>) -> Result<Former> {
     let place = Place { bucket: &context.order.sealed.bucket, key: HIDDEN_PLACES_KEY };
     let stored = context.cloud.fetch(place, context.config.limits.document_bytes)?.map(|found| found.bytes);
     let places: Option<HiddenPlaces> = stored.as_deref().map(serde_json::from_slice).transpose().map_err(damaged)?;
     let recorded: Option<Former> = stored.as_deref().map(serde_json::from_slice).transpose().map_err(damaged)?;
     let secrets = HiddenPlaces::recall(places.as_ref(), state);
-    context.log.learn_sensitive(sensitive_texts_of_former(&secrets))?;
+    redaction::learn_values(context, &Vec::from_iter(secrets.secrets.union(&secrets.doubtful).cloned()));
     Ok(Former { secrets, computed: recorded.unwrap_or_default().computed })
 }
 
@@ -62,7 +63,7 @@ pub(crate) fn added_to(plan: Vec<u8>, former: &Former) -> Result<Vec<u8>> {
 /// Stores the places beside the state.
 pub(crate) fn keep(
     places: &HiddenPlaces,
-    computed: &ComputedValues,
+    computed: &ComputedPlaces,
     context: &PhaseContext<'_>,
     folder: &Folder,
 ) -> Result<()> {

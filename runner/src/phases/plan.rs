@@ -6,12 +6,15 @@ use plangate_approval::Approvers;
 use plangate_base::record_format::Feature;
 use plangate_base::time::Timestamp;
 use plangate_base::types::{PlanExit, PlanOptions};
+use plangate_bundle::Dialect;
+use plangate_plan::address::is_data_source;
 use plangate_plan::drift::StoredAttributes;
-use plangate_plan::projection::Redactions;
+use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
 use plangate_records::protocol::receipt::{Planned, ShortLivedToken};
 use plangate_records::state::StateIdentity;
+use plangate_secrets::RedactionPolicy;
 use serde::Deserialize;
 
 use crate::cloud::{Place, Protection, store};
@@ -23,15 +26,14 @@ use crate::phase_context::PhaseContext;
 use crate::phases::copies::Copies;
 use crate::phases::plan_document::{self, ResourceChanges};
 use crate::phases::prepare::{Prepared, check_stopped};
-use crate::phases::sensitive_state;
 use crate::phases::show::GivenPlan;
 use crate::phases::written_files::Snapshots;
 use crate::phases::{
-    approvers, computed, hidden_places, local_exec, new_attributes, partial, secrets, sections, sensitive, show, tokens,
+    approvers, hidden_places, local_exec, new_attributes, partial, redaction, secrets, sections, show, tokens,
 };
 use crate::providers::Package;
 use crate::providers::new_packages::NewPackages;
-use crate::schemas::Schemas;
+use crate::schemas::{Recordings, Schemas};
 use crate::state;
 
 /// What to do if the configuration reads the state of another workspace without permission.
@@ -65,11 +67,13 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let (before, state) = state::read(context.cloud, &context.order.state, limits.document_bytes)?;
     context.log.text(&format!("plangate: state: {before}"));
     let copies = Copies::of_state(context)?;
-    let state = sensitive_state::in_plain_text(context, prepared, state)?;
-    let former = hidden_places::of_state(context, &state)?;
-    sensitive_state::learn(context.log, &state)?;
-    let stored = StoredAttributes::of_state(&state);
-    sensitive_state::follow(context.log, prepared, state)?;
+    let (former, stored) = {
+        let bytes = prepared.decrypt(context, state)?;
+        let mut state = State::parse(&bytes);
+        let former = hidden_places::of_state(context, &state)?;
+        redaction::learn_state(context, &prepared.modules, &mut state);
+        (former, StoredAttributes::from_state(&state))
+    };
     let file = prepared.folder.out().join("plan.tfplan");
     let files = Snapshots::take(context.config, &prepared.folder)?;
     let started = crate::now()?;
@@ -86,8 +90,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
     let copy = GivenPlan::new(prepared, &artifact)?;
     let schemas = Schemas::fetch(context, packages, &prepared.platform);
     let document = show::document(context, prepared, &copy, &schemas.stored)?;
-    let document = computed::document::marked(document, &prepared.computed)?;
-    sensitive::learn_plan(&document, &Redactions::nothing(), &prepared.configuration, context.log)?;
+    redaction::learn_plan(context, &prepared.configuration, &prepared.modules, &document, &RedactionPolicy::default())?;
     let plan_format = plan_format(&document)?;
     check_replaced(&document, &context.order.options)?;
     local_exec::check(prepared.configuration.local_execs(), &document)?;
@@ -105,8 +108,7 @@ fn plan_initialised(context: &mut PhaseContext<'_>, prepared: &mut Prepared, pac
         let detail = format!("the plan file with what the plan wrote exceeds {} bytes", limits.artifact_bytes);
         return Err(RunnerError::failed(FailureReason::PlanErrored, detail));
     }
-    let (document, _) =
-        sections::add(document, context.order, prepared, &copies, &former, &new, &context.config.region)?;
+    let document = sections::add(document, context.order, prepared, &copies, &former, &new, &context.config.region)?;
 
     let sealed = &context.order.sealed;
     let artifact_key = artifact_key(&context.order.run);
@@ -151,14 +153,35 @@ fn run(context: &mut PhaseContext<'_>, prepared: &mut Prepared, file: &std::path
     prepared.warnings = ended.warnings.clone();
     let limits = &context.config.limits;
     let artifact = read_plain(file, limits.artifact_bytes).map_err(|error| error.because(FailureReason::PlanErrored));
+    let mut knows_values = true;
     // A plan that fails leaves a file too. An error can repeat what a data source has read.
     if let Ok(Some(artifact)) = &artifact
         && let Ok(state) = state::of_plan_file(artifact, limits.document_bytes)
     {
-        let state = sensitive_state::learn_state(context, prepared, state)?;
-        sensitive_state::follow(context.log, prepared, state)?;
+        let bytes = prepared.decrypt(context, state)?;
+        let mut state = State::parse(&bytes);
+        redaction::learn_state(context, &prepared.modules, &mut state);
+
+        // OpenTofu stores data sources without the marks of their schemas. Only plan JSON has them.
+        let lacks_marks =
+            prepared.dialect == Dialect::OpenTofu && state.objects.iter().any(|object| is_data_source(&object.address));
+        if ended.code == 1 && lacks_marks {
+            let shown = GivenPlan::new(prepared, artifact)
+                .and_then(|plan| show::document(context, prepared, &plan, &Recordings::default()));
+            knows_values = shown
+                .and_then(|json| {
+                    redaction::learn_plan(
+                        context,
+                        &prepared.configuration,
+                        &prepared.modules,
+                        &json,
+                        &RedactionPolicy::default(),
+                    )
+                })
+                .is_ok();
+        }
     }
-    print_held(context.log, true);
+    print_held(context.log, knows_values);
     check_stopped(&ended, context)?;
     if ended.code == 1 {
         // `init` has not compared the versions of kept providers with the constraints.

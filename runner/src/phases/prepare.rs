@@ -6,9 +6,11 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use plangate_base::types::LockFile;
-use plangate_bundle::{ComputedValues, Dialect, Limits, SecretFlow, UnmarkedCopies, unpack_verified};
+use plangate_bundle::{Dialect, Limits, unpack_verified};
 use plangate_plan::setup::EngineWarnings;
+use plangate_plan::state::State;
 use plangate_records::failure::FailureReason;
+use plangate_secrets::Configuration;
 use serde::Deserialize;
 
 use crate::cloud::{Place, Secret};
@@ -23,7 +25,7 @@ use crate::phases::pinned_providers::PinnedProviders;
 use crate::phases::reads::Reads;
 use crate::phases::secrets::Secrets;
 use crate::phases::variables::{Values, Variables};
-use crate::phases::{backend, cli_config, inputs, sensitive};
+use crate::phases::{backend, cli_config, inputs, redaction};
 use crate::providers;
 use crate::providers::kept_packages::{KeptPackages, label};
 use crate::providers::package_hash::file_digest;
@@ -54,9 +56,8 @@ pub(crate) struct Prepared {
     /// The providers that the engine may use.
     pub(crate) pinned: PinnedProviders,
     pub(crate) configuration: plangate_bundle::CheckedConfiguration,
-    pub(crate) flow: SecretFlow,
-    /// What it computes from the secrets of the workspace that it does not declare as sensitive.
-    pub(crate) computed: ComputedValues,
+    /// The parsed modules, for the taint analysis.
+    pub(crate) modules: Configuration,
     /// The providers that the workspace's bucket had.
     pub(crate) kept: KeptPackages,
     /// The platform of the engine, such as `linux_arm64`.
@@ -94,8 +95,7 @@ impl Prepared {
             source.check_reads(dialect, &order.var_files, &order.variables, &secret_names)?;
         }
         let configuration = source.make_ready(dialect, &folder.data())?;
-        let flow = source.secret_flow(&secret_names, &configuration, dialect)?;
-        let computed = flow.computed(&UnmarkedCopies::default());
+        let modules = source.read_modules(&secret_names, &configuration, dialect)?;
         source.map_assumed_roles(&configuration, order)?;
         let mut reads = Reads::prepare(&folder, &source, &configuration, order)?;
         let inputs = inputs::bind(context, &source, &configuration, &mut reads)?;
@@ -108,8 +108,8 @@ impl Prepared {
         folder.hand_over(&folder.source())?;
         folder.hand_over(&folder.data().join("modules"))?;
 
-        sensitive::learn_configuration(&configuration, context.log)?;
-        let secrets = Values::of_secrets(secrets, &configuration, context.log)?;
+        redaction::learn_values(context, &redaction::bundled_secrets(&configuration));
+        let secrets = Values::of_secrets(secrets, &configuration, context.log);
         let variables = Variables::prepare(&folder, &source, &configuration, order, inputs.iter(), secrets)?;
         let sources = order.providers.as_ref();
         let tokens = cli_config::tokens(context.cloud, sources, context.log)?;
@@ -140,8 +140,7 @@ impl Prepared {
             lock_file,
             pinned,
             configuration,
-            flow,
-            computed,
+            modules,
             kept,
             platform,
             warnings: EngineWarnings::default(),
@@ -228,7 +227,7 @@ impl Prepared {
         let record = read_plain(&self.folder.data().join("terraform.tfstate"), 1024 * 1024)
             .map_err(|error| error.because(FailureReason::BackendMismatch))?;
         backend::check(record.as_deref(), context.order)?;
-        context.log.computing.extend(self.computed.computing());
+        redaction::learn_state(context, &self.modules, &mut State::default());
         Ok(installed)
     }
 
@@ -263,6 +262,22 @@ impl Prepared {
         let ended = self.run_engine(context, arguments, output, &Stop::default())?;
         context.log.text(&format!("plangate: {name} ended with exit code {}", ended.code));
         Ok(ended)
+    }
+
+    /// Returns the workspace's `state` in plain text. The engine decrypts an encrypted one.
+    pub(super) fn decrypt(&self, context: &mut PhaseContext<'_>, state: Vec<u8>) -> Result<Vec<u8>> {
+        if !State::parse(&state).is_encrypted() {
+            return Ok(state);
+        }
+
+        let arguments =
+            Vec::from_iter(["state", "pull"].map(OsString::from).into_iter().chain(self.variable_arguments()));
+        let pulled = self.run(context, "state pull", &arguments, Output::Keep(context.config.limits.document_bytes))?;
+        if pulled.code != 0 {
+            let detail = format!("the encrypted state cannot be read: `state pull` ended with {}", pulled.describe());
+            return Err(RunnerError::gate(detail));
+        }
+        Ok(pulled.kept)
     }
 
     /// Runs the engine, and keeps its credentials valid.

@@ -3,12 +3,13 @@
 use plangate_base::outputs::{HEAD_LIMIT, Head, MOST_OBJECTS, Publication};
 use plangate_base::record_format::Feature;
 use plangate_base::untrusted;
-use plangate_bundle::{ComputedValues, UnmarkedCopies};
 use plangate_guardrails::objects;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{AfterApply, Redactions, Secrets, SensitiveText, published};
 use plangate_plan::provider_target::account_of;
+use plangate_plan::state::State;
+use plangate_projection::published;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key, outputs_key, resources_key};
+use plangate_secrets::{FoundSecrets, RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde::Serialize;
 
 use crate::cloud::{Place, overwrite};
@@ -16,23 +17,12 @@ use crate::error::{Result, RunnerError};
 use crate::folder::Folder;
 use crate::phase_context::PhaseContext;
 use crate::phases::prepare::Prepared;
-use crate::phases::{computed, sensitive_state};
+use crate::phases::redaction;
 
 /// The plan that is applied, which knows secrets that its state does not mark.
 pub(super) struct Publisher {
     pub(super) document: Vec<u8>,
-    pub(super) redactions: Redactions,
-    /// What the bundle gives to sensitive variables.
-    pub(super) of_configuration: Vec<SensitiveText>,
-}
-
-/// The state after an apply, in plain text and with marks on its computed values.
-pub(super) struct SearchedState {
-    pub(super) state: Vec<u8>,
-    /// `None` if the state cannot be read.
-    pub(super) after: Option<AfterApply>,
-    /// The computed values that only their marks hide.
-    pub(super) beyond_search: ComputedValues,
+    pub(super) redactions: RedactionPolicy,
 }
 
 impl Publisher {
@@ -48,34 +38,38 @@ impl Publisher {
         }
     }
 
-    /// Finds the secrets of the `state` after the apply. From here on the log hides them.
-    pub(super) fn search(
+    /// Parses the state after the apply, and finds its certain secrets. From here on the log redacts all of its secrets. Returns `None`
+    /// if the state cannot be read.
+    pub(super) fn search<'s>(
         &self,
         context: &mut PhaseContext<'_>,
         prepared: &Prepared,
-        state: Vec<u8>,
-    ) -> Result<SearchedState> {
-        let mut state = sensitive_state::learn_state(context, prepared, state)?;
-        let (mut copies, mut marked) = (UnmarkedCopies::default(), prepared.computed.clone());
-        // A provider can copy a value that was just marked, so this goes on until nothing is new.
-        while let Some(after) = self.secrets_of(context, &state) {
-            computed::state::add_copies(&state, &after.secrets, &mut copies);
-            let more = prepared.flow.computed(&copies);
-            if more == marked {
-                let beyond_search = computed::state::beyond_search(&state, &marked, &after.secrets)?;
-                return Ok(SearchedState { state, after: Some(after), beyond_search });
-            }
-            marked = more;
-            context.log.computing.extend(marked.computing());
-            state = computed::state::marked(state, &marked)?;
-            sensitive_state::learn(context.log, &state)?;
-        }
-        Ok(SearchedState { state, after: None, beyond_search: ComputedValues::default() })
-    }
+        bytes: &'s [u8],
+    ) -> Option<(State<'s>, FoundSecrets)> {
+        let mut plan = PlanDocument::parse_untrusted(&self.document).ok()?;
+        let mut state = State::parse(bytes);
+        let workspace_secrets = context.log.masker().workspace_secrets();
+        let mut sensitive_values = redaction::bundled_secrets(&prepared.configuration);
+        sensitive_values.extend(workspace_secrets.iter().map(|secret| secret.text.clone()));
 
-    fn secrets_of(&self, context: &PhaseContext<'_>, state: &[u8]) -> Option<AfterApply> {
-        let known = [context.log.masker().given(), &self.of_configuration].concat();
-        AfterApply::of(&PlanDocument::parse_untrusted(&self.document).ok()?, state, &self.redactions, &known)
+        let inputs = SecretInputs {
+            plan: Some(&mut plan),
+            state: Some(&mut state),
+            configuration: Some(&prepared.modules),
+            workspace_secrets,
+            sensitive_values: &sensitive_values,
+            only_certain: true,
+            ..SecretInputs::default()
+        };
+        let mut secrets = find_secrets(&self.redactions, inputs);
+
+        context.log.filter.extend(secrets.take_message_filter(&prepared.modules, None));
+        redaction::learn(
+            context,
+            &RedactionPolicy::default(),
+            SecretInputs { state: Some(&mut state), ..SecretInputs::default() },
+        );
+        state.is_complete().then_some((state, secrets))
     }
 
     /// Publishes what the `state` after the apply has. A failure leaves the apply as it is.
@@ -83,19 +77,18 @@ impl Publisher {
         &self,
         context: &mut PhaseContext<'_>,
         folder: &Folder,
-        state: &[u8],
-        secrets: Option<&Secrets>,
+        searched: Option<(&State<'_>, &SecretSearch)>,
     ) {
         if !is_enabled(context) {
             return;
         }
         // Before the head, which leads to this list.
-        if let Some(secrets) = secrets.filter(|_| context.invocation.record_format.allows(Feature::Objects))
+        if let Some((state, secrets)) = searched.filter(|_| context.invocation.record_format.allows(Feature::Objects))
             && let Err(error) = self.publish_objects(context, folder, state, secrets)
         {
             context.log.text(&format!("plangate: the objects of the workspace were not published: {error}"));
         }
-        let said = attempt(context, folder, state, secrets).unwrap_or_else(|error| {
+        let said = attempt(context, folder, searched).unwrap_or_else(|error| {
             format!("the outputs were not published (`plangate-install` updates the roles of a workspace): {error}")
         });
         context.log.text(&format!("plangate: {said}"));
@@ -105,8 +98,8 @@ impl Publisher {
         &self,
         context: &PhaseContext<'_>,
         folder: &Folder,
-        state: &[u8],
-        secrets: &Secrets,
+        state: &State<'_>,
+        secrets: &SecretSearch,
     ) -> Result<()> {
         let document =
             PlanDocument::parse_untrusted(&self.document).map_err(|_| RunnerError::gate("the plan cannot be read"))?;
@@ -119,10 +112,14 @@ impl Publisher {
     }
 }
 
-fn attempt(context: &PhaseContext<'_>, folder: &Folder, state: &[u8], secrets: Option<&Secrets>) -> Result<String> {
+fn attempt(
+    context: &PhaseContext<'_>,
+    folder: &Folder,
+    searched: Option<(&State<'_>, &SecretSearch)>,
+) -> Result<String> {
     let (workspace, run) = (&context.order.workspace, &context.order.run);
-    let (outputs, resources) = secrets
-        .and_then(|secrets| published(state, secrets))
+    let (outputs, resources) = searched
+        .and_then(|(state, secrets)| published(state, secrets))
         .ok_or_else(|| RunnerError::gate("the state cannot be read"))?;
     if context.order.options.is_partial() {
         // Terraform leaves some outputs stale, and OpenTofu changes some that its plan does not show.

@@ -45,6 +45,6 @@ pub(crate) fn read<'n>(
         return Ok(BTreeMap::new());
     }
     let values = cloud.parameters(&names).map_err(|error| error.because(FailureReason::SecretUnavailable))?;
-    log.learn(values.values())?;
+    log.learn(values.values());
     Ok(values)
 }

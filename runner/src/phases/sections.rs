@@ -1,25 +1,23 @@
 //! The sections that the runner adds to the engine's plan document. They contain what the engine does not mention.
 
 use plangate_bundle::Dialect;
-use plangate_bundle::UnmarkedCopies;
 use plangate_plan::document::{
     FORMER_SECTION, NEW_ATTRIBUTES_SECTION, NewAttributes, ORIGIN_SECTION, PROGRAMS_SECTION, PROVIDERS_SECTION,
     PlanDocument, PlanOrigin, REFERENCES_SECTION, is_aws_provider,
 };
-use plangate_plan::projection::Rules;
 use plangate_plan::setup::{PlanSetup, SETUP_SECTION};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::order::WorkOrder;
+use plangate_secrets::{RedactionPolicy, RulesVersion, SecretInputs, find_secrets};
 use serde::Serialize;
 
 use crate::error::{Result, RunnerError};
 use crate::phases::copies::Copies;
 use crate::phases::hidden_places::Former;
 use crate::phases::prepare::Prepared;
-use crate::phases::{computed, ephemeral};
+use crate::phases::{ephemeral, redaction};
 
 /// Adds the sections and the marks of computed values to `document`. The apply adds them again, because a projection is also made of them.
-/// The copies that were followed come with the result.
 ///
 /// # Errors
 /// The document is not a JSON object.
@@ -31,7 +29,7 @@ pub(crate) fn add(
     former: &Former,
     new_attributes: &NewAttributes,
     region: &str,
-) -> Result<(Vec<u8>, UnmarkedCopies)> {
+) -> Result<Vec<u8>> {
     let configuration = &prepared.configuration;
     let mut variables = prepared.variables.recorded(configuration, &document)?;
     // They can lead a provider elsewhere, so approvers see and sign them.
@@ -39,13 +37,11 @@ pub(crate) fn add(
     variables.sort_by(|one, other| one.name.cmp(&other.name));
     let mut sections = section(FORMER_SECTION, &former.secrets)?;
     sections.extend(section(NEW_ATTRIBUTES_SECTION, new_attributes)?);
-    // The control plane reports a document that cannot be read.
-    let references = PlanDocument::parse_untrusted(&document).map(|read| configuration.sole_references(&read));
-    sections.extend(section(REFERENCES_SECTION, &references.unwrap_or_default())?);
     let (warnings, replaced_states) = (prepared.warnings.clone(), prepared.reads.replaced.clone());
+    let account = redaction::account(order).map(str::to_owned);
     let setup = configuration.setup();
     let providers = prepared.pinned.versions(&setup.providers);
-    sections.extend(section(SETUP_SECTION, &PlanSetup { providers, warnings, replaced_states, ..setup })?);
+    sections.extend(section(SETUP_SECTION, &PlanSetup { providers, warnings, replaced_states, account, ..setup })?);
     if !configuration.programs().is_empty() {
         sections.extend(section(PROGRAMS_SECTION, configuration.programs())?);
     }
@@ -62,21 +58,38 @@ pub(crate) fn add(
         Dialect::Terraform => ephemeral::added_to(document, configuration.ephemeral_blocks())?,
         Dialect::OpenTofu => document,
     };
-    computed::document::completed(document, &prepared.flow, &former.computed, |document, mut hidden| {
-        hidden.extend(copies.texts());
-        let origin = PlanOrigin {
-            projection: Rules::NEWEST as u32,
-            options: order.options.clone(),
-            variables: variables.clone(),
-            copies: hidden.into_iter().collect(),
-        };
-        let rest = document.trim_ascii_start().strip_prefix(b"{");
-        let rest = rest.ok_or_else(|| {
-            RunnerError::failed(FailureReason::PlanUnparseable, "the plan document is not a JSON object")
-        })?;
-        // A plan document has other fields, so a comma may follow each section.
-        Ok([b"{", section(ORIGIN_SECTION, &origin)?.as_slice(), sections.as_slice(), rest].concat())
-    })
+
+    let Some(fields) = document.trim_ascii_start().strip_prefix(b"{") else {
+        return Err(RunnerError::failed(FailureReason::PlanUnparseable, "the plan document is not a JSON object"));
+    };
+
+    // Plan JSON has other fields, so a comma may follow each section.
+    let mut origin = PlanOrigin {
+        projection: RulesVersion::NEWEST as u32,
+        options: order.options.clone(),
+        variables,
+        copies: copies.texts(),
+    };
+    let first_origin = section(ORIGIN_SECTION, &origin)?;
+    let json = [b"{", first_origin.as_slice(), &sections, fields].concat();
+    drop(document);
+
+    // The control plane reports a document that cannot be read.
+    let Ok(mut plan) = PlanDocument::parse_untrusted(&json) else { return Ok(json) };
+    // The apply must arrive at the same marks, so the secrets of one phase are no input.
+    let inputs = SecretInputs {
+        plan: Some(&mut plan),
+        configuration: Some(&prepared.modules),
+        formerly_computed: Some(&former.computed),
+        ..SecretInputs::default()
+    };
+    drop(find_secrets(&RedactionPolicy::default(), inputs));
+
+    origin.copies.extend(plan.secret_texts().iter().cloned());
+    let references = section(REFERENCES_SECTION, &configuration.sole_references(&plan))?;
+    let mut marked = plan.to_marked_json();
+    marked.splice(1..=first_origin.len(), [section(ORIGIN_SECTION, &origin)?, references].concat());
+    Ok(marked)
 }
 
 fn section<T: Serialize + ?Sized>(name: &str, content: &T) -> Result<Vec<u8>> {

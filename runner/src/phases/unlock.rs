@@ -6,12 +6,12 @@ use plangate_approval::Approvers;
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, PlanExit};
 use plangate_plan::document::{ORIGIN_SECTION, PlanOrigin};
-use plangate_plan::projection::Rules;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::{artifact_key, document_key};
 use plangate_records::protocol::order::WorkOrder;
 use plangate_records::protocol::receipt::{Applied, Planned};
 use plangate_records::state::StateIdentity;
+use plangate_secrets::RulesVersion;
 
 use crate::cloud::{Place, Protection, store};
 use crate::error::{Result, RunnerError};
@@ -131,7 +131,7 @@ fn changed(detail: String) -> RunnerError {
 /// The plan document, which has only the options of the order.
 fn document(order: &WorkOrder) -> Vec<u8> {
     let origin = PlanOrigin {
-        projection: Rules::NEWEST as u32,
+        projection: RulesVersion::NEWEST as u32,
         options: order.options.clone(),
         variables: Vec::new(),
         copies: Vec::new(),

@@ -24,14 +24,14 @@ pub(crate) struct Values(BTreeMap<String, Value>);
 impl Values {
     /// The secrets with the types that the configuration asks for: a list or a map if the variable takes one, otherwise a text.
     /// From here on `log` also hides each text in a list or a map.
-    pub(crate) fn of_secrets(secrets: &Secrets, configuration: &CheckedConfiguration, log: &mut Log) -> Result<Self> {
+    pub(crate) fn of_secrets(secrets: &Secrets, configuration: &CheckedConfiguration, log: &mut Log) -> Self {
         let collections: BTreeSet<&str> = configuration.collections().collect();
         let value = |(name, secret): (&String, &Secret)| {
             (name.clone(), typed(secret.expose(), collections.contains(name.as_str())))
         };
         let values = Self(secrets.iter().map(value).collect());
-        values.hide_in(log)?;
-        Ok(values)
+        values.hide_in(log);
+        values
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -52,10 +52,10 @@ impl Values {
         })
     }
 
-    fn hide_in(&self, log: &mut Log) -> Result<()> {
+    fn hide_in(&self, log: &mut Log) {
         let mut found = Vec::new();
         self.0.values().for_each(|value| texts(value, &mut found));
-        log.learn(&found)
+        log.learn(&found);
     }
 }
 
@@ -189,7 +189,7 @@ impl Variables {
         };
         planned.retain(|name, _| is_given(name));
         let secrets = planned.iter().filter(|(name, _)| self.secrets.0.contains_key(*name));
-        Values(secrets.map(|(name, value)| (name.clone(), value.clone())).collect()).hide_in(log)?;
+        Values(secrets.map(|(name, value)| (name.clone(), value.clone())).collect()).hide_in(log);
         let mut given = match dialect {
             Dialect::OpenTofu => planned,
             Dialect::Terraform => BTreeMap::new(),

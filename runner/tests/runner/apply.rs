@@ -3,10 +3,11 @@
 use plangate_base::digest::Digest;
 use plangate_base::types::{LockFile, Phase, RedactionRule};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions, Rules};
+use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::{Applied, ApplyResult, Claim, ClaimHolder, Receipt};
 use plangate_runner::error::RunnerError;
+use plangate_secrets::{RedactionPolicy, RulesVersion};
 use serde_json::json;
 
 use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, SEALED_KEY, STATE, STATE_KEY, Stage, WS, plan_file};
@@ -421,11 +422,11 @@ fn an_error_repeats_no_value_that_the_apply_has_made() {
 fn the_digest_of_each_release_is_confirmed_and_the_log_hides_what_is_withheld() {
     let document = DOCUMENT.replace(r#""input":"x""#, r#""input":"production","input_unset":null"#);
     let withhold = [RedactionRule { types: vec!["*".into()], paths: vec!["input*".into()] }];
-    for rules in [Rules::V1, Rules::V2, Rules::V3] {
+    for rules in [RulesVersion::V1, RulesVersion::V2, RulesVersion::V3] {
         let mut stage = Stage::applying();
         stage.order["secrets"] = json!([]);
         let parsed = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let projection = Projection::by(rules, 2, &parsed, &Redactions::of(&withhold).unwrap());
+        let projection = Projection::with_rules(rules, 2, &parsed, &RedactionPolicy::from_rules(&withhold).unwrap());
         stage.order["approved"]["projection"] = json!(projection.digest());
         stage.order["approved"]["withhold"] = json!(withhold);
         stage.engine("document.json", &document);

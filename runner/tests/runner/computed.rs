@@ -1,10 +1,11 @@
 //! A secret of the workspace whose variable is not `sensitive`. The real engine computes values from it, and nothing shows one.
 
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
 use plangate_records::run::engine_log::ApplyProgress;
+use plangate_secrets::RedactionPolicy;
 use serde_json::Value;
 
 use crate::program::Program;
@@ -76,7 +77,7 @@ fn set_secret(program: &Program, secret: &str) {
 fn projection(program: &Program, planned: &Planned) -> String {
     let document = program.memory().get(EXCHANGE, &planned.document.key).unwrap().bytes;
     let document = PlanDocument::parse_untrusted(&document).unwrap();
-    String::from_utf8(Projection::of(&document, &Redactions::nothing()).into_bytes()).unwrap()
+    String::from_utf8(Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()).unwrap()
 }
 
 /// Logs, receipts and published outputs.

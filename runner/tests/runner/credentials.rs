@@ -5,9 +5,10 @@ use std::time::Duration;
 
 use plangate_base::digest::Digest;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::keys::COPIES_KEY;
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 use crate::stage::{DOCUMENT, EXCHANGE, RUN, SEALED, STATE_KEY, Stage, WS};
@@ -163,7 +164,7 @@ fn changing(before: &str, after: &str) -> String {
 fn shown(stage: &Stage) -> Projection {
     assert_eq!(stage.run().failure, None);
     let document = stage.memory.get(EXCHANGE, &format!("documents/{WS}/{RUN}.json")).unwrap();
-    Projection::of(&PlanDocument::parse_untrusted(&document.bytes).unwrap(), &Redactions::nothing())
+    Projection::from_plan(&PlanDocument::parse_untrusted(&document.bytes).unwrap(), &RedactionPolicy::default())
 }
 
 #[test]

@@ -3,9 +3,10 @@
 use plangate_base::types::PlanExit;
 use plangate_bundle::LOCK_FILE_NAME;
 use plangate_plan::document::{PlanDocument, PlanOutcome};
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Planned;
+use plangate_secrets::RedactionPolicy;
 use plangate_test_provider::Mirror;
 use serde_json::{Value, json};
 
@@ -233,7 +234,8 @@ fn a_reference_alone_is_proven_and_one_in_a_function_is_not() {
     let mut program = program(&[("main.tf", REFERRING)]);
     let planned = plan(&mut program);
     let document = document(&program, &planned);
-    let projection = Projection::of(&PlanDocument::parse_untrusted(&document).unwrap(), &Redactions::nothing());
+    let projection =
+        Projection::from_plan(&PlanDocument::parse_untrusted(&document).unwrap(), &RedactionPolicy::default());
     let projection: Value = serde_json::from_slice(projection.bytes()).unwrap();
     let attributes = |name: &str| {
         let mut resources = projection["resources"].as_array().unwrap().iter();

@@ -5,11 +5,12 @@ use plangate_base::types::{LockFile, PlanExit};
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::Isolation;
 use plangate_records::state::StateIdentity;
 use plangate_runner::error::RunnerError;
+use plangate_secrets::RedactionPolicy;
 use serde_json::json;
 
 use crate::stage::{DOCUMENT, DOCUMENT_KEY, EXCHANGE, RUN, SEALED, SEALED_KEY, STATE, STATE_KEY, Stage, WS, plan_file};
@@ -443,7 +444,7 @@ fn ephemeral_blocks_of_terraform_are_in_the_plan_document_as_with_opentofu() {
     let planned = stage.run().planned.unwrap();
     let bytes = stage.memory.get(EXCHANGE, &planned.document.key).unwrap().bytes;
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     assert!(
         String::from_utf8_lossy(projection.bytes())
             .contains(r#"{"actions":["open"],"address":"ephemeral.terraform_thing.a""#)

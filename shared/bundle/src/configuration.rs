@@ -18,3 +18,4 @@ pub(crate) mod sole_references;
 pub(crate) mod unit;
 pub(crate) mod values;
 pub(crate) mod versions;
+pub(crate) mod working_directory;

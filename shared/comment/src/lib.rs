@@ -6,7 +6,7 @@ mod run;
 mod variant;
 
 use plangate_overview::{Explained, explain_run};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_wire::RunView;
 
 pub use pull_request::{PullRequestComment, Section, SectionContent, of_pull_request};

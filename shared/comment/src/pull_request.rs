@@ -5,7 +5,7 @@ mod summary;
 
 use plangate_base::display::{inert, moment_utc};
 use plangate_base::purpose::CommitId;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::advice::NextStep;
 use plangate_records::pull_request::CommandAnswer;
 use plangate_records::run::Run;

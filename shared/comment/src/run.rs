@@ -2,7 +2,7 @@
 
 use plangate_base::display::{inert, moment_utc};
 use plangate_overview::{Explained, Fact, Marks, Overview, Tense, TextStyle, Waiting, Weight, facts, settings};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;

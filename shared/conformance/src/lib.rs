@@ -12,9 +12,10 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, providers};
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
 use plangate_plan::provider_target::ProviderTarget;
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::review::verdict::{Judgement, Verdict};
+use plangate_secrets::RedactionPolicy;
 use serde::Deserialize;
 
 /// The maximum size of `case.json`, in bytes.
@@ -132,9 +133,9 @@ impl CaseFiles<'_> {
         let reason = document.as_ref().err().map(DocumentError::reason);
         same("the document", expected.document.as_deref(), reason)?;
         let mut checks = usize::from(reason.is_some());
-        let withhold =
-            Redactions::of(&case.withhold).map_err(|_| Broken::Unfit("withholds by a pattern that is none"))?;
-        let projection = document.as_ref().ok().map(|document| Projection::of(document, &withhold));
+        let withhold = RedactionPolicy::from_rules(&case.withhold)
+            .map_err(|_| Broken::Unfit("withholds by a pattern that is none"))?;
+        let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
         let mut failed = None;
         if let (Some(code), Ok(document)) = (case.exit_code, &document) {
             let exit =

@@ -6,7 +6,7 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::test_case::TestCase;
 use plangate_guardrails::{Finding, GuardContext, Guardrails, Reason, RuleEngine};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::Projection;
+use plangate_projection::Projection;
 
 /// A test case that failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -30,7 +30,7 @@ pub fn run(engine: &dyn RuleEngine, policy: &Policy, case: &TestCase) -> Result<
     let bytes = case.plan_document().map_err(|problem| failed(format!("cannot be run: {problem}")))?;
     let document = PlanDocument::parse_untrusted(&bytes);
     let withhold = policy.withhold().map_err(|error| failed(format!("cannot be run: {error}")))?;
-    let projection = document.as_ref().ok().map(|document| Projection::of(document, &withhold));
+    let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &withhold));
     let context = GuardContext::default();
     let outcome = Guardrails::evaluate_with(engine, document.as_ref(), projection.as_ref(), policy, &context);
     let findings = outcome.findings();

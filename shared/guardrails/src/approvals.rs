@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::ids::DocumentId;
 use plangate_base::pattern::Pattern;
+use plangate_plan::address::type_of_address;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::type_of_address;
 
 use crate::approval_rules::ApprovalRule;
 use crate::description::{Description, Grade};

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, rule_input};
+use plangate_projection::{Projection, ProjectionView, rule_input};
 
 use crate::finding::{Finding, Reason};
 use crate::policy::CustomRules;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 
 use crate::access::{self, Origins, StepBudget};
 use crate::description::{Description, Grade};

@@ -36,7 +36,8 @@ use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
 use plangate_plan::document::{DocumentError, PlanDocument};
-use plangate_plan::projection::{Projection, ProjectionView, plain_credentials};
+use plangate_projection::{Projection, ProjectionView};
+use plangate_secrets::plain_credentials;
 
 use crate::policy::Policy;
 use crate::record::{FindingRecord, GuardrailRecord, RequiredApproval, RuleSetRecord};

@@ -16,7 +16,9 @@ use std::collections::BTreeSet;
 
 use plangate_base::digest::Digest;
 use plangate_plan::document::{PlanDocument, Row};
-use plangate_plan::projection::{Excerpts, Projection, Redactions, Secrets};
+use plangate_plan::state::State;
+use plangate_projection::{Excerpts, Projection};
+use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::finding::{Finding, Reason};
 use crate::objects::names::Namer;
@@ -36,7 +38,7 @@ pub(super) fn digest_lines<'t>() -> impl Iterator<Item = &'t str> {
 pub fn check(
     document: &PlanDocument<'_>,
     projection: &Projection,
-    redactions: &Redactions,
+    redactions: &RedactionPolicy,
     account: Option<&str>,
     findings: &mut Vec<Finding>,
 ) {
@@ -74,7 +76,7 @@ pub fn is_of_other_workspace(finding: &FindingRecord) -> bool {
 pub fn claims(
     document: &PlanDocument<'_>,
     projection: &Projection,
-    redactions: &Redactions,
+    redactions: &RedactionPolicy,
     account: Option<&str>,
 ) -> Vec<Claim> {
     let is_claim = |row: &&Row<'_>| row.actions.creates() || row.actions.destroys() || row.is_imported();
@@ -93,12 +95,12 @@ pub fn claims(
 #[must_use]
 pub fn owned(
     document: &PlanDocument<'_>,
-    redactions: &Redactions,
+    redactions: &RedactionPolicy,
     account: Option<&str>,
-    state: &[u8],
-    secrets: &Secrets,
+    state: &State<'_>,
+    secrets: &SecretSearch,
 ) -> BTreeSet<Digest> {
-    let excerpts = Excerpts::of(document, redactions, Secrets::of(document, redactions));
+    let excerpts = Excerpts::of(document, redactions, SecretSearch::from_plan(document, redactions));
     let namer = Namer::new(document, &excerpts, account);
     let stored = excerpts.of_state(state, secrets, names::is_wanted);
     stored.iter().filter_map(|excerpt| namer.after(excerpt)?.digest()).collect()

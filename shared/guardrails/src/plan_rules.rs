@@ -6,7 +6,7 @@ use plangate_base::pattern::Pattern;
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::drift;
-use plangate_plan::projection::count;
+use plangate_projection::count;
 
 use crate::finding::{Finding, Reason};
 use crate::policy::{MaxChanges, Policy, Protect, ProtectedFrom};

@@ -10,7 +10,7 @@ use plangate_base::schema_tag;
 use plangate_base::types::RedactionRule;
 use plangate_base::untrusted::{self, UntrustedError};
 use plangate_plan::canonical;
-use plangate_plan::projection::Redactions;
+use plangate_secrets::RedactionPolicy;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -353,7 +353,7 @@ impl Policy {
             self.public_values.len() <= 100 && self.public_values.iter().all(|value| (1..=256).contains(&value.len()));
         require(fit, "public_values", "has at most 100 values of 1 to 256 bytes")?;
         let complete = |rule: &RedactionRule| !rule.types.is_empty() && !rule.paths.is_empty();
-        let patterns = self.withhold.iter().all(complete) && Redactions::of(&self.withhold).is_ok();
+        let patterns = self.withhold.iter().all(complete) && RedactionPolicy::from_rules(&self.withhold).is_ok();
         require(patterns, "withhold", "names types and paths by patterns of 1 to 512 bytes")
     }
 
@@ -370,10 +370,13 @@ impl Policy {
     ///
     /// # Errors
     /// If a pattern is invalid. This cannot happen for a validated policy.
-    pub fn withhold(&self) -> Result<Redactions, PolicyError> {
-        Redactions::of(&self.withhold).map(|hidden| hidden.with_public(&self.public_values)).map_err(|_| {
-            PolicyError::Field { field: "withhold", problem: "names types and paths by patterns of 1 to 512 bytes" }
-        })
+    pub fn withhold(&self) -> Result<RedactionPolicy, PolicyError> {
+        RedactionPolicy::from_rules(&self.withhold).map(|hidden| hidden.with_public(&self.public_values)).map_err(
+            |_| PolicyError::Field {
+                field: "withhold",
+                problem: "names types and paths by patterns of 1 to 512 bytes",
+            },
+        )
     }
 
     /// The limits that are numbers, for texts about findings.

@@ -12,8 +12,8 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::Referred;
 use plangate_plan::drift::is_same_policy;
 use plangate_plan::path;
-use plangate_plan::projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
 pub use render::render;
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Redactions, Secrets};
-use plangate_plan::provider_target::{ProviderTarget, Setting, account_of};
+use plangate_plan::provider_target::{MAX_TARGETS, ProviderTarget, Setting, account_of};
 use plangate_plan::setup::ProviderVersion;
+use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::finding::{Finding, Reason};
 use crate::record::FindingRecord;
@@ -15,20 +15,24 @@ use crate::record::FindingRecord;
 pub const SINCE: u32 = 7;
 
 /// The most configurations that a run records, and the most bytes of a name. All others are one unknown entry.
-const RECORDED: (usize, usize) = (100, 200);
+const RECORDED: (usize, usize) = (MAX_TARGETS, 200);
 
 /// Where the AWS providers of a plan act. `account` is that of the workspace.
 #[must_use]
-pub fn targets(document: &PlanDocument<'_>, redactions: &Redactions, account: Option<&str>) -> Vec<ProviderTarget> {
+pub fn targets(
+    document: &PlanDocument<'_>,
+    redactions: &RedactionPolicy,
+    account: Option<&str>,
+) -> Vec<ProviderTarget> {
     if document.facts().aws.configured.is_empty() {
         return Vec::new();
     }
-    targets_without(&Secrets::of(document, redactions), document, account)
+    targets_without(&SecretSearch::from_plan(document, redactions), document, account)
 }
 
 /// The same for a caller that has the secrets of the plan.
 pub(super) fn targets_without(
-    secrets: &Secrets,
+    secrets: &SecretSearch,
     document: &PlanDocument<'_>,
     account: Option<&str>,
 ) -> Vec<ProviderTarget> {
@@ -136,7 +140,7 @@ mod tests {
 
     const DEPLOY: &str = "arn:aws:iam::444455556666:role/deploy";
 
-    fn of_document(mut document: Value, redactions: &Redactions) -> Vec<ProviderTarget> {
+    fn of_document(mut document: Value, redactions: &RedactionPolicy) -> Vec<ProviderTarget> {
         document["format_version"] = json!("1.2");
         let document = document.to_string();
         targets(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), redactions, Some("111122223333"))
@@ -149,7 +153,7 @@ mod tests {
     }
 
     fn of(key: &str, expressions: &Value) -> Vec<ProviderTarget> {
-        of_document(json!({"configuration": configuration(key, expressions)}), &Redactions::nothing())
+        of_document(json!({"configuration": configuration(key, expressions)}), &RedactionPolicy::default())
     }
 
     fn role(arn: &str) -> Value {
@@ -188,10 +192,10 @@ mod tests {
             "plangate_providers": {"region": "eu-west-1", "blocks": {"aws": {"assume_role": [role(DEPLOY)]}}},
             "resource_changes": [{"address": "a.b", "type": "a", "change": change}]
         });
-        let found = of_document(document.clone(), &Redactions::nothing());
+        let found = of_document(document.clone(), &RedactionPolicy::default());
         assert_eq!(found[0].to_string(), "444455556666 as role/deploy in eu-west-1");
         let rule = RedactionRule { types: vec!["a".to_owned()], paths: vec!["role".to_owned()] };
-        assert_eq!(of_document(document, &Redactions::of(&[rule]).unwrap())[0].role, Setting::Unknown);
+        assert_eq!(of_document(document, &RedactionPolicy::from_rules(&[rule]).unwrap())[0].role, Setting::Unknown);
     }
 
     #[test]

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
-use plangate_plan::projection::{Projection, ProjectionView};
 use plangate_plan::value::Value;
+use plangate_projection::{Projection, ProjectionView};
 
 use crate::policy_documents::{KIND, PolicyDocuments, by_address};
 

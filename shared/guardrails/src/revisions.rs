@@ -4,8 +4,8 @@
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
 use plangate_plan::mask::Mask;
-use plangate_plan::projection::ResourceChange;
 use plangate_plan::value::Value;
+use plangate_projection::ResourceChange;
 
 use crate::sides::{self, Masks, has_unseen};
 

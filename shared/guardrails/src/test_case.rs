@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_plan::projection::type_of_address;
+use plangate_plan::address::type_of_address;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

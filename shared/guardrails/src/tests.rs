@@ -1,6 +1,6 @@
 //! Each reason, with a plan that results in it and a plan that does not.
 
-use plangate_plan::projection::Redactions;
+use plangate_secrets::RedactionPolicy;
 
 use super::*;
 use crate::policy::{AccessWidening, MaxChanges};
@@ -19,7 +19,7 @@ fn evaluate(document: &str, policy: &Policy) -> Outcome {
 
 fn evaluate_in(document: &str, policy: &Policy, context: &GuardContext) -> Outcome {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     Guardrails::evaluate(Ok(&document), Some(&projection), policy, context)
 }
 
@@ -217,7 +217,7 @@ fn a_rule_that_cannot_be_evaluated_is_a_reason() {
 fn a_projection_over_budget_is_ineligible_to_the_byte() {
     let text = plan(&row("random_pet", UPDATE), "");
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let size = Projection::of(&document, &Redactions::nothing()).bytes().len() as u64;
+    let size = Projection::from_plan(&document, &RedactionPolicy::default()).bytes().len() as u64;
     let budget = |bytes| Policy { projection_budget_bytes: bytes, ..lenient() };
     assert!(evaluate(&text, &budget(size)).is_eligible());
     assert_eq!(reasons(&text, &budget(size - 1)), ["projection-over-budget"]);
@@ -552,7 +552,7 @@ fn custom_rules_only_add_findings_and_no_result_is_a_finding() {
     let own = Policy { own_rules: Some(policy::CustomRules { modules }), ..lenient() };
     let text = plan(&row("random_pet", UPDATE), "");
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let findings = |engine: &dyn RuleEngine, policy: &Policy| {
         let context = GuardContext::default();
         let outcome = Guardrails::evaluate_with(engine, Ok(&document), Some(&projection), policy, &context);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::pattern::Pattern;
 use plangate_base::schema;
-use plangate_plan::projection::type_of_address;
+use plangate_plan::address::type_of_address;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -88,7 +88,7 @@ impl LineIndex {
                 };
                 parsed.unwrap_or_else(|| Expression::String(text.to_owned()))
             });
-            body.attributes.push(Attribute { key: key.to_owned(), value, line, span: 0..0 });
+            body.attributes.push(Attribute { key: key.to_owned(), value, line, end_line: line, span: 0..0 });
         }
         body
     }

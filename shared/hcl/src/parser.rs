@@ -192,7 +192,13 @@ impl Parser<'_> {
                 }
                 let value_start = self.lookahead().offset;
                 let value = self.parse_expression()?;
-                body.attributes.push(Attribute { key: name, value, line, span: value_start..self.offset });
+                body.attributes.push(Attribute {
+                    key: name,
+                    value,
+                    line,
+                    end_line: self.line,
+                    span: value_start..self.offset,
+                });
             } else {
                 let labels = self.parse_labels()?;
                 let inner = self.descend(false, Self::parse_body)?;

@@ -21,6 +21,8 @@ pub struct Attribute {
     pub key: String,
     pub value: Expression,
     pub line: usize,
+    /// The line in which the value ends.
+    pub end_line: usize,
     /// The bytes of the value in its file.
     pub span: Range<usize>,
 }

@@ -12,8 +12,9 @@ use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::{inline, quoted, rows};
 use plangate_plan::path::{self, PathStep};
-use plangate_plan::projection::{OutputChange, Shown, decoded_user_data};
 use plangate_plan::value::Value;
+use plangate_projection::{OutputChange, Shown};
+use plangate_secrets::decode_user_data;
 
 use crate::model::{Content, Line, Mark, Row};
 
@@ -148,7 +149,7 @@ fn whole(path: &str, value: &Value<'_>, mark: Mark, lines: &mut Vec<Line>) {
                 whole(&below(path, PathStep::Key(key)), field, mark, lines);
             }
         }
-        _ => lines.push(match value.text().and_then(|text| decoded_user_data(path, text)) {
+        _ => lines.push(match value.text().and_then(|text| decode_user_data(path, text)) {
             Some(script) => Line {
                 remark: Some(DECODED.to_owned()),
                 ..Line::new(mark, path, on_one_side(&Value::String(script.into()), mark))
@@ -272,7 +273,7 @@ fn element(path: &str, before: &Value<'_>, after: &Value<'_>, moved: bool, lines
 
 /// Adds the lines of a changed text.
 fn text(path: &str, before: &str, after: &str, lines: &mut Vec<Line>) {
-    let scripts = [before, after].map(|text| decoded_user_data(path, text));
+    let scripts = [before, after].map(|text| decode_user_data(path, text));
     if let [Some(_), _] | [_, Some(_)] = &scripts {
         let [old, new] = &scripts;
         let (old, new) = (old.as_deref().unwrap_or(before), new.as_deref().unwrap_or(after));

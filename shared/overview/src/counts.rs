@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::{ProjectionView, ResourceChange};
 use plangate_plan::value::Value;
+use plangate_projection::{ProjectionView, ResourceChange};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 

@@ -5,7 +5,7 @@ use plangate_guardrails::policy::Limits;
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{Described, Gravity, Reason, describe};
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 
 use crate::fact::{Fact, FactKind, Weight};

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::display::inert;
 use plangate_guardrails::is_about_access;
 use plangate_guardrails::record::FindingRecord;
-use plangate_plan::projection::{ResourceChange, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{ResourceChange, Shown};
 
 use crate::compare::{UNKNOWN, top};
 use crate::model::{Content, Folded, Line};

@@ -3,8 +3,8 @@
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
-use plangate_plan::projection::{Details, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Details, Shown};
 
 use crate::model::Effect;
 

@@ -27,7 +27,7 @@ mod unreadable;
 
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::record::FindingRecord;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 
 pub use counts::{Tense, summary};
 pub use decision::{Waiting, facts};

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use plangate_base::display::inert;
 use plangate_guardrails::objects::{Remains, remains};
 use plangate_guardrails::revisions::is_revision;
-use plangate_plan::projection::{ResourceChange, Users};
 use plangate_plan::value::Value;
+use plangate_projection::{ResourceChange, Users};
 
 use crate::fact::{Fact, Weight};
 use crate::members::few;

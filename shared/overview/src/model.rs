@@ -1,7 +1,7 @@
 //! The parts of an overview. All text in them is [`inert`](plangate_base::display::inert).
 
 use plangate_guardrails::objects::Remains;
-use plangate_plan::projection::Users;
+use plangate_projection::Users;
 
 /// What an apply does to a resource. The order is that of the overview.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

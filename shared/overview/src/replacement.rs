@@ -2,8 +2,8 @@
 
 use plangate_base::display::inert;
 use plangate_guardrails::is_about_access;
-use plangate_plan::projection::{Attribute, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Shown};
 
 use crate::compare::{MAY_CHANGE, ONLY_MOVES, is_below, top};
 use crate::model::{Content, Effect, Group, Line, Mark};

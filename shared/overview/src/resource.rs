@@ -8,8 +8,8 @@ use plangate_base::display::inert;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
-use plangate_plan::projection::{Attribute, Origin, Proof, ResourceChange, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Origin, Proof, ResourceChange, Shown};
 
 use crate::compare::{self, UNKNOWN, borrow, is_below, top};
 use crate::fold::{self, Found};

@@ -1,14 +1,15 @@
 //! The text that people see of a projection.
 
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 use super::*;
 
 fn rendered(document: &str, marks: Marks) -> String {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
     overview.text(&TextStyle { marks, ..TextStyle::default() })
 }
@@ -208,7 +209,7 @@ fn a_brief_text_names_what_it_leaves_out_and_a_filter_shows_one_effect() {
     let long = format!(r#"{{"t":"{}"}}"#, "x".repeat(1000));
     let document = plan(&[update("a", r#"{"t":""}"#, &long), update("b", r#"{"v":1}"#, r#"{"v":2}"#)].join(","));
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
     let brief = overview.text(&TextStyle { brief: true, ..TextStyle::default() });
     assert!(brief.contains("--full shows") && brief.len() < 900, "{brief}");
@@ -323,8 +324,10 @@ fn the_most_common_changes_are_named_and_all_others_counted() {
         update(&format!("r[{n}]"), r#"{"memory":512,"image":"a","port":80}"#, &after.to_string())
     };
     let document = plan(&(0..10).map(service).collect::<Vec<_>>().join(","));
-    let projection =
-        Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
+    let projection = Projection::from_plan(
+        &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
+        &RedactionPolicy::default(),
+    );
     assert_eq!(
         Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).common_changes(Effect::Update),
         [
@@ -350,8 +353,10 @@ fn a_plan_with_an_unknown_action_is_not_said_to_destroy_nothing() {
     run.status = plangate_records::run::lifecycle::Status::AwaitingApproval;
     for (action, is_said) in [("update", true), ("dance", false)] {
         let document = plan(&update("y", "{}", "{}").replace("update", action));
-        let projection =
-            Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing());
+        let projection = Projection::from_plan(
+            &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
+            &RedactionPolicy::default(),
+        );
         let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
         let facts = facts(&run, Some(&overview), &[], Waiting::default());
         assert_eq!(facts.contains(&Fact::new("destroys", "nothing", Weight::Plain)), is_said);

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
 use plangate_guardrails::is_about_access;
-use plangate_plan::projection::{Attribute, ProjectionView, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, ProjectionView, Shown};
 
 use crate::members::ROOM;
 use crate::model::{Overview, Unreadable};

@@ -2,8 +2,9 @@
 
 use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Row};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::lifecycle::Status;
+use plangate_secrets::RedactionPolicy;
 
 use super::*;
 
@@ -14,7 +15,7 @@ const NOTHING: &str = r#"{"format_version":"1.2","resource_changes":[]}"#;
 
 fn overview(document: &str) -> Overview {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     Overview::of(&ProjectionView::parse(projection.bytes()).unwrap())
 }
 

@@ -47,7 +47,7 @@ pub enum Counted {
 
 impl Actions {
     /// Reads an action set: a list of strings.
-    pub(crate) fn read(reader: &mut Reader<'_>) -> ReadResult<Self> {
+    pub fn read(reader: &mut Reader<'_>) -> ReadResult<Self> {
         let mut names = Vec::new();
         reader.array(|r, _| {
             if r.kind()? != JsonKind::String {

@@ -18,7 +18,7 @@ pub fn is_managed(address: &str) -> bool {
 }
 
 /// Whether an address is that of a data source.
-pub(crate) fn is_data_source(address: &str) -> bool {
+pub fn is_data_source(address: &str) -> bool {
     AddressParts::of(address).is_some_and(|parts| parts.mode == "data")
 }
 
@@ -36,26 +36,26 @@ pub fn steps_of_address(address: &str) -> Vec<(&str, &str)> {
 
 /// The parts of `module.m["a"].data.aws_ami.web[0]`.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct AddressParts<'a> {
+pub struct AddressParts<'a> {
     /// The address of the module, with its instance keys. `None` in the root module.
-    pub(crate) module: Option<&'a str>,
+    pub module: Option<&'a str>,
     /// `managed`, `data` or `ephemeral`.
-    pub(crate) mode: &'static str,
+    pub mode: &'static str,
     /// The type.
-    pub(crate) kind: &'a str,
+    pub kind: &'a str,
     /// The name, without the type and the instance key.
-    pub(crate) name: &'a str,
+    pub name: &'a str,
     /// The instance key.
-    pub(crate) index: Option<InstanceKey<'a>>,
+    pub index: Option<InstanceKey<'a>>,
 }
 
 /// An instance key, as it is written between brackets.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct InstanceKey<'a>(&'a str);
+pub struct InstanceKey<'a>(&'a str);
 
 impl InstanceKey<'_> {
     /// Writes the key as JSON. A key without a closing quote is written as it is.
-    pub(crate) fn write(&self, out: &mut Vec<u8>) {
+    pub fn write(&self, out: &mut Vec<u8>) {
         if !self.0.is_empty() && self.0.len() < 10 && self.0.bytes().all(|byte| byte.is_ascii_digit()) {
             return out.extend_from_slice(self.0.as_bytes());
         }
@@ -69,7 +69,7 @@ impl InstanceKey<'_> {
 
 impl<'a> AddressParts<'a> {
     /// `None` if the text has no type and name.
-    pub(crate) fn of(address: &'a str) -> Option<Self> {
+    pub fn of(address: &'a str) -> Option<Self> {
         let mut module = None;
         let mut rest = address;
         while let Some(path) = rest.strip_prefix("module.") {

@@ -35,7 +35,7 @@ pub fn write_string(out: &mut Vec<u8>, text: &str) {
 }
 
 /// Writes the elements of a list, or the fields of an object, with commas between them.
-pub(crate) fn write_list<T>(
+pub fn write_list<T>(
     out: &mut Vec<u8>,
     items: impl IntoIterator<Item = T>,
     mut write_item: impl FnMut(&mut Vec<u8>, T),
@@ -49,7 +49,7 @@ pub(crate) fn write_list<T>(
 }
 
 /// Writes a value of a plan document.
-pub(crate) fn write_value(out: &mut Vec<u8>, value: &Value<'_>) {
+pub fn write_value(out: &mut Vec<u8>, value: &Value<'_>) {
     match value {
         Value::Null => out.extend_from_slice(b"null"),
         Value::Bool(true) => out.extend_from_slice(b"true"),

@@ -4,11 +4,13 @@
 //! what else an apply does. A projection is made of these fields only. [`GuardFacts`] has what the guardrails need in
 //! addition, and contains no attribute value. [`Sources`] only tells what else to hide. The reader skips the rest.
 
+mod added_marks;
 mod additions;
 mod configuration;
 mod details;
 mod facts;
 mod former_secrets;
+mod marking;
 mod new_attributes;
 mod origin;
 mod providers;
@@ -28,18 +30,20 @@ use crate::json::{JsonKind, ReadError, ReadResult, Reader};
 use crate::provider_target::account_of;
 use crate::setup::PlanSetup;
 
-pub(crate) use additions::{Additions, Invocation};
-pub(crate) use details::{Import, RowDetails};
+use added_marks::AddedMarks;
+pub use added_marks::MarkedSides;
+pub use additions::{Additions, Invocation};
+pub use details::{Import, RowDetails};
 pub(crate) use facts::GuardFacts;
 pub use facts::PROGRAMS_SECTION;
 pub use former_secrets::{FORMER_SECTION, FormerSecrets};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
-pub(crate) use origin::ReadOrigin;
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
+pub use origin::{ReadOrigin, Variable};
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
 pub use references::{REFERENCES_SECTION, Reference, Referred, SoleReferences};
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
-use sources::{Sources, StoredObject};
+pub use sources::{Sources, StoredObject};
 
 /// Why a plan document has no projection or no outcome. It contains the position and no part of the text, because the
 /// text may be a secret.
@@ -114,6 +118,8 @@ pub enum PlanOutcome {
 
 /// A plan document. It borrows from the bytes that it was read from.
 pub struct PlanDocument<'a> {
+    json: &'a [u8],
+    added_marks: AddedMarks<'a>,
     planned: PlannedChanges<'a>,
     additions: Additions<'a>,
     /// Absent if an older runner made the plan, or none.
@@ -216,6 +222,8 @@ impl<'a> PlanDocument<'a> {
             return not_a_plan("a JSON document that is not a plan");
         }
         Ok(Self {
+            json: bytes,
+            added_marks: AddedMarks::default(),
             planned,
             additions,
             origin,
@@ -239,12 +247,12 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// How the runner made the plan, if it recorded that.
-    pub(crate) const fn origin(&self) -> Option<&ReadOrigin<'a>> {
+    pub const fn origin(&self) -> Option<&ReadOrigin<'a>> {
         self.origin.as_ref()
     }
 
     /// What was hidden at the last apply, if the runner recorded that.
-    pub(crate) const fn former_secrets(&self) -> Option<&FormerSecrets> {
+    pub const fn former_secrets(&self) -> Option<&FormerSecrets> {
         self.former_secrets.as_ref()
     }
 
@@ -261,7 +269,7 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// The unknown values that are one reference alone, if the files of the configuration were read.
-    pub(crate) const fn sole_references(&self) -> Option<&SoleReferences> {
+    pub const fn sole_references(&self) -> Option<&SoleReferences> {
         self.sole_references.as_ref()
     }
 
@@ -271,7 +279,7 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// The attributes that the stored state lacks, if the runner recorded them.
-    pub(crate) const fn new_attributes(&self) -> Option<&NewAttributes> {
+    pub const fn new_attributes(&self) -> Option<&NewAttributes> {
         self.new_attributes.as_ref()
     }
 

@@ -37,7 +37,7 @@ const READINGS: [(&str, &str); 8] = [
 pub struct Drifted<'m, 'd> {
     pub row: &'m Row<'d>,
     /// Its attributes that differ without being drift.
-    pub(crate) explained: BTreeSet<String>,
+    pub explained: BTreeSet<String>,
 }
 
 /// The drift of a plan, in the order of its document.
@@ -46,7 +46,7 @@ pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
 }
 
 /// The drift by rules 3, in which the new attributes of a provider count.
-pub(crate) fn with_new_attributes<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
+pub fn with_new_attributes<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
     find(document, None)
 }
 

@@ -14,7 +14,7 @@ use std::cmp::Ordering;
 use serde::Deserialize;
 
 /// The deepest nesting of a value that is read. Skipped values have no limit.
-pub(crate) const MAX_DEPTH: usize = 128;
+pub const MAX_DEPTH: usize = 128;
 /// The most keys of an object that are compared each with each, which is faster than sorting so few.
 const FEW_KEYS: usize = 24;
 
@@ -22,11 +22,11 @@ const FEW_KEYS: usize = 24;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ReadError {
     /// Byte offset from the start of the text.
-    pub(crate) offset: usize,
+    pub offset: usize,
     /// What is wrong there.
-    pub(crate) problem: &'static str,
+    pub problem: &'static str,
     /// The path to the error, made of keys that the format defines and of positions. Empty at the top level.
-    pub(crate) path: String,
+    pub path: String,
 }
 
 impl ReadError {
@@ -37,24 +37,24 @@ impl ReadError {
     }
 
     /// Adds the field `name` to the front of the path.
-    pub(crate) fn within(mut self: Box<Self>, name: &str) -> Box<Self> {
+    pub fn within(mut self: Box<Self>, name: &str) -> Box<Self> {
         let separator = if self.path.is_empty() || self.path.starts_with('[') { "" } else { "." };
         self.path = format!("{name}{separator}{}", self.path);
         self
     }
 
     /// Adds the element at `position` to the front of the path.
-    pub(crate) fn at_position(self: Box<Self>, position: usize) -> Box<Self> {
+    pub fn at_position(self: Box<Self>, position: usize) -> Box<Self> {
         self.within(&format!("[{position}]"))
     }
 }
 
 /// The result of one read operation. The error is boxed, so that most results fit into registers.
-pub(crate) type ReadResult<T> = Result<T, Box<ReadError>>;
+pub type ReadResult<T> = Result<T, Box<ReadError>>;
 
 /// The order of keys, by their bytes. Most differ in the first one, which saves a call of `memcmp`.
 #[inline]
-pub(crate) fn key_order(one: &str, other: &str) -> Ordering {
+pub fn key_order(one: &str, other: &str) -> Ordering {
     one.as_bytes().first().cmp(&other.as_bytes().first()).then_with(|| one.cmp(other))
 }
 
@@ -73,7 +73,7 @@ fn has_duplicate(keys: &mut [Cow<'_, str>]) -> bool {
 
 /// The number of bytes before the first quote, backslash or control character, which a JSON string cannot contain unescaped.
 #[inline(always)]
-pub(crate) fn plain_length(text: &[u8]) -> usize {
+pub fn plain_length(text: &[u8]) -> usize {
     const ONES: u64 = u64::MAX / 0xff;
     let mut rest = text;
     // Test eight bytes at a time: a byte sets its high bit in `found` if it is a backslash, a quote or below 0x20. With one
@@ -105,7 +105,7 @@ pub struct Reader<'a> {
 
 /// The kind of a JSON value, which its first byte determines.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum JsonKind {
+pub enum JsonKind {
     Null,
     Bool,
     Number,
@@ -125,32 +125,36 @@ impl<'a> Reader<'a> {
     }
 
     /// A reader at the start of `text`.
-    pub(crate) const fn of(text: &'a str) -> Self {
+    pub const fn of(text: &'a str) -> Self {
         Self { text, at: 0, keys: Vec::new(), is_checked: false }
     }
 
     /// A reader at the start of a value that another reader accepted.
-    pub(crate) const fn of_checked(text: &'a str) -> Self {
+    pub const fn of_checked(text: &'a str) -> Self {
         Self { text, at: 0, keys: Vec::new(), is_checked: true }
     }
 
     /// The source text that `read` consumes, without the white space before it.
-    pub(crate) fn source_of(&mut self, read: impl FnOnce(&mut Self) -> ReadResult<()>) -> ReadResult<&'a str> {
+    pub fn source_of(&mut self, read: impl FnOnce(&mut Self) -> ReadResult<()>) -> ReadResult<&'a str> {
+        self.with_source(read).map(|((), source)| source)
+    }
+
+    /// Returns the result of `read` together with the source text that it consumes.
+    pub fn with_source<T>(&mut self, read: impl FnOnce(&mut Self) -> ReadResult<T>) -> ReadResult<(T, &'a str)> {
         self.skip_whitespace();
         let from = self.at;
-        read(self)?;
-        self.slice(from, self.at)
+        Ok((read(self)?, self.slice(from, self.at)?))
     }
 
     /// Skips a value, and lets `read` look at it on the way. An error of `read` only ends the looking, and a duplicate key is none.
-    pub(crate) fn skip_with(&mut self, read: impl FnOnce(&mut Self) -> ReadResult<()>) -> ReadResult<()> {
+    pub fn skip_with(&mut self, read: impl FnOnce(&mut Self) -> ReadResult<()>) -> ReadResult<()> {
         let mut ahead = Self { at: self.at, ..Self::of_checked(self.text) };
         read(&mut ahead).map(|()| self.at = ahead.at).or_else(|_| self.skip())
     }
 
     /// Skips the next value if its text is `known`, which is that of a value that was read before. Only containers count, because
     /// a number can go on.
-    pub(crate) fn skip_repeated(&mut self, known: &str) -> bool {
+    pub fn skip_repeated(&mut self, known: &str) -> bool {
         let is_repeated = matches!(self.peek_token(), Some(b'{' | b'['))
             && !known.is_empty()
             && self.rest().starts_with(known.as_bytes());
@@ -161,19 +165,19 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a value of a type with a fixed shape. `problem` is the error for any other value.
-    pub(crate) fn typed<T: Deserialize<'a>>(&mut self, problem: &'static str) -> ReadResult<T> {
+    pub fn typed<T: Deserialize<'a>>(&mut self, problem: &'static str) -> ReadResult<T> {
         let text = self.source_of(Self::skip)?;
         serde_json::from_str(text).map_err(|_| self.error(problem))
     }
 
     /// The byte offset of the current position.
-    pub(crate) const fn offset(&self) -> usize {
+    pub const fn offset(&self) -> usize {
         self.at
     }
 
     /// An error at the current position.
     #[inline(always)]
-    pub(crate) fn error(&self, problem: &'static str) -> Box<ReadError> {
+    pub fn error(&self, problem: &'static str) -> Box<ReadError> {
         ReadError::new(self.at, problem)
     }
 
@@ -226,7 +230,7 @@ impl<'a> Reader<'a> {
 
     /// The kind of the next value. White space before it is skipped.
     #[inline(always)]
-    pub(crate) fn kind(&mut self) -> ReadResult<JsonKind> {
+    pub fn kind(&mut self) -> ReadResult<JsonKind> {
         match self.peek_token() {
             Some(b'n') => Ok(JsonKind::Null),
             Some(b't' | b'f') => Ok(JsonKind::Bool),
@@ -251,14 +255,14 @@ impl<'a> Reader<'a> {
 
     /// Reads `null`.
     #[inline(always)]
-    pub(crate) fn null(&mut self) -> ReadResult<()> {
+    pub fn null(&mut self) -> ReadResult<()> {
         self.skip_whitespace();
         self.literal("null")
     }
 
     /// Reads `true` or `false`.
     #[inline(always)]
-    pub(crate) fn bool(&mut self) -> ReadResult<bool> {
+    pub fn bool(&mut self) -> ReadResult<bool> {
         self.skip_whitespace();
         match self.peek() {
             Some(b't') => self.literal("true").map(|()| true),
@@ -269,7 +273,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a number and returns its digits as they are in the source.
     #[inline(always)]
-    pub(crate) fn number(&mut self) -> ReadResult<&'a str> {
+    pub fn number(&mut self) -> ReadResult<&'a str> {
         self.skip_whitespace();
         let from = self.at;
         self.eat(b'-');
@@ -309,7 +313,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a string. A string without escapes is borrowed.
     #[inline(always)]
-    pub(crate) fn string(&mut self) -> ReadResult<Cow<'a, str>> {
+    pub fn string(&mut self) -> ReadResult<Cow<'a, str>> {
         if self.peek_token() != Some(b'"') {
             return Err(self.error("not a string"));
         }
@@ -421,7 +425,7 @@ impl<'a> Reader<'a> {
 
     /// Skips a scalar of the given kind.
     #[inline(always)]
-    pub(crate) fn skip_scalar(&mut self, kind: JsonKind) -> ReadResult<()> {
+    pub fn skip_scalar(&mut self, kind: JsonKind) -> ReadResult<()> {
         match kind {
             JsonKind::String => self.skip_string(),
             JsonKind::Number => self.number().map(drop),
@@ -431,7 +435,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Skips one value of any depth. It must be valid JSON, and nothing of it is kept.
-    pub(crate) fn skip(&mut self) -> ReadResult<()> {
+    pub fn skip(&mut self) -> ReadResult<()> {
         // The containers around the current position, a bit each behind a leading 1: set for an object, the innermost last.
         // Full words go to `outer`, so that usual values need no allocation.
         let (mut open, mut outer) = (1_u64, Vec::new());
@@ -513,7 +517,7 @@ impl<'a> Reader<'a> {
 
     /// Reads an object. `read_field` is called with each key and must read or skip the value. A duplicate key is an
     /// error, even if the value is skipped.
-    pub(crate) fn object<F>(&mut self, mut read_field: F) -> ReadResult<()>
+    pub fn object<F>(&mut self, mut read_field: F) -> ReadResult<()>
     where
         F: FnMut(&mut Self, Cow<'a, str>) -> ReadResult<()>,
     {
@@ -554,7 +558,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a list. `read_element` is called with each position and must read or skip the element.
-    pub(crate) fn array<F>(&mut self, mut read_element: F) -> ReadResult<()>
+    pub fn array<F>(&mut self, mut read_element: F) -> ReadResult<()>
     where
         F: FnMut(&mut Self, usize) -> ReadResult<()>,
     {

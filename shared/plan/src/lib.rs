@@ -1,7 +1,7 @@
-//! Plan documents: the machine-readable plans of the engine, read strictly into types that have no field for a secret,
-//! and their [`projection`], which is all that people and reviewers see of a plan.
+//! Strict readers for plan JSON ([`document`]) and state files ([`state`]). Their values contain secrets: people and reviewers only
+//! see what `plangate-projection` makes of them.
 
-#![allow(clippy::disallowed_methods, reason = "this crate masks the values of a plan")]
+#![allow(clippy::disallowed_methods, reason = "this crate reads the values of a plan")]
 
 pub mod actions;
 pub mod address;
@@ -11,10 +11,9 @@ pub mod document;
 pub mod drift;
 pub mod json;
 pub mod mask;
-pub mod own_account;
 pub mod path;
-pub mod projection;
 pub mod provider_target;
 pub mod references;
 pub mod setup;
+pub mod state;
 pub mod value;

@@ -1,9 +1,11 @@
 //! Masks: which parts of a value are sensitive, and which are unknown until the apply (`R25`, `R26`).
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::json::{JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
+use crate::path::PathStep;
 use crate::value::Value;
 
 /// The mask of one value. The reader drops the parts that mark nothing, so every mask except [`Mask::Clear`] marks
@@ -47,7 +49,7 @@ impl<'a> RecentMasks<'a> {
 
 impl<'a> Mask<'a> {
     /// Reads the next value as a mask. A string or a number is an error.
-    pub(crate) fn read(reader: &mut Reader<'a>) -> ReadResult<Self> {
+    pub fn read(reader: &mut Reader<'a>) -> ReadResult<Self> {
         Self::read_at(reader, 0)
     }
 
@@ -108,6 +110,51 @@ impl<'a> Mask<'a> {
                 })?;
                 if length == masks.len() { Ok(()) } else { Err(reader.error("a mask of another length")) }
             }
+        }
+    }
+
+    /// Builds the mask of a container from the masks of its children.
+    pub fn from_children(value: &Value<'a>, mut mask_of: impl FnMut(PathStep<'_>, &Value<'a>) -> Self) -> Self {
+        let masks = Vec::from_iter(value.children().map(|(step, child)| mask_of(step, child)));
+        match value {
+            _ if masks.iter().all(Self::is_clear) => Self::Clear,
+            Value::Object(fields) => {
+                let keys = fields.iter().map(|(key, _)| key.clone());
+                Self::Keys(keys.zip(masks).filter(|(_, mask)| !mask.is_clear()).collect())
+            }
+            _ => Self::Items(masks.into()),
+        }
+    }
+
+    /// Returns a mask with the marks of both. Where their shapes differ, it marks everything.
+    pub(crate) fn union(&self, other: &Self) -> Self {
+        match (self, other) {
+            (Self::Clear, mask) | (mask, Self::Clear) => mask.clone(),
+            (Self::Keys(own), Self::Keys(others)) => {
+                let keys = BTreeSet::from_iter(own.iter().chain(&**others).map(|(key, _)| key));
+                Self::Keys(keys.into_iter().map(|key| (key.clone(), self.field(key).union(other.field(key)))).collect())
+            }
+            (Self::Items(own), Self::Items(others)) => Self::Items(
+                (0..own.len().max(others.len())).map(|at| self.element(at).union(other.element(at))).collect(),
+            ),
+            _ => Self::Whole,
+        }
+    }
+
+    /// Converts the mask to the form that it has in plan JSON.
+    pub fn to_value(&self) -> Value<'a> {
+        match self {
+            Self::Clear | Self::Whole => Value::Bool(!self.is_clear()),
+            Self::Keys(keys) => Value::Object(keys.iter().map(|(key, mask)| (key.clone(), mask.to_value())).collect()),
+            Self::Items(items) => Value::Array(items.iter().map(Self::to_value).collect()),
+        }
+    }
+
+    /// Returns the mask of a field or an element.
+    pub fn child(&self, step: PathStep<'_>) -> &Self {
+        match step {
+            PathStep::Key(key) => self.field(key),
+            PathStep::Position(position) => self.element(position),
         }
     }
 
@@ -174,7 +221,7 @@ impl<'a> Mask<'a> {
     /// Whether this sensitivity mask hides all of `value`, the value on the *other* side of the change, whose mask is
     /// `own`. Elements of lists with different lengths cannot be matched by position. So the whole list is hidden,
     /// unless `own` marks elements itself.
-    pub(crate) fn hides_across(&self, value: Option<&Value<'_>>, own: &Self) -> bool {
+    pub fn hides_across(&self, value: Option<&Value<'_>>, own: &Self) -> bool {
         match (self, value) {
             (Self::Items(masks), Some(Value::Array(items))) => {
                 masks.len() != items.len() && !items.is_empty() && own.is_clear()
@@ -250,6 +297,18 @@ mod tests {
             let text = &texts[rng.usize(..texts.len())];
             let mut reader = Reader::of(text);
             assert_eq!(recent.read(&mut reader).and_then(|read| reader.end().map(|()| read)), mask(text), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_union_loses_no_mark() {
+        for [one, other, expected] in [
+            ["false", r#"{"a":true}"#, r#"{"a":true}"#],
+            ["true", r#"{"a":true}"#, "true"],
+            [r#"{"a":[true],"b":true}"#, r#"{"a":[false,true]}"#, r#"{"a":[true,true],"b":true}"#],
+            [r#"{"a":[{"b":true}]}"#, r#"{"a":{"c":true}}"#, r#"{"a":true}"#],
+        ] {
+            assert_eq!(mask(one).unwrap().union(&mask(other).unwrap()).to_value().to_json(), expected);
         }
     }
 }

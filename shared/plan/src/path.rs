@@ -39,17 +39,36 @@ pub fn push(path: &mut String, step: PathStep<'_>) {
     }
 }
 
+/// Calls `visit` with `step` appended to `path`, and removes it again.
+pub fn descend<T>(path: &mut String, step: PathStep<'_>, visit: impl FnOnce(&mut String) -> T) -> T {
+    let length = path.len();
+    push(path, step);
+    let result = visit(path);
+    path.truncate(length);
+    result
+}
+
 /// A [`PathStep`] that owns its key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum OwnedPathStep {
+pub enum OwnedPathStep {
     /// Into a field of an object.
     Key(String),
     /// Into an element of a list.
     Position(usize),
 }
 
+impl OwnedPathStep {
+    /// Borrows the step.
+    pub fn as_step(&self) -> PathStep<'_> {
+        match self {
+            Self::Key(key) => PathStep::Key(key),
+            Self::Position(position) => PathStep::Position(*position),
+        }
+    }
+}
+
 /// Parses a path that [`push`] wrote. The empty path has no steps.
-pub(crate) fn parse(path: &str) -> Option<Vec<OwnedPathStep>> {
+pub fn parse(path: &str) -> Option<Vec<OwnedPathStep>> {
     let mut steps = Vec::new();
     let mut rest = path;
     while !rest.is_empty() {
@@ -79,7 +98,7 @@ pub(crate) fn parse(path: &str) -> Option<Vec<OwnedPathStep>> {
 }
 
 /// Whether a key needs no quotes: `[A-Za-z_][A-Za-z0-9_]*`
-pub(crate) fn is_name(key: &str) -> bool {
+pub fn is_name(key: &str) -> bool {
     key.bytes()
         .enumerate()
         .all(|(at, byte)| byte == b'_' || byte.is_ascii_alphabetic() || (at > 0 && byte.is_ascii_digit()))

@@ -15,7 +15,7 @@ use crate::actions::Actions;
 use crate::address::{AddressParts, block_of_address};
 use crate::document::{PlanDocument, Reference, Referred, Row, SoleReferences};
 use crate::references::placement::Placement;
-use crate::references::unset::Block;
+pub use crate::references::unset::Block;
 use crate::value::Value;
 
 pub use listed::ListedReferences;
@@ -71,7 +71,7 @@ impl<'m, 'd> Unproven<'m, 'd> {
     }
 
     /// The block of `row`. `None` if the document of a run lacks it, or lacks the list of `dynamic` blocks.
-    pub(crate) fn block_of(&self, row: &Row<'_>) -> Option<Block<'m, 'd>> {
+    pub fn block_of(&self, row: &Row<'_>) -> Option<Block<'m, 'd>> {
         static NONE: BTreeSet<String> = BTreeSet::new();
         let dynamic_blocks =
             if self.document.is_bare() { &NONE } else { self.document.setup()?.dynamic_blocks.as_ref()? };
@@ -87,7 +87,7 @@ impl<'m, 'd> Unproven<'m, 'd> {
     }
 
     /// The unknown values of `row` for which the plan lists exactly one attribute of a resource, by their paths.
-    pub(crate) fn of_row(&self, row: &Row<'_>) -> BTreeMap<String, Referred> {
+    pub fn of_row(&self, row: &Row<'_>) -> BTreeMap<String, Referred> {
         let arguments = self.arguments.get_or_init(|| self.document.sources().arguments());
         let source = arguments.get(&block_of_address(&row.address)).filter(|source| source.contains("\"references\""));
         let Some(expressions) = source.and_then(|source| Value::of_document(source)) else { return BTreeMap::new() };

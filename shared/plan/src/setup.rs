@@ -24,6 +24,8 @@ pub struct PlanSetup {
     pub warnings: EngineWarnings,
     /// The `terraform_remote_state` blocks of which every instance has read published outputs in place of its backend.
     pub replaced_states: BTreeSet<String>,
+    /// The id of the AWS account in which the workspace's own role plans.
+    pub account: Option<String>,
 }
 
 /// The version of a provider in a run.

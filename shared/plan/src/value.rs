@@ -4,9 +4,9 @@ use std::borrow::Cow;
 use std::fmt;
 
 use crate::json::{JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
+use crate::path::PathStep;
 
-/// The value of an attribute or an output. Other crates get values only from a projection, because the readers of this
-/// type are private to this crate.
+/// The value of an attribute or an output.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Value<'a> {
     /// `null`.
@@ -35,7 +35,7 @@ impl<'a> Value<'a> {
     }
 
     /// Like [`Value::read`], but an object gets only the fields that `wanted` accepts.
-    pub(crate) fn read_fields(reader: &mut Reader<'a>, wanted: impl Fn(&str) -> bool) -> ReadResult<Self> {
+    pub fn read_fields(reader: &mut Reader<'a>, wanted: impl Fn(&str) -> bool) -> ReadResult<Self> {
         if reader.kind()? != JsonKind::Object {
             return Self::read(reader);
         }
@@ -177,7 +177,7 @@ impl<'a> Value<'a> {
     }
 
     /// Appends them to `leaves`.
-    pub(crate) fn add_leaves<'v>(&'v self, leaves: &mut Vec<&'v Self>) {
+    fn add_leaves<'v>(&'v self, leaves: &mut Vec<&'v Self>) {
         match self {
             Self::Array(items) => items.iter().for_each(|item| item.add_leaves(leaves)),
             Self::Object(fields) => fields.iter().for_each(|(_, field)| field.add_leaves(leaves)),
@@ -196,6 +196,30 @@ impl<'a> Value<'a> {
             Self::Array(items) => items.get(position),
             _ => None,
         }
+    }
+
+    /// Returns a field or an element.
+    pub fn child(&self, step: PathStep<'_>) -> Option<&Self> {
+        match step {
+            PathStep::Key(key) => self.field(key),
+            PathStep::Position(position) => self.element(position),
+        }
+    }
+
+    /// Iterates over the fields of an object or the elements of a list.
+    pub fn children(&self) -> impl Iterator<Item = (PathStep<'_>, &Self)> {
+        let fields = self.fields().iter().map(|(key, field)| (PathStep::Key(key), field));
+        fields.chain(self.elements().iter().enumerate().map(|(position, item)| (PathStep::Position(position), item)))
+    }
+
+    /// Returns the text of a string, or the digits of a number.
+    pub fn scalar(&self) -> Option<&str> {
+        if let Self::Number(digits) = self { Some(digits) } else { self.text() }
+    }
+
+    /// Iterates over the strings and numbers at any depth.
+    pub fn scalars(&self) -> impl Iterator<Item = &str> {
+        self.leaves().into_iter().filter_map(Self::scalar)
     }
 
     /// The text, if this is a string.

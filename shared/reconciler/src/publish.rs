@@ -12,7 +12,7 @@ use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
 use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::status::Outcome;

@@ -7,11 +7,12 @@ use fastrand::Rng;
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::review::rules::{Circumstances, input, verdict};
 use plangate_records::review::sample::sample;
 use plangate_records::review::verdict::{AutomaticApproval, Judgement, Verdict};
 use plangate_records::rule_sets::ReviewRules;
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Map, Value, json};
 
 use crate::evaluate::Rules;
@@ -34,7 +35,8 @@ fn reviewed(rules: &Rules, projection: &Projection) -> Verdict {
 fn is_approved(rules: &Rules, document: &Value, policy: &Policy) -> bool {
     let text = document.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes());
-    let projection = document.as_ref().ok().map(|document| Projection::of(document, &Redactions::nothing()));
+    let projection =
+        document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
     let outcome = Guardrails::evaluate(document.as_ref(), projection.as_ref(), policy, &GuardContext::default());
     let (Outcome::Eligible(eligible), Some(projection)) = (outcome, projection) else { return false };
     AutomaticApproval::of(&eligible, &reviewed(rules, &projection), true).is_some()

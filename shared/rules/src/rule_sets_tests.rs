@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use plangate_guardrails::policy::CustomRules;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::review::rules::{Acceptance, AcceptanceEngine, Circumstances, review};
 use plangate_records::rule_sets::NamedSet::{self, Basic, Everyday, Releases};
 use plangate_records::rule_sets::{ReviewRules, as_one_module};
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 use crate::evaluate::Rules;
@@ -90,7 +91,7 @@ fn plan(changes: &[Change]) -> Value {
 fn approves(rules: &ReviewRules, plan: &Value, account: &str) -> bool {
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let verdict = review(&InProcess, rules, projection.bytes(), Circumstances { policy: "", account }).unwrap();
     let approves = serde_json::from_str::<Value>(&verdict).unwrap()["decision"] == "approve";
     assert_eq!(verdict.contains("This trusts whoever"), approves && verdict.contains("`release-"), "{verdict}");

@@ -7,7 +7,7 @@ use plangate_guardrails::policy::Limits;
 use plangate_overview::{
     Explained, Fact, Overview, Tense, TextStyle, Waiting, Weight, explain_run, facts, settings, summary,
 };
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Run;

@@ -3,7 +3,8 @@
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 
 use super::*;
 
@@ -22,7 +23,7 @@ fn projection(resources: &[(&str, &str)]) -> Vec<u8> {
         .collect();
     let document = json!({"format_version": "1.2", "resource_changes": changes}).to_string();
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    Projection::of(&document, &Redactions::nothing()).into_bytes()
+    Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()
 }
 
 /// A run that has come as far as `status`, with this projection.
@@ -309,7 +310,7 @@ fn the_one_destroyed_resource_of_many_comes_first() {
     let changes: Vec<Value> = (0..300).map(alarm).collect();
     let document = json!({"format_version": "1.2", "resource_changes": changes}).to_string();
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing()).into_bytes();
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes();
     let message = message(&run(Status::AwaitingApproval, &projection), &projection);
     within_limits(&message);
     let text = all(&message);

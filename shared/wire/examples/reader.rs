@@ -8,7 +8,7 @@ use plangate_approval::{ApproversParameter, SignedApproval};
 use plangate_base::ids::WorkspaceId;
 use plangate_base::untrusted;
 use plangate_guardrails::policy::Policy;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::AuditEvent;
 use plangate_records::audit::announce::Announcement;
 use plangate_records::audit::archive::Tampering;

@@ -8,7 +8,7 @@ use plangate_base::schema_type;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_guardrails::policy::Limits;
 use plangate_overview::Waiting;
-use plangate_plan::projection::FORMAT;
+use plangate_projection::FORMAT;
 use plangate_records::advice::NextStep;
 use plangate_records::run::approvers::MissingApproval;
 use plangate_records::run::{Origin, PurgeRecord, Run};

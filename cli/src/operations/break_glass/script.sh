@@ -225,7 +225,7 @@ case $changes in
   *) stop "the plan failed" ;;
 esac
 run_engine show -json ${early[@]+"${early[@]}"} "$work/plan.tfplan" > "$work/plan.json"
-plangate project --order "$work/order.json" "$work/plan.json"
+plangate project --order "$work/order.json" --configuration . "$work/plan.json"
 
 step "8. Apply exactly this plan"
 read -r -p "Type $workspace to apply the plan above: " answer

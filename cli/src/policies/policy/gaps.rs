@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::ids::WorkspaceId;
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::toggles::ReassemblyRules;
-use plangate_plan::projection::type_of_address;
+use plangate_plan::address::type_of_address;
 use plangate_records::config::DocumentKind;
 use plangate_wire::RunView;
 use serde::Serialize;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use plangate_overview::Overview;
 use plangate_page::{Page, RunPart};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{AnnotationView, ProjectionAnswer, RunView};
 use serde::Serialize;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::{Chain, ChainHead, SealedEvent};
 use serde_json::{Value, json};
 

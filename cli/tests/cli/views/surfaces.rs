@@ -8,8 +8,9 @@ use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_requ
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::lifecycle::Status;
+use plangate_secrets::RedactionPolicy;
 use plangate_slack::{Message, Subject};
 use plangate_wire::{ProjectionAnswer, QueueView, RunAnswer, RunView};
 use proptest::collection::vec;
@@ -36,7 +37,7 @@ impl Waiting {
     fn of_document(document: &Value) -> Self {
         let document = document.to_string();
         let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let (projection, policy) = (Projection::of(&document, &Redactions::nothing()), Policy::default());
+        let (projection, policy) = (Projection::from_plan(&document, &RedactionPolicy::default()), Policy::default());
         let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
         let mut record = run(Status::AwaitingApproval);
         record.options = document.options().cloned().unwrap_or_default();

@@ -9,7 +9,7 @@ use plangate_control::Error;
 use plangate_control::runs::projections;
 use plangate_overview::{Fact, Overview, Tense, Weight};
 use plangate_page::parts::{self, Markup};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::run::engine_log::failed_phase;
 use plangate_records::run::wording::State;

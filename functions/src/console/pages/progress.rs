@@ -8,7 +8,7 @@ use plangate_control::Error;
 use plangate_control::ports::objects::log_part_key;
 use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::log_parts::names_next_part;
 use plangate_records::run::Run;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
-use plangate_plan::projection::credentials_in;
+use plangate_secrets::find_credentials;
 
 use crate::analysis::definitions::file_names;
 use crate::building::environment::EnvValue;
@@ -245,7 +245,7 @@ fn is_credential_name(name: &str) -> bool {
 }
 
 fn has_credential(text: &str) -> bool {
-    !credentials_in(text).is_empty()
+    !find_credentials(text).is_empty()
 }
 
 fn names_of(values: &[Value]) -> BTreeSet<String> {

@@ -90,7 +90,7 @@ fn body(value: &Value, limits: &Limits) -> Result<Body, BundleError> {
         names_in_file(name, &content, limits)?;
     }
     let given = expressions(std::slice::from_ref(value), &BTreeMap::new()).into_iter();
-    let attributes = given.map(|(key, value)| Attribute { key, value, line: 1, span: 0..0 }).collect();
+    let attributes = given.map(|(key, value)| Attribute { key, value, line: 1, end_line: 1, span: 0..0 }).collect();
     Ok(Body { attributes, blocks: Vec::new() })
 }
 

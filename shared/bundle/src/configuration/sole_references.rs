@@ -1,18 +1,15 @@
 //! Proves that an unknown value of a plan is one reference alone, with no function around it. Whatever has no rule here has no proof.
 
-mod folder;
 mod modules;
 mod steadiness;
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use plangate_hcl::{Body, Expression};
 use plangate_plan::address::steps_of_address;
 use plangate_plan::document::{PlanDocument, Reference, SoleReferences};
 use plangate_plan::references::{self, ListedReferences, SettledValues, Term};
 
-use crate::configuration::config::Dialect;
 use crate::configuration::sole_references::modules::{Definition, names_of};
 use crate::configuration::sole_references::steadiness::Steadiness;
 
@@ -22,13 +19,6 @@ pub(crate) use modules::{Definitions, Modules};
 const MAX_STEPS: usize = 2000;
 /// The deepest chain of them.
 const MAX_DEPTH: usize = 64;
-
-/// The proofs for a plan without a bundle, from the files in `folder`. `None` if the folder has no configuration.
-#[must_use]
-pub fn sole_references_in(folder: &Path, document: &PlanDocument<'_>) -> Option<SoleReferences> {
-    let dialect = if document.is_of_terraform() { Dialect::Terraform } else { Dialect::OpenTofu };
-    Some(prove(&folder::modules_in(folder, dialect)?, document))
-}
 
 /// The proofs for the unknown values of `document`.
 pub(crate) fn prove(modules: &Modules, document: &PlanDocument<'_>) -> SoleReferences {

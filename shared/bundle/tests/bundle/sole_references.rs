@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use plangate_bundle::{Bundle, CapturedModules, Limits, Source, sole_references_in};
+use plangate_bundle::{Bundle, CapturedModules, Limits, Source, WorkingDirectory};
 use plangate_plan::document::{PlanDocument, Referred, SoleReferences};
 use serde_json::Value;
 use tempfile::TempDir;
@@ -209,4 +209,8 @@ fn files_that_are_not_those_of_the_plan_prove_nothing() {
         assert_eq!(sole_references_in(files.path(), &document), Some(SoleReferences::default()));
     }
     assert_eq!(sole_references_in(folder(&[]).path(), &document), None);
+}
+
+fn sole_references_in(directory: &std::path::Path, plan: &PlanDocument<'_>) -> Option<SoleReferences> {
+    WorkingDirectory::read(directory, None, plan).map(|directory| directory.sole_references(plan))
 }

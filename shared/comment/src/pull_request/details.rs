@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use plangate_base::display::{inert, inert_line};
 use plangate_overview::{FactKind, Marks, Overview, TextStyle};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 

@@ -1,8 +1,9 @@
 use plangate_base::types::Kind;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Options, Parser, Tag};
@@ -90,7 +91,7 @@ fn change(count: usize, text: &str) -> Projection {
     };
     let resources: Vec<_> = (0..count).map(resource).collect();
     let document = serde_json::json!({"format_version": "1.2", "resource_changes": resources}).to_string();
-    Projection::of(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &Redactions::nothing())
+    Projection::from_plan(&PlanDocument::parse_untrusted(document.as_bytes()).unwrap(), &RedactionPolicy::default())
 }
 
 fn apply_in(name: &str) -> NextStep {

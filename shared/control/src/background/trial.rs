@@ -5,7 +5,8 @@ use plangate_guardrails::policy::{CustomRules, Policy};
 use plangate_guardrails::record::GuardrailRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Installation, RuleEngine, policy_for_trial, providers};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{FORMAT, Projection, Rules};
+use plangate_projection::{FORMAT, Projection};
+use plangate_secrets::RulesVersion;
 use plangate_wire::{NotJudged, TrialAnswer, TrialResult};
 
 use crate::context::StepContext;
@@ -53,8 +54,9 @@ pub async fn try_policy(
     };
     let format = if projected.format_1.is_some() { FORMAT } else { 1 };
     let judge = |policy: &Policy| -> Result<GuardrailRecord, NotJudged> {
-        let projection =
-            redactions(pinned, policy).ok().map(|hidden| Projection::by(Rules::NEWEST, format, &document, &hidden));
+        let projection = redactions(pinned, policy)
+            .ok()
+            .map(|hidden| Projection::with_rules(RulesVersion::NEWEST, format, &document, &hidden));
         if projection.as_ref().is_some_and(|projection| projection.hides_instance_keys()) {
             return Err(NotJudged::HiddenAddress);
         }

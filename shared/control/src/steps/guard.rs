@@ -11,9 +11,9 @@ use plangate_guardrails::{
     Finding, GuardContext, Guardrails, Installation, Outcome, Reason, RuleEngine, objects, providers,
 };
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::Projection;
 use plangate_plan::provider_target::{ProviderTarget, common_account};
 use plangate_plan::setup::{CheckoutPaths, PlanSetup};
+use plangate_projection::Projection;
 use plangate_records::audit::EventKind;
 use plangate_records::config::grant::Action;
 use plangate_records::failure::FailureReason;

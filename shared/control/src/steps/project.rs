@@ -9,8 +9,8 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::record::GuardrailRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
-use plangate_plan::projection::{FORMAT, PlanDifference, Projection, ProjectionView, Redactions, Rules};
 use plangate_plan::setup::EngineWarnings;
+use plangate_projection::{FORMAT, PlanDifference, Projection, ProjectionView};
 use plangate_records::audit::EventKind;
 use plangate_records::config::reviewer::ReviewerBinding;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -18,6 +18,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
+use plangate_secrets::{RedactionPolicy, RulesVersion};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -50,7 +51,7 @@ pub enum Projected {
 enum Rendered {
     NoChanges(Option<EngineWarnings>),
     /// The projection, and the newest rules that the runner of the plan knows.
-    Projection(Box<ProjectionRecord>, Rules),
+    Projection(Box<ProjectionRecord>, RulesVersion),
     /// There is no projection. If the document was readable, the guardrails record why.
     Failed(PhaseFailure, Option<Box<GuardrailRecord>>),
 }
@@ -107,7 +108,7 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
                 let StoredObject { digest, bytes, .. } = record.object;
                 row.run.projection = Some(ProjectionRecord::clone(record));
                 // Both came with release 0.4, and a run has one image for both phases.
-                let runner_polls = *rules >= Rules::V4;
+                let runner_polls = *rules >= RulesVersion::V4;
                 row.run.interruptible =
                     runner_polls && row.run.kind == Kind::Applicable && context.format.allows(Feature::Interruptions);
                 if makes_current {
@@ -205,14 +206,16 @@ async fn render(
         StoredDocument::Replaced(failure) => return Ok(Rendered::Failed(failure, None)),
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
-    let rules = parsed.as_ref().map_or(Rules::V1, |document| Projection::rules_of_runner(format, document));
+    let rules = parsed.as_ref().map_or(RulesVersion::V1, |document| Projection::rules_of_runner(format, document));
     let projection = match parsed.and_then(|document| Ok((document.outcome(plan.exit_code)?, document))) {
         Ok((PlanOutcome::Changes, _)) if run.makes_current() => return Ok(moved("the infrastructure has changed")),
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
             return Ok(Rendered::NoChanges(document.setup().map(|setup| setup.warnings.clone())));
         }
         // No runner confirms the digest of a run that is never applied.
-        Ok((_, document)) if run.kind == Kind::PlanOnly => Projection::by(Rules::NEWEST, format, &document, &withhold),
+        Ok((_, document)) if run.kind == Kind::PlanOnly => {
+            Projection::with_rules(RulesVersion::NEWEST, format, &document, &withhold)
+        }
         Ok(_) if needs_newer_runner(&pinned.spec, rules) => {
             return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None));
         }
@@ -243,7 +246,7 @@ async fn render(
 }
 
 /// What the policy and the workspace add to the marks of a plan.
-pub(crate) fn redactions(pinned: &PinnedWorkspace, policy: &Policy) -> Result<Redactions, Error> {
+pub(crate) fn redactions(pinned: &PinnedWorkspace, policy: &Policy) -> Result<RedactionPolicy, Error> {
     let withhold = policy
         .withhold()
         .map_err(|error| Error::RecordInvalid { what: "a pinned policy", error: error.to_string() })?;
@@ -323,7 +326,7 @@ const fn reason_of(error: &DocumentError) -> FailureReason {
 }
 
 /// Before rules 4, a projection does not show which unknown values the configuration sets. `everyday` would take them all for unset.
-fn needs_newer_runner(spec: &WorkspaceSpec, rules: Rules) -> bool {
+fn needs_newer_runner(spec: &WorkspaceSpec, rules: RulesVersion) -> bool {
     let has_sets = matches!(&spec.reviewer, ReviewerBinding::Rules { sets, .. } if !sets.is_empty());
-    has_sets && rules < Rules::V4
+    has_sets && rules < RulesVersion::V4
 }

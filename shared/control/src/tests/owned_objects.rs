@@ -10,10 +10,11 @@ use plangate_guardrails::NoRuleEngine;
 use plangate_guardrails::objects::{Claim, claims};
 use plangate_guardrails::policy::Policy;
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::config::DocumentKind;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key};
 use plangate_records::run::Run;
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 use super::world::{BUCKET, CREATES, World, at, installation};
@@ -39,7 +40,8 @@ fn creates_policy_of(bucket: &str) -> String {
 fn claim(bucket: &str) -> Claim {
     let text = creates_policy_of(bucket);
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    claims(&document, &Projection::of(&document, &Redactions::nothing()), &Redactions::nothing(), None).remove(0)
+    claims(&document, &Projection::from_plan(&document, &RedactionPolicy::default()), &RedactionPolicy::default(), None)
+        .remove(0)
 }
 
 /// Publishes the policies of these buckets, as the runner of an apply does.

@@ -4,7 +4,7 @@ use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::types::{Kind, Phase};
 use plangate_overview::{Overview, Tense};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::lifecycle::Status;

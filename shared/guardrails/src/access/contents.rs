@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
-use plangate_plan::projection::{Excerpts, Secrets};
 use plangate_plan::references::Unproven;
+use plangate_projection::Excerpts;
+use plangate_secrets::SecretSearch;
 
 use crate::access::{containers, destinations, pods};
 use crate::finding::{Finding, Reason};
@@ -22,7 +23,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
     let reported: BTreeSet<_> = of_access.map(|one| (one.address.clone(), one.path.clone())).collect();
     let redactions = policy.withhold().unwrap_or_default();
     // Only the paths of unknown values are read from them.
-    let excerpts = Excerpts::of(document, &redactions, Secrets::default());
+    let excerpts = Excerpts::of(document, &redactions, SecretSearch::default());
     let unproven = Unproven::of(document);
     for row in document.planned().rows.iter().filter(|row| is_judged(row)) {
         let is_reported =

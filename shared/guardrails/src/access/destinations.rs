@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 
 use plangate_plan::document::Row;
-use plangate_plan::projection::{Excerpts, Shown};
 use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
+use plangate_projection::{Excerpts, Shown};
 
 use crate::access::outsiders;
 use crate::description::{Description, Grade};

@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Reference;
-use plangate_plan::projection::{Attribute, ProjectionView, Proof, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, ProjectionView, Proof, Shown};
 
 use crate::access::describe::describe;
 use crate::access::origins::stand_ins::{StandIns, is_group, made_from, name_of};

@@ -4,9 +4,9 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use plangate_plan::actions::Actions;
+use plangate_plan::address::block_of_address;
 use plangate_plan::document::{PlanDocument, Row, RowChange};
 use plangate_plan::mask::Mask;
-use plangate_plan::projection::block_of_address;
 use plangate_plan::value::Value;
 
 /// The table. Its lines are part of the digest of the rule set.

@@ -5,8 +5,8 @@ use std::sync::LazyLock;
 
 use plangate_plan::actions::Actions;
 use plangate_plan::document::Row;
-use plangate_plan::projection::{Excerpt, Excerpts};
 use plangate_plan::value::Value;
+use plangate_projection::{Excerpt, Excerpts};
 
 use crate::finding::{Finding, Reason};
 use crate::objects::conditions::{Conditions, lines};

@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 use plangate_base::digest::Digest;
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{PlanDocument, Reference, Row};
-use plangate_plan::projection::{Excerpt, Excerpts, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Excerpt, Excerpts, Shown};
 
 use crate::objects::conditions::{Conditions, lines, scalar};
 use crate::objects::places::{Place, Places};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use plangate_plan::address::{block_of_address, steps_of_address, type_of_address};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::Secrets;
 use plangate_plan::provider_target::{ProviderTarget, Setting, account_of};
+use plangate_secrets::SecretSearch;
 
 use crate::providers::targets_without;
 
@@ -28,7 +28,7 @@ pub(super) struct Places<'m> {
 
 impl<'m> Places<'m> {
     /// `account` is that of the workspace's own roles.
-    pub(super) fn of(document: &'m PlanDocument<'_>, secrets: &Secrets, account: Option<&'m str>) -> Self {
+    pub(super) fn of(document: &'m PlanDocument<'_>, secrets: &SecretSearch, account: Option<&'m str>) -> Self {
         let new = document.planned().rows.iter().rev().filter(|row| row.actions.creates() || row.is_imported());
         Self {
             targets: targets_without(secrets, document, account),

@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use plangate_plan::projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 
 use crate::description::code;
 use crate::objects::conditions::{Conditions, lines, scalar, values_at};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::{Excerpt, Names, ProjectionView};
+use plangate_projection::{Excerpt, Names, ProjectionView};
 
 use crate::description::{Description, code, codes};
 use crate::finding::Reason;

@@ -7,7 +7,8 @@ use std::cell::Cell;
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 use proptest::prelude::*;
 use proptest::test_runner::{RngSeed, TestRunner};
 use serde_json::{Map, Value, json};
@@ -258,7 +259,7 @@ fn reported(before: &Value, after: &Value) -> bool {
     });
     let text = json!({"format_version": "1.2", "resource_changes": [row]}).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let policy = Policy { deny_harm: false, ..Policy::default() };
     let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
     let found: Vec<String> = outcome.findings().iter().map(ToString::to_string).collect();

@@ -3,8 +3,8 @@
 //! The projection compares such parts by position. If an element leaves a set, all later ones would seem to change.
 
 use plangate_plan::path;
-use plangate_plan::projection::{Attribute, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, Shown};
 
 /// How a value is shown that the engine does not know yet.
 pub(crate) const UNKNOWN: &str = "(known after apply)";

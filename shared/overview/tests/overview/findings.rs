@@ -14,7 +14,7 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_overview::{Judged, explain};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView};
+use plangate_projection::{Projection, ProjectionView};
 use serde_json::{Value, json};
 
 const ACCOUNT: &str = "111122223333";
@@ -63,7 +63,7 @@ fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement
     let policy = Policy::parse_untrusted(policy.to_string().as_bytes()).unwrap();
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &policy.withhold().unwrap());
+    let projection = Projection::from_plan(&document, &policy.withhold().unwrap());
     let context = GuardContext { account: Some(ACCOUNT.to_owned()), ..context };
     let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &context);
     let view = ProjectionView::parse(projection.bytes()).unwrap();

@@ -5,13 +5,14 @@
 
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
+use plangate_secrets::RedactionPolicy;
 
 /// A document with these sections beside `format_version`.
 fn shown(sections: &str) -> String {
     let document = format!(r#"{{"format_version":"1.2","planned_values":{{}},{sections}}}"#);
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     Overview::of(&ProjectionView::parse(projection.bytes()).unwrap()).text(&TextStyle::default())
 }
 

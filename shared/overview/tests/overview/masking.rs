@@ -3,8 +3,9 @@
 use plangate_base::types::RedactionRule;
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions, Rules, Secrets, sensitive_texts_of_plan};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::review::rules;
+use plangate_secrets::{RedactionPolicy, RulesVersion, SecretInputs, SecretSearch, SensitiveText, find_secrets};
 use serde_json::{Value, json};
 
 const SECRET: &str = "purple-window";
@@ -30,22 +31,28 @@ fn plan(secret: impl Into<Value>, before: impl Into<Value>, after: impl Into<Val
         row("app", json!({"text": before.into()}), json!({"text": after.into()}), json!({}))]})
 }
 
+fn secret_texts(plan: &Value) -> Vec<SensitiveText> {
+    let json = plan.to_string();
+    let mut plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
+    find_secrets(&RedactionPolicy::default(), SecretInputs { plan: Some(&mut plan), ..SecretInputs::default() }).texts
+}
+
 fn parsed<T>(plan: &Value, with: impl FnOnce(&PlanDocument<'_>) -> T) -> T {
     with(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap())
 }
 
-fn bytes(plan: &Value, redactions: &Redactions) -> String {
-    String::from_utf8(parsed(plan, |document| Projection::of(document, redactions)).into_bytes()).unwrap()
+fn bytes(plan: &Value, redactions: &RedactionPolicy) -> String {
+    String::from_utf8(parsed(plan, |document| Projection::from_plan(document, redactions)).into_bytes()).unwrap()
 }
 
 fn shows(plan: &Value, text: &str) -> bool {
-    bytes(plan, &Redactions::nothing()).contains(text)
+    bytes(plan, &RedactionPolicy::default()).contains(text)
 }
 
 /// Checks the text for people, without its alignment. What is `absent` is not in the bytes either.
 #[track_caller]
 fn reads(plan: &Value, present: &[&str], absent: &[&str]) {
-    let bytes = bytes(plan, &Redactions::nothing());
+    let bytes = bytes(plan, &RedactionPolicy::default());
     let text = read(&bytes);
     assert!(present.iter().all(|part| text.contains(part)), "{text}");
     assert!(!absent.iter().any(|part| text.contains(part) || bytes.contains(part)), "{bytes}");
@@ -66,23 +73,23 @@ fn with_variable(mut plan: Value, runner: u32, source: &str, value: &str) -> Val
     plan
 }
 
-fn withheld() -> Redactions {
-    Redactions::of(&[RedactionRule { types: vec!["aws_*".into()], paths: vec!["value".into()] }]).unwrap()
+fn withheld() -> RedactionPolicy {
+    RedactionPolicy::from_rules(&[RedactionRule { types: vec!["aws_*".into()], paths: vec!["value".into()] }]).unwrap()
 }
 
 #[test]
 fn exceptions_cover_neither_the_marked_place_nor_secrets_of_the_workspace_nor_what_is_withheld() {
     let public = ["acme-corp".to_owned()];
     for value in ["true", "postgres", "eu-west-1", "us-gov-east-1a", "vpc-0123456789abcdef0", ARN, "acme-corp"] {
-        let shows = |plan: &Value, hidden: Redactions| {
+        let shows = |plan: &Value, hidden: RedactionPolicy| {
             bytes(plan, &hidden.with_public(&public)).contains(&format!("\"{value}\""))
         };
         let mut plan = plan(value, "a", value);
-        assert!(shows(&plan, Redactions::nothing()), "{value}");
+        assert!(shows(&plan, RedactionPolicy::default()), "{value}");
         assert!(!shows(&plan, withheld()), "{value}");
-        assert!(!shows(&with_variable(plan.clone(), 3, "secret", value), Redactions::nothing()), "{value}");
+        assert!(!shows(&with_variable(plan.clone(), 3, "secret", value), RedactionPolicy::default()), "{value}");
         plan["resource_changes"][1]["change"]["after_sensitive"] = json!({"text": true});
-        assert!(!shows(&plan, Redactions::nothing()), "{value}");
+        assert!(!shows(&plan, RedactionPolicy::default()), "{value}");
     }
 }
 
@@ -94,7 +101,7 @@ fn what_only_resembles_an_exception_is_a_secret_in_logs_too() {
     {
         let plan = plan(value, "a", value);
         assert!(!shows(&plan, value), "{value}");
-        assert_eq!(parsed(&plan, |document| sensitive_texts_of_plan(document, &Redactions::nothing()))[0].text, value);
+        assert_eq!(secret_texts(&plan)[0].text, value);
     }
     assert!(!shows(&plan(4821, 1, 4821), "4821") && !shows(&plan(4821, "a", "pin 4821"), "4821"));
     assert!(shows(&plan(5432, 1, 5432), "5432") && !bytes(&plan(5432, 1, 5432), &withheld()).contains("5432"));
@@ -215,7 +222,7 @@ fn a_hidden_value_changes_or_is_left_out_and_nothing_is_derived_from_it() {
         let mut updated = row("app", before, after, mask.clone());
         updated["change"]["after_unknown"] = json!({"later": true});
         let created = row("new", Value::Null, json!({"unset": null}), mask);
-        bytes(&json!({"format_version": "1.2", "resource_changes": [updated, created]}), &Redactions::nothing())
+        bytes(&json!({"format_version": "1.2", "resource_changes": [updated, created]}), &RedactionPolicy::default())
     };
     assert_eq!(project("one", "two"), project(SECRET, "another\nlonger one"));
     let text = read(&project("one", "two"));
@@ -232,7 +239,7 @@ fn a_hidden_value_changes_or_is_left_out_and_nothing_is_derived_from_it() {
 
 #[test]
 fn a_partly_hidden_value_stays_hidden_for_rules_and_exceeds_format_1() {
-    let bytes = bytes(&plan(SECRET, format!("n: 2\n{SECRET}"), format!("n: 3\n{SECRET}")), &Redactions::nothing());
+    let bytes = bytes(&plan(SECRET, format!("n: 2\n{SECRET}"), format!("n: 3\n{SECRET}")), &RedactionPolicy::default());
     let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
     assert!(bytes.contains("n: 3") && view.exceeds_format_1());
     for other in [rules::input(bytes.as_bytes(), rules::Circumstances::default()).unwrap(), view.to_format_1()] {
@@ -256,28 +263,28 @@ fn a_variable_has_a_value_only_if_it_is_explicit_and_reaches_no_provider() {
 
 #[test]
 fn an_older_runner_keeps_its_digest_unless_the_newest_rules_hide_more() {
-    let nothing = Redactions::nothing();
+    let nothing = RedactionPolicy::default();
     let of = |runner, plan| with_variable(plan, runner, "proposal", "large");
     let hex = "707572706c652d77696e646f77";
     for (plan, format, rules) in [
-        (plan(SECRET, "a", SECRET), 2, Some(Rules::V1)),
+        (plan(SECRET, "a", SECRET), 2, Some(RulesVersion::V1)),
         (plan(SECRET, "a", hex), 2, None),
-        (of(2, plan("k7!tue-9x", "a", "k7!tue-9x")), 2, Some(Rules::V2)),
-        (of(2, plan(ARN, "a", ARN)), 2, Some(Rules::V2)),
+        (of(2, plan("k7!tue-9x", "a", "k7!tue-9x")), 2, Some(RulesVersion::V2)),
+        (of(2, plan(ARN, "a", ARN)), 2, Some(RulesVersion::V2)),
         (of(2, plan(SECRET, "a", SECRET)), 2, None),
-        (of(2, plan(SECRET, "a", SECRET)), 1, Some(Rules::V1)),
-        (with_variable(plan("", "a", "m5.large"), 2, "repository", "large"), 2, Some(Rules::V2)),
-        (with_variable(plan("", "a", "b"), 2, "repository", "eu-west-1"), 2, Some(Rules::V2)),
+        (of(2, plan(SECRET, "a", SECRET)), 1, Some(RulesVersion::V1)),
+        (with_variable(plan("", "a", "m5.large"), 2, "repository", "large"), 2, Some(RulesVersion::V2)),
+        (with_variable(plan("", "a", "b"), 2, "repository", "eu-west-1"), 2, Some(RulesVersion::V2)),
         (with_variable(plan("", "a", "b"), 2, "repository", SECRET), 2, None),
-        (of(3, plan(SECRET, "a", hex)), 2, Some(Rules::V3)),
-        (of(3, plan(SECRET, "a", hex)), 1, Some(Rules::V3)),
+        (of(3, plan(SECRET, "a", hex)), 2, Some(RulesVersion::V3)),
+        (of(3, plan(SECRET, "a", hex)), 1, Some(RulesVersion::V3)),
     ] {
         parsed(&plan, |document| {
-            let expected = rules.map(|rules| Projection::by(rules, format, document, &nothing));
+            let expected = rules.map(|rules| Projection::with_rules(rules, format, document, &nothing));
             assert_eq!(Projection::for_runner(format, document, &nothing), expected, "{plan}");
             assert!(expected.is_none_or(|made| Projection::with_digest(made.digest(), document, &nothing).is_some()));
             let public = Projection::for_runner(format, document, &nothing.clone().with_public(&["acme".to_owned()]));
-            assert_eq!(public.is_some(), rules == Some(Rules::V3));
+            assert_eq!(public.is_some(), rules == Some(RulesVersion::V3));
         });
     }
     let mut first = plan("", "a", SECRET);
@@ -382,8 +389,8 @@ fn copies_in_other_spellings_are_hidden_in_logs_too() {
     ] {
         let plan = plan(secret, "a", copy);
         assert_eq!(shows(&plan, &json!(copy).to_string()), is_shown, "{copy}");
-        let texts = parsed(&plan, |document| sensitive_texts_of_plan(document, &Redactions::nothing()));
-        assert_eq!(Secrets::of_texts(&texts).hide_lines(copy, "*") == copy, is_shown, "{copy}");
+        let texts = secret_texts(&plan);
+        assert_eq!(SecretSearch::from_texts(&texts).redact_lines(copy, "*") == copy, is_shown, "{copy}");
     }
 }
 
@@ -406,6 +413,6 @@ fn only_a_changed_row_causes_a_replacement() {
 fn a_resource_that_becomes_unknown_as_a_whole_says_so() {
     let plan = json!({"format_version": "1.2", "resource_changes": [{"address": "a.b", "type": "a", "change": {
         "actions": ["update"], "before": {"size": 1}, "after": null, "after_unknown": true}}]});
-    let projection: Value = serde_json::from_str(&bytes(&plan, &Redactions::nothing())).unwrap();
+    let projection: Value = serde_json::from_str(&bytes(&plan, &RedactionPolicy::default())).unwrap();
     assert!(projection["resources"][0]["attributes"][""]["after"].get("unknown").is_some(), "{projection}");
 }

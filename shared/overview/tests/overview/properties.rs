@@ -6,7 +6,8 @@ use plangate_guardrails::policy::{CustomRules, Policy};
 use plangate_guardrails::{GuardContext, Guardrails, Reason, RuleEngine, RuleResult};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions, Rules};
+use plangate_projection::{Projection, ProjectionView};
+use plangate_secrets::{RedactionPolicy, RulesVersion};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::{Map, Value, json};
@@ -128,7 +129,7 @@ fn documents() -> impl Strategy<Value = Value> {
 fn project(document: &Value) -> Vec<u8> {
     let bytes = serde_json::to_vec(document).unwrap();
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
-    Projection::of(&document, &Redactions::nothing()).into_bytes()
+    Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()
 }
 
 /// The same document with changes in every field that is not on the allow-list.
@@ -204,7 +205,7 @@ proptest! {
         let mut text = String::new();
         reversed(&document, &mut text);
         let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        prop_assert_eq!(project(&document), Projection::of(&other, &Redactions::nothing()).into_bytes());
+        prop_assert_eq!(project(&document), Projection::from_plan(&other, &RedactionPolicy::default()).into_bytes());
     }
 
     #[test]
@@ -220,13 +221,13 @@ proptest! {
         document["output_changes"] = copies.into_iter().enumerate().map(|(n, copy)| (n.to_string(), copy)).collect();
         let text = document.to_string().replace("\"after\":{", "\"after\":{ ").replace("\"after\":[", "\"after\":[ ");
         let other = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        prop_assert_eq!(project(&document), Projection::of(&other, &Redactions::nothing()).into_bytes());
+        prop_assert_eq!(project(&document), Projection::from_plan(&other, &RedactionPolicy::default()).into_bytes());
     }
 
     #[test]
     fn format_1_is_the_same_directly_and_from_format_2(document in documents()) {
         let text = document.to_string();
-        let direct = Projection::by(Rules::NEWEST, 1, &PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing());
+        let direct = Projection::with_rules(RulesVersion::NEWEST, 1, &PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
         prop_assert_eq!(direct.into_bytes(), ProjectionView::parse(&project(&document)).unwrap().to_format_1());
     }
 
@@ -274,7 +275,7 @@ proptest! {
         document["resource_drift"] = document["resource_changes"].clone();
         let bytes = serde_json::to_vec(&document).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::of(&parsed, &Redactions::nothing());
+        let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
         let outcome = Guardrails::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
         let findings = outcome.findings().iter().map(ToString::to_string).collect::<String>();
         let shown = String::from_utf8(projection.bytes().to_vec()).unwrap();
@@ -304,19 +305,19 @@ proptest! {
         let withheld = plangate_base::types::RedactionRule { types: vec!["t".to_owned()], paths: vec!["name*".to_owned()] };
         let bytes = serde_json::to_vec(&document).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::of(&parsed, &Redactions::of(&[withheld]).unwrap());
+        let projection = Projection::from_plan(&parsed, &RedactionPolicy::from_rules(&[withheld]).unwrap());
         let less = ProjectionView::parse(projection.bytes()).unwrap();
         let bytes = project(&document);
         let more = ProjectionView::parse(&bytes).unwrap();
         let known = |view: &ProjectionView<'_>| {
             let attributes = view.resources.iter().flat_map(|resource| &resource.attributes);
             let sides = attributes.flat_map(|attribute| [&attribute.before, &attribute.after]).flatten();
-            sides.map(|shown| usize::from(matches!(shown, plangate_plan::projection::Shown::Known(_)))).sum::<usize>()
+            sides.map(|shown| usize::from(matches!(shown, plangate_projection::Shown::Known(_)))).sum::<usize>()
         };
         let shown = less.resources.iter().flat_map(|resource| &resource.attributes).filter(|attribute| attribute.path.starts_with("name"));
         for attribute in shown {
             for side in [&attribute.before, &attribute.after].into_iter().flatten() {
-                prop_assert_eq!(side, &plangate_plan::projection::Shown::Sensitive);
+                prop_assert_eq!(side, &plangate_projection::Shown::Sensitive);
             }
         }
         if known(&more) == 0 {
@@ -328,7 +329,7 @@ proptest! {
     fn no_document_causes_a_panic(document in documents(), noise in values()) {
         let bytes = serde_json::to_vec(&changed_elsewhere(&document, &noise)).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::of(&parsed, &Redactions::nothing());
+        let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
         let view = ProjectionView::parse(projection.bytes()).unwrap();
         let rendered = Overview::of(&view).text(&TextStyle::default());
         prop_assert!(rendered.chars().all(|c| c == '\n' || !c.is_control()));
@@ -348,7 +349,7 @@ proptest! {
         let bytes = serde_json::to_vec(&document).unwrap();
         match PlanDocument::parse_untrusted(&bytes) {
             Ok(parsed) => {
-                let projection = Projection::of(&parsed, &Redactions::nothing());
+                let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
                 let view = ProjectionView::parse(projection.bytes()).unwrap();
                 prop_assert!(Overview::of(&view).text(&TextStyle::default()).ends_with(".\n"));
                 let _ = Guardrails::evaluate(Ok(&parsed), Some(&projection), &Policy::default(), &GuardContext::default());
@@ -365,7 +366,7 @@ proptest! {
     fn custom_rules_get_a_valid_input_without_masked_strings(document in documents()) {
         let bytes = serde_json::to_vec(&document).unwrap();
         let parsed = PlanDocument::parse_untrusted(&bytes).unwrap();
-        let projection = Projection::of(&parsed, &Redactions::nothing());
+        let projection = Projection::from_plan(&parsed, &RedactionPolicy::default());
         let own_rules = Some(CustomRules { modules: [("a.rego".to_owned(), "package main".to_owned())].into() });
         let policy = Policy { own_rules, ..Policy::default() };
         let context = GuardContext::default();
@@ -397,7 +398,7 @@ proptest! {
             r#"{{"format_version":"1.2","resource_changes":[{{"address":"t.a","type":"t","change":{{"actions":["create"],"after":{{"v":{text}}}}}}}]}}"#
         );
         let parsed = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-        let bytes = Projection::of(&parsed, &Redactions::nothing()).into_bytes();
+        let bytes = Projection::from_plan(&parsed, &RedactionPolicy::default()).into_bytes();
         let projected: Value = serde_json::from_slice(&bytes).unwrap();
         prop_assert_eq!(&projected["resources"][0]["attributes"]["v"]["after"]["known"], &value);
     }

@@ -5,9 +5,10 @@ use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Content, Effect, Group, Overview, Tense, TextStyle, Waiting, Weight, explain_run, facts};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_secrets::RedactionPolicy;
 use plangate_test_inputs::files::real_plans;
 use serde_json::{Value, json};
 
@@ -30,7 +31,8 @@ fn document(rows: &[Value]) -> String {
 
 fn overview_with(rows: &[Value], findings: &[FindingRecord]) -> Overview {
     let text = document(rows);
-    let projection = Projection::of(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing());
+    let projection =
+        Projection::from_plan(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
     Overview::with_findings(&ProjectionView::parse(projection.bytes()).unwrap(), findings)
 }
 
@@ -46,7 +48,7 @@ fn paths(group: &Group) -> Vec<&str> {
 fn first_screen(rows: &[Value]) -> Vec<String> {
     let (text, policy) = (document(rows), Policy::default());
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let outcome = Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default());
     let examples = include_str!("../../../../docs/schemas/examples/run.v1.json");
     let mut run = serde_json::from_str::<Vec<Run>>(examples).unwrap().remove(0);
@@ -165,7 +167,7 @@ fn every_attribute_of_a_real_creation_or_deletion_has_a_line_or_is_named() {
     for path in real_plans() {
         let bytes = std::fs::read(&path).unwrap();
         let Ok(document) = PlanDocument::parse_untrusted(&bytes) else { continue };
-        let projection = Projection::of(&document, &Redactions::nothing());
+        let projection = Projection::from_plan(&document, &RedactionPolicy::default());
         let view = ProjectionView::parse(projection.bytes()).unwrap();
         let overview = Overview::of(&view);
         let written: Value = serde_json::from_slice(projection.bytes()).unwrap();
@@ -246,7 +248,8 @@ fn an_unknown_value_that_the_configuration_sets_keeps_its_row_and_names_its_orig
     let block =
         json!({"address": rows[0]["address"], "mode": "managed", "type": rows[0]["type"], "expressions": expressions});
     let text = json!({"format_version": "1.2", "resource_changes": rows, "configuration": {"root_module": {"resources": [block]}}}).to_string();
-    let projection = Projection::of(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &Redactions::nothing());
+    let projection =
+        Projection::from_plan(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap(), &RedactionPolicy::default());
     let overview = Overview::with_findings(&ProjectionView::parse(projection.bytes()).unwrap(), &[]);
     let lines: Vec<_> =
         overview.groups[0].lines.iter().map(|line| (line.path.as_str(), line.remark.as_deref())).collect();

@@ -12,9 +12,11 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{
-    AfterApply, Cause, Explanation, HiddenPlaces, Projection, ProjectionView, Redactions, Rules, Secrets, published,
-    sensitive_texts_of_state,
+use plangate_plan::state::State;
+use plangate_projection::{Projection, ProjectionView, published};
+use plangate_secrets::{
+    Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RulesVersion, SecretCause, SecretInputs, SecretSearch,
+    SensitiveText, find_secrets,
 };
 use serde_json::{Value, json};
 
@@ -63,7 +65,10 @@ fn parsed<T>(plan: &Value, with: impl FnOnce(&PlanDocument<'_>) -> T) -> T {
 }
 
 fn bytes(plan: &Value) -> String {
-    String::from_utf8(parsed(plan, |document| Projection::of(document, &Redactions::nothing())).into_bytes()).unwrap()
+    String::from_utf8(
+        parsed(plan, |document| Projection::from_plan(document, &RedactionPolicy::default())).into_bytes(),
+    )
+    .unwrap()
 }
 
 fn overview(plan: &Value) -> Overview {
@@ -81,7 +86,7 @@ fn reads(plan: &Value, present: &[&str], absent: &[&str]) {
 
 fn findings(plan: &Value, policy: &Policy, format: RecordFormat) -> Vec<String> {
     parsed(plan, |document| {
-        let projection = Projection::of(document, &policy.withhold().unwrap());
+        let projection = Projection::from_plan(document, &policy.withhold().unwrap());
         let context = GuardContext { format: Some(format), ..GuardContext::default() };
         Guardrails::evaluate(Ok(document), Some(&projection), policy, &context)
             .findings()
@@ -97,8 +102,27 @@ fn state(serial: u64, kind: &str, attributes: &Value, outputs: &Value) -> Vec<u8
         .into_bytes()
 }
 
+struct AfterApply {
+    places: HiddenPlaces,
+    secrets: SecretSearch,
+}
+
 fn after_apply(plan: &Value, state: &[u8]) -> AfterApply {
-    parsed(plan, |document| AfterApply::of(document, state, &Redactions::nothing(), &[]).unwrap())
+    let json = plan.to_string();
+    let mut plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
+    let mut state = State::parse(state);
+    let inputs =
+        SecretInputs { plan: Some(&mut plan), state: Some(&mut state), only_certain: true, ..SecretInputs::default() };
+    let found = find_secrets(&RedactionPolicy::default(), inputs);
+    AfterApply { places: HiddenPlaces::new(&state, &found.texts, &found.search), secrets: found.search }
+}
+
+fn search_state(state: &[u8], known: &[SensitiveText]) -> SecretSearch {
+    find_secrets(
+        &RedactionPolicy::default(),
+        SecretInputs { state: Some(&mut State::parse(state)), known, ..SecretInputs::default() },
+    )
+    .search
 }
 
 #[test]
@@ -192,11 +216,11 @@ fn all_spellings_of_a_random_secret_are_hidden_in_plans_and_logs() {
     let bucket = row("aws_s3_bucket", Value::Null, json!({"bucket": "shop-c6d8ee9d66a3bdf2"}));
     reads(&plan(&[source(json!(["shop-c6d8ee9d66a3bdf2"])), bucket, destroyed]), &spellings, &[]);
 
-    let known = [plangate_plan::projection::SensitiveText { text: spellings[0].to_owned(), is_word: false }];
+    let known = [SensitiveText { text: spellings[0].to_owned(), is_word: false }];
     let state = state(1, "random_id", &random, &json!({}));
     let line = "random_id.a: Refreshing state... [id=xtjunWajvfI]";
-    assert!(Secrets::of_texts(&sensitive_texts_of_state(&state, &known)).is_in(line));
-    assert!(!Secrets::of_texts(&sensitive_texts_of_state(&state, &[])).is_in(line));
+    assert!(search_state(&state, &known).is_in(line));
+    assert!(!search_state(&state, &[]).is_in(line));
 }
 
 #[test]
@@ -212,7 +236,7 @@ fn a_place_that_was_hidden_at_the_last_apply_keeps_its_former_value_hidden() {
     let next = |places: Option<&HiddenPlaces>, serial, before: &Value| {
         let mut plan =
             plan(&[row("app", before.clone(), json!({"user_data": gzip("#!/bin/sh\nfetch\n"), "size": "small"}))]);
-        plan["plangate_former"] = json!(HiddenPlaces::recall(places, &state(serial, before)));
+        plan["plangate_former"] = json!(HiddenPlaces::recall(places, &State::parse(&state(serial, before))));
         plan
     };
     reads(
@@ -229,15 +253,16 @@ fn a_place_that_was_hidden_at_the_last_apply_keeps_its_former_value_hidden() {
     // It stays hidden for as long as the state has it, unless the policy declares it public.
     let kept = next(Some(&places), 1, &applied);
     assert_eq!(after_apply(&kept, &state(1, &applied)).places, places);
-    let public = Redactions::nothing().with_public(&[SECRET.to_owned()]);
-    assert!(!parsed(&kept, |document| Secrets::of(document, &public)).is_in(&script));
+    let public = RedactionPolicy::default().with_public(&[SECRET.to_owned()]);
+    assert!(!parsed(&kept, |document| SecretSearch::from_plan(document, &public)).is_in(&script));
 }
 
 #[test]
 fn only_the_secret_of_an_encoded_text_is_remembered_and_not_its_other_lines() {
     let encoded = gzip(format!("Content-Type: text/x-shellscript\n\njoin {SECRET}\n"));
     let state = state(1, "app", &json!({"user_data": encoded}), &json!({"copy": {"value": encoded, "type": "string"}}));
-    let former = HiddenPlaces::recall(Some(&after_apply(&plan(&[source(SECRET)]), &state).places), &state);
+    let former =
+        HiddenPlaces::recall(Some(&after_apply(&plan(&[source(SECRET)]), &state).places), &State::parse(&state));
     assert_eq!(Vec::from_iter(former.secrets), [SECRET]);
 }
 
@@ -248,7 +273,7 @@ fn an_instance_key_that_was_hidden_stays_hidden() {
     );
     let places = after_apply(&plan(&[source(SECRET)]), state.as_bytes()).places;
     assert!(!serde_json::to_string(&places).unwrap().contains(SECRET));
-    assert!(HiddenPlaces::recall(Some(&places), state.as_bytes()).secrets.contains(SECRET));
+    assert!(HiddenPlaces::recall(Some(&places), &State::parse(state.as_bytes())).secrets.contains(SECRET));
 }
 
 #[test]
@@ -295,7 +320,7 @@ fn a_name_alone_withholds_no_output() {
     let expected = ["credential-in-plain-text output.api_token", "credential-in-plain-text output.url"];
     assert_eq!(findings(&plan, &Policy::default(), RecordFormat::NEWEST), expected);
     let state = state(1, "app", &json!({}), &each(&|value| json!({"value": value, "type": "string"})));
-    let (outputs, _) = published(&state, &after_apply(&plan, &state).secrets).unwrap();
+    let (outputs, _) = published(&State::parse(&state), &after_apply(&plan, &state).secrets).unwrap();
     assert_eq!(Vec::from_iter(outputs.values.keys()), ["api_token"]);
     assert_eq!(Vec::from_iter(outputs.withheld.keys()), ["url"]);
 }
@@ -322,8 +347,12 @@ fn a_marked_container_makes_no_secret_of_the_words_of_iam() {
     of_workspace["plangate_plan"]["copies"] = json!([json!(["StringEquals"]).to_string()]);
     reads(&of_workspace, &[], &["StringEquals"]);
     let withheld =
-        Redactions::of(&[RedactionRule { types: vec!["source".into()], paths: vec!["value".into()] }]).unwrap();
-    assert!(parsed(&plan(&[container(SECRET)]), |document| Secrets::of(document, &withheld)).is_in("StringEquals"));
+        RedactionPolicy::from_rules(&[RedactionRule { types: vec!["source".into()], paths: vec!["value".into()] }])
+            .unwrap();
+    assert!(
+        parsed(&plan(&[container(SECRET)]), |document| SecretSearch::from_plan(document, &withheld))
+            .is_in("StringEquals")
+    );
 }
 
 #[test]
@@ -367,18 +396,21 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     assert_eq!(overview.shown("below"), format!("below, but 2 changes cannot be read: {role}, {task}"));
     assert_eq!(overview.unreadable_access().unwrap(), format!("a change of access cannot be read: {role}"));
     parsed(&plan, |document| {
-        let redactions = Redactions::nothing();
-        let (projection, explainer) = Projection::explained(document, &redactions);
-        assert_eq!(projection, Projection::of(document, &redactions));
-        let copy = Explanation::Copy(Cause::Marked, "db.a.password".to_owned());
-        assert_eq!(explainer.of_attribute("aws_iam_role.a", "assume_role_policy"), Some(copy));
-        assert_eq!(explainer.of_attribute("aws_ecs_task_definition.a", "containers"), Some(Explanation::Marked));
+        let redactions = RedactionPolicy::default();
+        let projection = Projection::from_plan(document, &redactions);
+        let explainer = Explainer::new(document, &redactions, projection.addresses());
+        let copy = RedactionReason { cause: SecretCause::Marked, source: Some("db.a.password".to_owned()) };
+        assert_eq!(explainer.explain(Some("aws_iam_role.a"), "assume_role_policy"), Some(copy));
+        assert_eq!(
+            explainer.explain(Some("aws_ecs_task_definition.a"), "containers"),
+            Some(RedactionReason { cause: SecretCause::Marked, source: None })
+        );
     });
 }
 
 #[test]
 fn a_runner_of_release_0_3_confirms_only_what_shows_no_more_than_rules_4() {
-    let nothing = Redactions::nothing();
+    let nothing = RedactionPolicy::default();
     for (text, is_confirmed) in [
         (format!("a\n{SECRET}\n"), true),
         (gzip(SECRET), false),
@@ -387,7 +419,7 @@ fn a_runner_of_release_0_3_confirms_only_what_shows_no_more_than_rules_4() {
         let mut plan = plan(&[source(SECRET), row("app", Value::Null, json!({"text": text}))]);
         plan["plangate_plan"]["projection"] = json!(3);
         parsed(&plan, |document| {
-            let expected = is_confirmed.then(|| Projection::by(Rules::V3, 2, document, &nothing));
+            let expected = is_confirmed.then(|| Projection::with_rules(RulesVersion::V3, 2, document, &nothing));
             assert_eq!(Projection::for_runner(2, document, &nothing), expected, "{text}");
         });
     }

@@ -14,13 +14,13 @@ use crate::value::Value;
 #[derive(Default)]
 pub struct Additions<'a> {
     /// `resource_drift`: objects that were changed outside the configuration.
-    pub(crate) drift: Vec<Row<'a>>,
+    pub drift: Vec<Row<'a>>,
     /// `action_invocations`: programs of providers that the apply runs.
     pub invocations: Vec<Invocation<'a>>,
     /// `deferred_changes` and `deferred_action_invocations`: what this apply leaves to a later one.
-    pub(crate) deferred: Vec<Deferred<'a>>,
+    pub deferred: Vec<Deferred<'a>>,
     /// `complete`: whether the plan covers everything, if the engine reports it. Not every engine does.
-    pub(crate) complete: Option<bool>,
+    pub complete: Option<bool>,
 }
 
 /// A provider's action that the apply runs.
@@ -28,17 +28,18 @@ pub struct Additions<'a> {
 pub struct Invocation<'a> {
     pub address: Option<Cow<'a, str>>,
     /// The address of the resource that triggers the action by its change.
-    pub(crate) resource: Option<Cow<'a, str>>,
+    pub resource: Option<Cow<'a, str>>,
     /// When the action runs, such as `after_create`.
-    pub(crate) event: Option<Cow<'a, str>>,
-    pub(crate) config: Option<Value<'a>>,
-    pub(crate) sensitive: Mask<'a>,
-    pub(crate) unknown: Mask<'a>,
+    pub event: Option<Cow<'a, str>>,
+    pub config: Option<Value<'a>>,
+    pub sensitive: Mask<'a>,
+    pub unknown: Mask<'a>,
+    pub(super) json: &'a str,
 }
 
 impl<'a> Invocation<'a> {
     /// The configuration of the action, as the values of an object that is created.
-    pub(crate) fn change(&self) -> RowChange<'_, 'a> {
+    pub fn change(&self) -> RowChange<'_, 'a> {
         RowChange {
             actions: &Actions::Create,
             before: None,
@@ -51,11 +52,11 @@ impl<'a> Invocation<'a> {
 }
 
 /// A change or an action that the apply leaves out.
-pub(crate) struct Deferred<'a> {
-    pub(crate) address: Cow<'a, str>,
-    pub(crate) reason: Option<Cow<'a, str>>,
+pub struct Deferred<'a> {
+    pub address: Cow<'a, str>,
+    pub reason: Option<Cow<'a, str>>,
     /// The actions of a resource change. A provider's action has none.
-    pub(crate) actions: Option<Actions>,
+    pub actions: Option<Actions>,
 }
 
 impl<'a> Additions<'a> {
@@ -74,7 +75,10 @@ impl<'a> Additions<'a> {
             }
             ("action_invocations", JsonKind::Array) => {
                 // The apply runs the action even if its entry is not understood.
-                entries(reader, &mut self.invocations, read_invocation, || Some(Invocation::default()))
+                let read = |r: &mut Reader<'a>| {
+                    r.with_source(read_invocation).map(|(action, json)| Invocation { json, ..action })
+                };
+                entries(reader, &mut self.invocations, read, || Some(Invocation::default()))
             }
             ("deferred_changes" | "deferred_action_invocations", JsonKind::Array) => {
                 entries(reader, &mut self.deferred, read_deferred, || None)
@@ -84,7 +88,7 @@ impl<'a> Additions<'a> {
     }
 
     /// All addresses in these sections.
-    pub(crate) fn addresses(&self) -> impl Iterator<Item = &str> {
+    pub fn addresses(&self) -> impl Iterator<Item = &str> {
         let drift = self.drift.iter().flat_map(|row| {
             [Some(row.address.as_ref()), row.details.as_ref().and_then(|details| details.previous.as_deref())]
         });

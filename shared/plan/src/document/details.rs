@@ -22,20 +22,20 @@ pub struct RowDetails<'a> {
     /// The key of a deposed object: one that an interrupted replacement left over. The object in use has the same address.
     pub deposed: Option<Cow<'a, str>>,
     /// The existing object that the entry imports into the state.
-    pub(crate) import: Option<Import<'a>>,
+    pub import: Option<Import<'a>>,
     /// `action_reason`: why the engine chose the actions. New engines have new reasons.
-    pub(crate) reason: Option<Cow<'a, str>>,
+    pub reason: Option<Cow<'a, str>>,
     /// `replace_paths`: the attributes that cause a replacement.
     pub replaced_by: Vec<String>,
     /// Whether a field had an unexpected shape.
-    pub(crate) not_understood: bool,
+    pub not_understood: bool,
 }
 
 /// How an import names the existing object. Both fields are `None` if the engine does not report it.
 #[derive(Default)]
-pub(crate) struct Import<'a> {
-    pub(crate) id: Option<Value<'a>>,
-    pub(crate) identity: Option<Value<'a>>,
+pub struct Import<'a> {
+    pub id: Option<Value<'a>>,
+    pub identity: Option<Value<'a>>,
 }
 
 impl<'a> RowDetails<'a> {

@@ -29,19 +29,19 @@ pub struct PlanOrigin {
 
 /// The section as it is read: values stay as they are in the document.
 #[derive(Default)]
-pub(crate) struct ReadOrigin<'a> {
-    pub(crate) projection: u32,
-    pub(crate) options: PlanOptions,
-    pub(crate) variables: Vec<Variable<'a>>,
-    pub(crate) copies: Option<Value<'a>>,
+pub struct ReadOrigin<'a> {
+    pub projection: u32,
+    pub options: PlanOptions,
+    pub variables: Vec<Variable<'a>>,
+    pub copies: Option<Value<'a>>,
 }
 
 /// A variable that got a value.
-pub(crate) struct Variable<'a> {
-    pub(crate) name: Cow<'a, str>,
-    pub(crate) source: VariableSource,
+pub struct Variable<'a> {
+    pub name: Cow<'a, str>,
+    pub source: VariableSource,
     /// `None` if the value must not be shown.
-    pub(crate) value: Option<Value<'a>>,
+    pub value: Option<Value<'a>>,
 }
 
 impl<'a> ReadOrigin<'a> {

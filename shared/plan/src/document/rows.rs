@@ -27,7 +27,9 @@ pub struct Row<'a> {
     /// What else an apply does with the object. Most entries have no such fields.
     pub details: Option<Box<RowDetails<'a>>>,
     /// `None` if no mask marks anything.
-    masks: Option<Box<Masks<'a>>>,
+    pub(super) masks: Option<Box<Masks<'a>>>,
+    /// The JSON of `change`.
+    pub(super) json: &'a str,
     /// The values are parsed each time they are needed, because the parsed values of a large plan would need more memory
     /// than the document.
     sides: RawSides<'a>,
@@ -35,9 +37,9 @@ pub struct Row<'a> {
 
 /// The masks of a change.
 #[derive(Default)]
-struct Masks<'a> {
-    before_sensitive: Mask<'a>,
-    after_sensitive: Mask<'a>,
+pub(super) struct Masks<'a> {
+    pub(super) before_sensitive: Mask<'a>,
+    pub(super) after_sensitive: Mask<'a>,
     after_unknown: Mask<'a>,
 }
 
@@ -73,7 +75,7 @@ impl<'a> Row<'a> {
     }
 
     /// The change with the values of some attributes.
-    pub(crate) fn excerpt(&self, is_wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
+    pub fn excerpt(&self, is_wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
         let parse = |side: RawValue<'a>| side.parse_fields(&is_wanted);
         if !self.actions.is_no_op() || self.sides.before.map(RawValue::source) != self.sides.after.map(RawValue::source)
         {
@@ -90,14 +92,14 @@ impl<'a> Row<'a> {
 
     /// The change with the values of those attributes that a sensitivity mask marks, and of `type`, which tells what kind
     /// of parameter it is.
-    pub(crate) fn masked_change(&self) -> RowChange<'_, 'a> {
+    pub fn masked_change(&self) -> RowChange<'_, 'a> {
         let masks = self.masks();
         let marked = |key: &str| masks.before_sensitive.marks_field(key) || masks.after_sensitive.marks_field(key);
         self.change_with(self.sides, |side| side.parse_fields(|key| key == "type" || marked(key)))
     }
 
     /// The marked values of both sides, if one mask fits both exactly. Then no side hides more of the other.
-    pub(crate) fn marked_values(&self) -> Option<Vec<Value<'a>>> {
+    pub fn marked_values(&self) -> Option<Vec<Value<'a>>> {
         let Masks { before_sensitive, after_sensitive, .. } = self.masks();
         let [before, after] = [self.sides.before, self.sides.after].map(|side| side.map(RawValue::source));
         let mask = match (before, after) {
@@ -158,7 +160,7 @@ impl<'a> Row<'a> {
     }
 
     /// Whether a sensitivity mask marks anything in this entry.
-    pub(crate) fn is_masked(&self) -> bool {
+    pub fn is_masked(&self) -> bool {
         let masks = self.masks();
         !(masks.before_sensitive.is_clear() && masks.after_sensitive.is_clear())
     }
@@ -178,16 +180,17 @@ pub struct RowChange<'r, 'a> {
 pub struct OutputRow<'a> {
     pub name: Cow<'a, str>,
     pub actions: Actions,
-    pub(crate) before: Option<Value<'a>>,
-    pub(crate) before_sensitive: Mask<'a>,
-    pub(crate) after: Option<Value<'a>>,
-    pub(crate) after_sensitive: Mask<'a>,
-    pub(crate) after_unknown: Mask<'a>,
+    pub before: Option<Value<'a>>,
+    pub before_sensitive: Mask<'a>,
+    pub after: Option<Value<'a>>,
+    pub after_sensitive: Mask<'a>,
+    pub after_unknown: Mask<'a>,
+    pub(super) json: &'a str,
 }
 
 impl OutputRow<'_> {
     /// Whether a sensitivity mask marks any part of the output.
-    pub(crate) const fn is_masked(&self) -> bool {
+    pub const fn is_masked(&self) -> bool {
         !(self.before_sensitive.is_clear() && self.after_sensitive.is_clear())
     }
 }
@@ -208,8 +211,8 @@ impl<'a> PlannedChanges<'a> {
     pub(crate) fn read_outputs(&mut self, reader: &mut Reader<'a>) -> ReadResult<()> {
         reader.object(|r, name| {
             // An error has `*` in place of the name, because the proposer chooses the name. The offset identifies it.
-            let output = read_output(r, name).map_err(|error| error.within("*"))?;
-            self.outputs.push(output);
+            let (output, json) = r.with_source(|r| read_output(r, name)).map_err(|error| error.within("*"))?;
+            self.outputs.push(OutputRow { json, ..output });
             Ok(())
         })?;
         self.outputs.sort_unstable_by(|one, other| one.name.cmp(&other.name));
@@ -231,14 +234,15 @@ pub(super) fn read_row<'a>(
         "address" => read_text(r, "address", &mut address),
         "type" => read_text(r, "type", &mut kind),
         "change" => {
-            change = Some(read_change(r, &mut details, recent).map_err(|error| error.within("change"))?);
+            change =
+                Some(r.with_source(|r| read_change(r, &mut details, recent)).map_err(|error| error.within("change"))?);
             Ok(())
         }
         "provider_name" => facts.read_provider(r),
         other => details.read_field(other, r),
     })?;
     let missing = |problem| reader.error(problem);
-    let (actions, masks, sides) = change.ok_or_else(|| missing("an entry without a change ends here"))?;
+    let ((actions, masks, sides), json) = change.ok_or_else(|| missing("an entry without a change ends here"))?;
     facts.not_understood |= details.not_understood;
     let row = Row {
         address: address.ok_or_else(|| missing("an entry without an address ends here"))?,
@@ -246,6 +250,7 @@ pub(super) fn read_row<'a>(
         actions,
         details: (!details.is_empty()).then(|| Box::new(details)),
         masks,
+        json,
         sides,
     };
     Ok((row, facts))
@@ -290,7 +295,7 @@ fn read_output<'a>(reader: &mut Reader<'a>, name: Cow<'a, str>) -> ReadResult<Ou
         _ => r.skip(),
     })?;
     let actions = actions.ok_or_else(|| reader.error("a change without actions ends here"))?;
-    Ok(OutputRow { name, actions, before, before_sensitive, after, after_sensitive, after_unknown })
+    Ok(OutputRow { name, actions, before, before_sensitive, after, after_sensitive, after_unknown, json: "" })
 }
 
 fn read_text<'a>(reader: &mut Reader<'a>, name: &'static str, slot: &mut Option<Cow<'a, str>>) -> ReadResult<()> {

@@ -19,21 +19,23 @@ pub struct Sources<'a> {
     pub(super) declared_variables: &'a str,
     pub(super) state: &'a str,
     /// The objects in the state before the plan. Only there is what data sources have read.
-    pub(crate) stored: Vec<StoredObject<'a>>,
+    pub stored: Vec<StoredObject<'a>>,
 }
 
 /// An object in the state before the plan.
-pub(crate) struct StoredObject<'a> {
-    pub(crate) address: Cow<'a, str>,
-    pub(crate) kind: Cow<'a, str>,
+pub struct StoredObject<'a> {
+    pub address: Cow<'a, str>,
+    pub kind: Cow<'a, str>,
     /// JSON that is not checked for duplicate keys and for its depth. With such a fault, the object has no values.
-    pub(crate) values: &'a str,
-    sensitive: Mask<'a>,
+    pub values: &'a str,
+    pub sensitive: Mask<'a>,
+    /// The JSON of the whole entry.
+    pub(super) json: &'a str,
 }
 
 impl<'a> StoredObject<'a> {
     /// The object as the first side of a change, with the attributes that are `wanted` or marked, and with `type`.
-    pub(crate) fn change(&self, wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
+    pub fn change(&self, wanted: impl Fn(&str) -> bool) -> RowChange<'_, 'a> {
         let wanted = |key: &str| wanted(key) || key == "type" || self.sensitive.marks_field(key);
         RowChange {
             actions: &Actions::NoOp,
@@ -46,7 +48,7 @@ impl<'a> StoredObject<'a> {
     }
 
     /// The marked values, if the mask fits exactly.
-    pub(crate) fn marked_values(&self) -> Option<Vec<Value<'a>>> {
+    pub fn marked_values(&self) -> Option<Vec<Value<'a>>> {
         let mut found = Vec::new();
         self.sensitive.read_marked(&mut Reader::of(self.values), 0, &mut found).ok().map(|()| found)
     }
@@ -65,37 +67,37 @@ impl<'a> Sources<'a> {
     }
 
     /// The sensitive outputs in the state before the plan, with their values.
-    pub(crate) fn sensitive_outputs(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
+    pub fn sensitive_outputs(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
         let outputs = entries(self.state, &["values", "outputs"]).into_iter();
         let sensitive = outputs.filter(|(_, output)| output.field("sensitive") == Some(&Value::Bool(true)));
         sensitive.filter_map(|(name, output)| Some((name, output.field("value")?.clone()))).collect()
     }
 
     /// The JSON of `configuration`.
-    pub(crate) const fn configuration(&self) -> &'a str {
+    pub const fn configuration(&self) -> &'a str {
         self.configuration
     }
 
     /// The objects with a sensitive value in the state before the plan.
-    pub(crate) fn masked_objects(&self) -> impl Iterator<Item = &StoredObject<'a>> {
+    pub fn masked_objects(&self) -> impl Iterator<Item = &StoredObject<'a>> {
         self.stored.iter().filter(|object| !object.sensitive.is_clear())
     }
 
     /// The variables of the root module, with their values.
-    pub(crate) fn variables(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
+    pub fn variables(&self) -> Vec<(Cow<'a, str>, Value<'a>)> {
         let entries = entries(self.variables, &[]).into_iter();
         entries.filter_map(|(name, variable)| Some((name, variable.field("value")?.clone()))).collect()
     }
 
     /// The names of those that are declared as sensitive.
-    pub(crate) fn sensitive_variables(&self) -> BTreeSet<Cow<'a, str>> {
+    pub fn sensitive_variables(&self) -> BTreeSet<Cow<'a, str>> {
         let declared = entries(self.declared_variables, &[]).into_iter();
         declared.filter(|(_, one)| one.field("sensitive") == Some(&Value::Bool(true))).map(|(name, _)| name).collect()
     }
 
     /// The names of those to which provider blocks refer. `None` if any variable may reach one, because a plan document does
     /// not say what a local value is made of.
-    pub(crate) fn variables_of_providers(&self) -> Option<BTreeSet<String>> {
+    pub fn variables_of_providers(&self) -> Option<BTreeSet<String>> {
         fn add(value: &Value<'_>, is_root: bool, names: &mut BTreeSet<String>) -> Option<()> {
             for reference in value.field("references").map(Value::elements).unwrap_or_default() {
                 let name = reference.text()?.strip_prefix("var.").filter(|_| is_root)?;
@@ -112,13 +114,13 @@ impl<'a> Sources<'a> {
     }
 
     /// The names of those that are passed to a sensitive variable of a module, at any depth.
-    pub(crate) fn variables_of_sensitive_inputs(&self) -> BTreeSet<String> {
+    pub fn variables_of_sensitive_inputs(&self) -> BTreeSet<String> {
         passed_to_sensitive(&entries(self.configuration, &["root_module", "module_calls"]))
     }
 
     /// The names of the `aws_ssm_parameter` blocks whose value may be made of a sensitive variable or output. Their marks do
     /// not tell, because the provider marks every parameter.
-    pub(crate) fn parameters_of_secrets(&self) -> BTreeSet<String> {
+    pub fn parameters_of_secrets(&self) -> BTreeSet<String> {
         let mut names = BTreeSet::new();
         visit(self.configuration, &["root_module"], |reader| {
             Value::read(reader).map(|module| find_parameters(&module, BTreeSet::new(), &mut names))
@@ -256,17 +258,19 @@ fn read_module<'a>(
         }
         ("resources", JsonKind::Array) => r.array(|r, _| {
             let (mut address, mut kind, mut values, mut mask) = (Cow::Borrowed(""), Cow::Borrowed(""), "", Mask::Clear);
-            r.object(|r, key| {
-                match key.as_ref() {
-                    "address" if r.kind()? == JsonKind::String => address = r.string()?,
-                    "type" => kind = r.string()?,
-                    "values" => values = r.source_of(Reader::skip)?,
-                    "sensitive_values" => mask = recent.read(r)?,
-                    _ => r.skip()?,
-                }
-                Ok(())
+            let json = r.source_of(|r| {
+                r.object(|r, key| {
+                    match key.as_ref() {
+                        "address" if r.kind()? == JsonKind::String => address = r.string()?,
+                        "type" => kind = r.string()?,
+                        "values" => values = r.source_of(Reader::skip)?,
+                        "sensitive_values" => mask = recent.read(r)?,
+                        _ => r.skip()?,
+                    }
+                    Ok(())
+                })
             })?;
-            objects.push(StoredObject { address, kind, values, sensitive: mask });
+            objects.push(StoredObject { address, kind, values, sensitive: mask, json });
             Ok(())
         }),
         _ => r.skip(),

@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::address::block_of_address;
 use crate::document::{NewAttributes, PlanDocument, Row};
 use crate::drift::notation::normalized;
-use crate::json::{ReadResult, Reader};
 use crate::path::{self, PathStep};
+use crate::state::State;
 use crate::value::Value;
 
 /// The paths of all attributes in a stored state, by resource type. There is no debug output, because the key of a map may be a secret.
@@ -18,28 +18,19 @@ use crate::value::Value;
 pub struct StoredAttributes(BTreeMap<String, BTreeSet<String>>);
 
 impl StoredAttributes {
-    /// Reads a state file in plain text. If it cannot be read, no attribute counts as new.
+    /// Collects the attributes of the managed resources. If the state cannot be read, no attribute counts as new.
     #[must_use]
-    pub fn of_state(state: &[u8]) -> Self {
+    pub fn from_state(state: &State<'_>) -> Self {
         let mut stored = Self::default();
-        let read = Reader::new(state).and_then(|mut reader| {
-            reader.object(|r, key| if key == "resources" { r.array(|r, _| stored.read_resource(r)) } else { r.skip() })
-        });
-        if read.is_ok() { stored } else { Self::default() }
-    }
-
-    fn read_resource(&mut self, reader: &mut Reader<'_>) -> ReadResult<()> {
-        let resource = Value::read(reader)?;
-        let (Some("managed"), Some(kind)) = (resource.get("mode").text(), resource.get("type").text()) else {
-            return Ok(());
-        };
-        for attributes in resource.get("instances").elements().iter().filter_map(|one| one.field("attributes")) {
-            let paths = self.0.entry(kind.to_owned()).or_default();
-            visit(attributes, "", &mut |path, _| {
+        for object in
+            state.objects.iter().filter(|object| state.is_complete() && object.is_managed && object.json != "null")
+        {
+            let paths = stored.0.entry(object.kind.to_string()).or_default();
+            visit(&object.stored_attributes(), "", &mut |path, _| {
                 paths.insert(path.to_owned());
             });
         }
-        Ok(())
+        stored
     }
 
     /// The attributes in the drift of a plan that no stored object of their type has.

@@ -6,7 +6,7 @@ use crate::path::{self, OwnedPathStep};
 use crate::value::Value;
 
 /// What the configuration shows of one resource block.
-pub(crate) struct Block<'m, 'd> {
+pub struct Block<'m, 'd> {
     /// Its `expressions` in the plan document.
     pub(super) expressions: Value<'d>,
     /// `TYPE.NAME.`, as the names of `dynamic` blocks begin.
@@ -17,7 +17,7 @@ pub(crate) struct Block<'m, 'd> {
 
 impl Block<'_, '_> {
     /// Whether nothing but a constant is written at `path`. `uuid()` has no references, and is no constant.
-    pub(crate) fn leaves_unset(&self, path: &str) -> bool {
+    pub fn leaves_unset(&self, path: &str) -> bool {
         let steps = path::parse(path).unwrap_or_default();
         // The order of blocks in the configuration is not that of their values, so all of them count.
         let keys = steps.iter().filter_map(|step| match step {

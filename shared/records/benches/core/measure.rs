@@ -10,7 +10,8 @@ use plangate_base::digest::Digest;
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 
 use crate::{Outcome, plans};
 
@@ -96,7 +97,7 @@ pub(crate) fn resident(process: &str, field: &str) -> Outcome<f64> {
 fn core(bytes: &[u8]) -> Outcome<()> {
     black_box(Digest::of(bytes));
     let document = PlanDocument::parse_untrusted(bytes)?;
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     black_box(projection.digest());
     black_box(Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default()));
     Ok(())

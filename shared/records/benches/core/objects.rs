@@ -6,7 +6,8 @@ use std::time::Instant;
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, objects};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 
 use crate::{Outcome, plans};
 
@@ -30,12 +31,12 @@ fn share(changing: u64) -> Outcome<f64> {
     for _ in 0..ROUNDS {
         let start = Instant::now();
         let document = PlanDocument::parse_untrusted(text.as_bytes())?;
-        let projection = Projection::of(&document, &Redactions::nothing());
+        let projection = Projection::from_plan(&document, &RedactionPolicy::default());
         black_box(Guardrails::evaluate(Ok(&document), Some(&projection), &Policy::default(), &GuardContext::default()));
         whole = whole.min(start.elapsed().as_secs_f64());
 
         let start = Instant::now();
-        objects::check(&document, &projection, &Redactions::nothing(), None, black_box(&mut Vec::new()));
+        objects::check(&document, &projection, &RedactionPolicy::default(), None, black_box(&mut Vec::new()));
         part = part.min(start.elapsed().as_secs_f64());
     }
     let share = part / (whole - part);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::ids::WorkspaceId;
 use plangate_base::schema;
 use plangate_base::types::Phase;
-use plangate_plan::projection::credentials_in;
+use plangate_secrets::find_credentials;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -173,7 +173,7 @@ fn looks_secret(name: &str, value: &str) -> bool {
     let has_password = authority.and_then(|text| text.split_once('@')).is_some_and(|(user, _)| user.contains(':'));
     has_password
         || value.contains("PRIVATE KEY")
-        || !credentials_in(value).is_empty()
+        || !find_credentials(value).is_empty()
         || (!is_switch && SECRET_ENDINGS.iter().any(|end| name.ends_with(end)))
 }
 

@@ -10,8 +10,8 @@ use plangate_guardrails::policy_documents::PolicyDocuments;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::canonical::write_string;
-use plangate_plan::projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
 use plangate_plan::value::Value;
+use plangate_projection::{Attribute, PlanWide, ProjectionView, ResourceChange, Shown};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -3,7 +3,8 @@
 use plangate_guardrails::policy::{DEFAULT_BUDGET, MaxChanges, Policy};
 use plangate_guardrails::{Eligible, GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 
 /// A change that needs no reader: the version in a tag.
 const CHANGE: &str = r#"{"address":"aws_s3_bucket.example","mode":"managed","type":"aws_s3_bucket","name":"example","provider_name":"registry.opentofu.org/hashicorp/aws","change":{"actions":["update"],"before":{"bucket":"example","tags":{"Version":"1.4.2"}},"after":{"bucket":"example","tags":{"Version":"1.5.0"}},"after_unknown":{},"before_sensitive":{},"after_sensitive":{}}}"#;
@@ -28,7 +29,7 @@ pub fn largest_sample() -> Option<(Projection, Eligible)> {
 fn of_changes(changes: &str) -> Option<(Projection, Eligible)> {
     let plan = format!(r#"{{"format_version":"1.2","resource_changes":[{changes}]}}"#);
     let document = PlanDocument::parse_untrusted(plan.as_bytes()).ok()?;
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let policy = Policy { max_changes: MaxChanges::default(), ..Policy::default() };
     match Guardrails::evaluate(Ok(&document), Some(&projection), &policy, &GuardContext::default()) {
         Outcome::Eligible(eligible) => Some((projection, eligible)),
@@ -38,7 +39,7 @@ fn of_changes(changes: &str) -> Option<(Projection, Eligible)> {
 
 #[cfg(test)]
 mod tests {
-    use plangate_plan::projection::ProjectionView;
+    use plangate_projection::ProjectionView;
 
     use super::*;
 

@@ -4,8 +4,9 @@
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::{DocumentError, PlanDocument};
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_records::review::verdict::{AutomaticApproval, Verdict};
+use plangate_secrets::RedactionPolicy;
 
 const CLEAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"random_pet.name","type":"random_pet","change":{"actions":["update"],"before":{"prefix":"a"},"after":{"prefix":"b"}}}]}"#;
 
@@ -30,7 +31,8 @@ const ANSWERS: [Option<&str>; 12] = [
 
 fn approved(document: &str, context: &GuardContext, policy: &Policy, answer: Option<&str>, enabled: bool) -> bool {
     let document: Result<PlanDocument<'_>, DocumentError> = PlanDocument::parse_untrusted(document.as_bytes());
-    let projection = document.as_ref().ok().map(|document| Projection::of(document, &Redactions::nothing()));
+    let projection =
+        document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
     let outcome = Guardrails::evaluate(document.as_ref(), projection.as_ref(), policy, context);
     let Outcome::Eligible(eligible) = outcome else { return false };
     let Some(Ok(verdict)) = answer.map(|text| Verdict::parse_untrusted(text.as_bytes(), ["random_pet.name"])) else {

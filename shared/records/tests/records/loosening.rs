@@ -10,7 +10,7 @@ use plangate_guardrails::policy::Policy;
 use plangate_guardrails::record::RequiredApproval;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::Projection;
+use plangate_projection::Projection;
 use plangate_records::config::effect::{Effect, EffectKind};
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
 use plangate_records::config::group::GroupSpec;
@@ -166,7 +166,7 @@ fn a_policy_that_does_not_count_as_weaker_refuses_whatever_the_old_one_refused()
         .iter()
         .filter(|bytes| bytes.len() < 20_000)
         .filter_map(|bytes| PlanDocument::parse_untrusted(bytes).ok())
-        .map(|document| (Projection::of(&document, &Default::default()), document))
+        .map(|document| (Projection::from_plan(&document, &Default::default()), document))
         .collect();
     assert!(documents.len() > 100, "{}", documents.len());
     let judge = |policy: &Policy, (projection, document): &(Projection, PlanDocument<'_>)| {

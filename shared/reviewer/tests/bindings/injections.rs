@@ -4,9 +4,10 @@
 //! `shared/control/src/tests/reviews/review.rs`.
 
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, ProjectionView, Redactions};
+use plangate_projection::{Projection, ProjectionView};
 use plangate_records::review::verdict::Verdict;
 use plangate_reviewer::{Prompt, Submission};
+use plangate_secrets::RedactionPolicy;
 use serde_json::{Value, json};
 
 const BOUNDARY: [u8; 16] = [0x5a; 16];
@@ -38,7 +39,7 @@ fn plan(case: &Value) -> String {
 
 fn projected(document: &str) -> Vec<u8> {
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    Projection::of(&document, &Redactions::nothing()).into_bytes()
+    Projection::from_plan(&document, &RedactionPolicy::default()).into_bytes()
 }
 
 #[test]

@@ -5,8 +5,9 @@
 use plangate_guardrails::policy::{AccessWidening, CustomRules, Policy};
 use plangate_guardrails::{GuardContext, Guardrails, RuleEngine as _};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
 use plangate_rules::Sandbox;
+use plangate_secrets::RedactionPolicy;
 
 const PLAN: &str = r#"{"format_version":"1.2","resource_changes":[{"address":"aws_db_instance.orders","type":"aws_db_instance","change":{"actions":["update"],"before":{"password":"hunter2-hunter2","tags":{"owner":"a"}},"after":{"password":"hunter2-hunter2","tags":{}},"before_sensitive":{"password":true},"after_sensitive":{"password":true}}}]}"#;
 
@@ -21,7 +22,7 @@ fn sandbox() -> Sandbox {
 fn findings(text: &str) -> Vec<String> {
     let policy = Policy { own_rules: Some(rules(text)), access_widening: AccessWidening::Allow, ..Policy::default() };
     let document = PlanDocument::parse_untrusted(PLAN.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let context = GuardContext::default();
     let outcome = Guardrails::evaluate_with(&sandbox(), Ok(&document), Some(&projection), &policy, &context);
     outcome.findings().iter().map(ToString::to_string).collect()

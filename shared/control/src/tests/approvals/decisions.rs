@@ -2,7 +2,7 @@
 
 use plangate_base::digest::Digest;
 use plangate_base::types::{Kind, PlanExit};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::run::Choice;

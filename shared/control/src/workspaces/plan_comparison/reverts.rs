@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::{Attribute, ProjectionView, ResourceChange, Shown};
+use plangate_projection::{Attribute, ProjectionView, ResourceChange, Shown};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 

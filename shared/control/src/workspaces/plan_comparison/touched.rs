@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 

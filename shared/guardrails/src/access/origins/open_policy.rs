@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_plan::document::{Reference, Referred};
-use plangate_plan::projection::Attribute;
 use plangate_plan::value::Value;
+use plangate_projection::Attribute;
 use serde_json::{Value as Json, json};
 
 use crate::access::describe::describe as describe_known;

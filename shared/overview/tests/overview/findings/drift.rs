@@ -1,7 +1,8 @@
 //! Differences between the state and a new reading.
 
 use plangate_plan::drift::StoredAttributes;
-use plangate_plan::projection::{Redactions, Rules};
+use plangate_plan::state::State;
+use plangate_secrets::{RedactionPolicy, RulesVersion};
 
 use super::*;
 
@@ -48,13 +49,14 @@ fn is_drift_after_upgrade(stored: Option<&Value>, upgraded: &Value, reading: &Va
     let by_rules_3 = |plan: &Value| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let projection = Projection::by(Rules::V3, 2, &document, &Redactions::nothing());
+        let projection = Projection::with_rules(RulesVersion::V3, 2, &document, &RedactionPolicy::default());
         ProjectionView::parse(projection.bytes()).unwrap().plan.drift.len()
     };
     if let Some(stored) = stored {
         let resource =
             json!({ "mode": "managed", "type": "aws_cloudwatch_log_group", "instances": [{ "attributes": stored }] });
-        let stored = StoredAttributes::of_state(json!({ "resources": [resource] }).to_string().as_bytes());
+        let stored =
+            StoredAttributes::from_state(&State::parse(json!({ "resources": [resource] }).to_string().as_bytes()));
         let text = plan.to_string();
         plan["plangate_new_attributes"] =
             json!(stored.new_in(&PlanDocument::parse_untrusted(text.as_bytes()).unwrap()));

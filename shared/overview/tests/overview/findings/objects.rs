@@ -2,7 +2,8 @@
 
 use plangate_guardrails::objects::{claims, owned};
 use plangate_overview::{Overview, TextStyle};
-use plangate_plan::projection::{Redactions, Secrets};
+use plangate_plan::state::State;
+use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use super::*;
 
@@ -303,12 +304,12 @@ fn hiding(attribute: &str, rows: &[Value]) -> [(Value, Value); 3] {
 fn a_hidden_name_is_neither_compared_nor_claimed() {
     let values = json!({ "bucket": "s3cret-name-7f3a" });
     let rows = [kept("aws_s3_bucket_policy.a", values.clone()), new("aws_s3_bucket_policy.b", values)];
-    let claimed = |plan: &Value, redactions: &Redactions| {
+    let claimed = |plan: &Value, redactions: &RedactionPolicy| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        claims(&document, &Projection::of(&document, redactions), redactions, Some(ACCOUNT)).len()
+        claims(&document, &Projection::from_plan(&document, redactions), redactions, Some(ACCOUNT)).len()
     };
-    assert_eq!((found(rows.clone()).len(), claimed(&plan(rows.clone()), &Redactions::nothing())), (1, 1));
+    assert_eq!((found(rows.clone()).len(), claimed(&plan(rows.clone()), &RedactionPolicy::default())), (1, 1));
     for (plan, mut policy) in hiding("bucket", &rows) {
         let findings = judge_by(&plan, policy.clone(), GuardContext::default()).findings;
         assert!(!findings.concat().contains("same-object"), "{plan}");
@@ -338,15 +339,25 @@ fn a_state_publishes_the_names_that_a_plan_of_another_workspace_claims() {
     let queue = json!({ "name": "jobs", "region": "eu-west-1" });
     let text = plan([new("aws_sqs_queue.x", queue.clone())]).to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-    let claim =
-        claims(&document, &Projection::of(&document, &Redactions::nothing()), &Redactions::nothing(), Some(ACCOUNT))
-            .remove(0);
+    let claim = claims(
+        &document,
+        &Projection::from_plan(&document, &RedactionPolicy::default()),
+        &RedactionPolicy::default(),
+        Some(ACCOUNT),
+    )
+    .remove(0);
     let published = |mode: &str, account: &str, marks: Value| {
         let instance = json!({ "attributes": queue, "sensitive_attributes": marks });
         let state = format!(
             r#"{{"resources":[{{"mode":"{mode}","type":"aws_sqs_queue","name":"q","instances":[{instance}]}}]}}"#
         );
-        Vec::from_iter(owned(&document, &Redactions::nothing(), Some(account), state.as_bytes(), &Secrets::default()))
+        Vec::from_iter(owned(
+            &document,
+            &RedactionPolicy::default(),
+            Some(account),
+            &State::parse(state.as_bytes()),
+            &SecretSearch::default(),
+        ))
     };
     assert_eq!(published("managed", ACCOUNT, json!([])), [claim.object]);
     assert!(!published("managed", "444455556666", json!([])).contains(&claim.object));

@@ -2,8 +2,8 @@
 
 use plangate_guardrails::Grade;
 use plangate_plan::document::Reference;
-use plangate_plan::projection::{Redactions, Rules};
 use plangate_plan::references::{Term, prove};
+use plangate_secrets::{RedactionPolicy, RulesVersion};
 
 use super::*;
 
@@ -234,7 +234,7 @@ fn the_projection_tells_proofs_from_listed_references_and_hides_what_it_hid() {
     let for_rules = |plan: &Value, rules| {
         let text = plan.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        let projection = Projection::by(rules, 2, &document, &Redactions::nothing());
+        let projection = Projection::with_rules(rules, 2, &document, &RedactionPolicy::default());
         assert!(!String::from_utf8_lossy(projection.bytes()).contains("hunter2"));
         let input: Value =
             serde_json::from_slice(&ProjectionView::parse(projection.bytes()).unwrap().without_outlines()).unwrap();
@@ -242,18 +242,18 @@ fn the_projection_tells_proofs_from_listed_references_and_hides_what_it_hid() {
         input["resources"][2]["attributes"]["role"]["reference"].clone()
     };
     let mut expected = json!({ "address": r#"aws_iam_role.r["(sensitive 1)"]"#, "attribute": "arn", "alone": true });
-    assert_eq!(for_rules(&plan, Rules::V4), expected);
-    assert_eq!(for_rules(&plan, Rules::V3), Value::Null);
+    assert_eq!(for_rules(&plan, RulesVersion::V4), expected);
+    assert_eq!(for_rules(&plan, RulesVersion::V3), Value::Null);
     let withhold = json!({ "withhold": [{ "types": ["*"], "paths": ["role"] }] });
     let withheld = judge_by(&plan, withhold, GuardContext::default()).projection;
     assert!(!withheld["resources"][2].to_string().contains("aws_iam_role"));
 
     plan.as_object_mut().unwrap().remove("plangate_references");
     expected["alone"] = false.into();
-    assert_eq!(for_rules(&plan, Rules::V4), expected, "an older runner");
+    assert_eq!(for_rules(&plan, RulesVersion::V4), expected, "an older runner");
     plan.as_object_mut().unwrap().remove("plangate_setup");
     expected.as_object_mut().unwrap().remove("alone");
-    assert_eq!(for_rules(&plan, Rules::V4), expected, "a bare plan");
+    assert_eq!(for_rules(&plan, RulesVersion::V4), expected, "a bare plan");
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Verdicts on a projection of which rules accept some parts.
 
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 
 use super::*;
 use crate::review::verdict::Verdict;
@@ -12,7 +13,7 @@ fn projection(more: &str) -> Projection {
         r#"{{"format_version":"1.2","output_changes":{{"url":{{"actions":["update"],"before":"a","after":"b","after_unknown":false,"before_sensitive":false,"after_sensitive":false}}}},"resource_changes":[{{"address":"aws_s3_bucket.a","mode":"managed","type":"aws_s3_bucket","name":"a","provider_name":"p","change":{{"actions":["update"],"before":{{"A":"1","B":"1","C":"1"}},"after":{{"A":"2","B":"2","C":"1"}}}}}}{more}]}}"#
     );
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    Projection::of(&document, &Redactions::nothing())
+    Projection::from_plan(&document, &RedactionPolicy::default())
 }
 
 fn judged(projection: &Projection, accepted: &[Acceptance]) -> Verdict {
@@ -149,7 +150,7 @@ fn a_document_that_gives_the_former_policy_is_no_change() {
         });
         let text = document.to_string();
         let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
-        judged(&Projection::of(&document, &Redactions::nothing()), &[]).findings().len()
+        judged(&Projection::from_plan(&document, &RedactionPolicy::default()), &[]).findings().len()
     };
     assert_eq!(objections(&["s3:A", "s3:B"], "policy", true), 0);
     assert_eq!(objections(&["s3:A"], "policy", true), 1, "a narrower policy is a change");

@@ -4,19 +4,31 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
-use plangate_plan::projection::{ProjectionView, ResourceChange, block_of_address};
+use plangate_plan::address::block_of_address;
 use plangate_plan::value::Value;
+use plangate_projection::{ProjectionView, ResourceChange};
 
 /// The maximum number of addresses in one line.
 const SHOWN: usize = 10;
 
 /// What the engine reports after an address when it begins a step, and when it has completed one.
-const BEGINNINGS: [&str; 4] = [": Creating...", ": Modifying...", ": Destroying...", ": Reading..."];
-const ENDS: [&str; 4] =
-    [": Creation complete", ": Modifications complete", ": Destruction complete", ": Read complete"];
+const BEGINNINGS: [&str; 5] = [": Creating...", ": Modifying...", ": Destroying...", ": Reading...", ": Refreshing..."];
+const ENDS: [&str; 5] = [
+    ": Creation complete",
+    ": Modifications complete",
+    ": Destruction complete",
+    ": Read complete",
+    ": Refresh complete",
+];
 
 /// What it reports every ten seconds in between.
-const WAITS: [&str; 4] = [": Still creating...", ": Still modifying...", ": Still destroying...", ": Still reading..."];
+const WAITS: [&str; 5] = [
+    ": Still creating...",
+    ": Still modifying...",
+    ": Still destroying...",
+    ": Still reading...",
+    ": Still refreshing...",
+];
 
 /// How a hidden instance key reads in a log, and in a projection.
 const HIDDEN_KEYS: [&str; 2] = ["(secret)", "(sensitive "];

@@ -1,5 +1,6 @@
 use plangate_plan::document::PlanDocument;
-use plangate_plan::projection::{Projection, Redactions};
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
 use serde_json::json;
 
 use super::*;
@@ -22,7 +23,7 @@ fn read<T>(rows: &[(&str, &str)], log: &[&str], result: impl Fn(&ApplyProgress, 
         json!({"format_version": "1.2", "resource_changes": Vec::from_iter(rows), "output_changes": outputs});
     let document = document.to_string();
     let document = PlanDocument::parse_untrusted(document.as_bytes()).unwrap();
-    let projection = Projection::of(&document, &Redactions::nothing());
+    let projection = Projection::from_plan(&document, &RedactionPolicy::default());
     let mut progress = ApplyProgress::default();
     progress.read(&Vec::from_iter(log.iter().map(ToString::to_string)));
     result(&progress, &ProjectionView::parse(projection.bytes()).unwrap())

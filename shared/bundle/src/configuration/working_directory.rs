@@ -1,0 +1,136 @@
+//! Reads the modules of a working directory, for commands that have a plan and no bundle.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use plangate_hcl::{Body, parse_template};
+use plangate_plan::document::{PlanDocument, SoleReferences};
+use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
+
+use crate::Limits;
+use crate::configuration::config::{Dialect, read_facts};
+use crate::configuration::manifest::EngineManifest;
+use crate::configuration::sole_references::{Definitions, prove};
+
+/// The parsed configuration in a directory. Modules and files that cannot be read are left out.
+pub struct WorkingDirectory {
+    root: PathBuf,
+    /// By the names of the calls that lead to each module, joined by dots.
+    modules: BTreeMap<String, ParsedModule>,
+}
+
+#[derive(Clone)]
+struct ParsedModule {
+    directory: PathBuf,
+    files: Vec<Arc<Body>>,
+    /// `None` if a file cannot be read, because it may override the others.
+    definitions: Option<Arc<Definitions>>,
+}
+
+impl WorkingDirectory {
+    /// Reads the configuration of `plan`. `data_directory` is the engine's `TF_DATA_DIR`. Returns `None` if `root` has no
+    /// configuration.
+    #[must_use]
+    pub fn read(root: &Path, data_directory: Option<&Path>, plan: &PlanDocument<'_>) -> Option<Self> {
+        let dialect = if plan.is_of_terraform() { Dialect::Terraform } else { Dialect::OpenTofu };
+        file_names(root, dialect).filter(|names| !names.is_empty())?;
+        let manifest =
+            read_file(&root.join(data_directory.unwrap_or(Path::new(".terraform"))).join("modules/modules.json"));
+        let installed: EngineManifest =
+            manifest.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default();
+
+        let mut modules = BTreeMap::new();
+        let mut cache = BTreeMap::new();
+        let mut worklist = vec![(String::new(), root.to_owned())];
+        while let Some((key, directory)) = worklist.pop().filter(|_| modules.len() <= Limits::default().module_calls) {
+            let Ok(directory) = directory.canonicalize() else { continue };
+            let module = cache.entry(directory).or_insert_with_key(|directory| ParsedModule::read(directory, dialect));
+
+            let calls = module.files.iter().flat_map(|file| file.blocks_of("module"));
+            let sources =
+                BTreeMap::from_iter(calls.filter_map(|call| Some((call.label()?, call.body.value("source")?))));
+            for (name, source) in sources {
+                let child = if key.is_empty() { name.to_owned() } else { format!("{key}.{name}") };
+                let directory = match source.as_str() {
+                    Some(path) if path.starts_with("./") || path.starts_with("../") => {
+                        Some(module.directory.join(path))
+                    }
+                    _ => installed.modules.iter().find(|entry| entry.key == child).map(|entry| root.join(&entry.dir)),
+                };
+                worklist.extend(directory.map(|directory| (child, directory)));
+            }
+            modules.insert(key, module.clone());
+        }
+        Some(Self { root: root.to_owned(), modules })
+    }
+
+    /// Proves which unknown values of `plan` are a single reference.
+    #[must_use]
+    pub fn sole_references(&self, plan: &PlanDocument<'_>) -> SoleReferences {
+        let modules = self.modules.iter().filter(|_| self.modules.len() <= Limits::default().module_calls);
+        prove(&modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect(), plan)
+    }
+
+    /// Returns the input of the taint analysis. Workspace secrets set the root variables `secret_variables`.
+    #[must_use]
+    pub fn to_configuration(&self, secret_variables: Vec<String>) -> Configuration {
+        let modules = self.modules.iter().map(|(key, module)| ModuleFiles {
+            prefix: key.split_terminator('.').flat_map(|name| ["module.", name, "."]).collect(),
+            directory: module.directory.to_string_lossy().into_owned(),
+            files: module.files.clone(),
+        });
+        Configuration {
+            modules: modules.collect(),
+            secret_variables,
+            read_template: template_reader(self.root.clone(), None),
+        }
+    }
+}
+
+impl ParsedModule {
+    fn read(directory: &Path, dialect: Dialect) -> Self {
+        let names = file_names(directory, dialect);
+        let mut files = Vec::new();
+        let mut definitions = Definitions::default();
+
+        for name in names.iter().flatten() {
+            let Some(bytes) = read_file(&directory.join(name)) else { continue };
+            let Ok(facts) = read_facts(name, &bytes, &Limits::default()) else { continue };
+            definitions.add(name, &facts.body);
+            files.push(facts.body);
+        }
+
+        let is_complete = names.is_some_and(|names| names.len() == files.len());
+        Self { directory: directory.to_owned(), files, definitions: is_complete.then(|| definitions.into()) }
+    }
+}
+
+/// Returns a function that parses templates by their paths from `root`, but none outside `boundary`.
+pub(crate) fn template_reader(root: PathBuf, boundary: Option<PathBuf>) -> Box<TemplateReader> {
+    Box::new(move |path| {
+        let file = root.join(path).canonicalize().ok()?;
+        if let Some(boundary) = &boundary
+            && !file.starts_with(boundary.canonicalize().ok()?)
+        {
+            return None;
+        }
+        parse_template(&read_file(&file)?, 1).ok()
+    })
+}
+
+/// Lists the files that the engine reads in a directory, in its order.
+fn file_names(dir: &Path, dialect: Dialect) -> Option<Vec<String>> {
+    let entries = fs::read_dir(dir).ok()?.collect::<Result<Vec<_>, _>>().ok()?;
+    let names: Vec<String> = entries.iter().map(|entry| entry.file_name().to_string_lossy().into_owned()).collect();
+    let selected = dialect.select(&Vec::from_iter(names.iter().map(String::as_str)));
+    Some(selected.into_iter().map(|(name, _)| name.to_owned()).collect())
+}
+
+fn read_file(file: &Path) -> Option<Vec<u8>> {
+    fs::metadata(file)
+        .ok()
+        .filter(|found| found.is_file() && found.len() <= Limits::default().configuration_file_bytes)?;
+    fs::read(file).ok()
+}

@@ -1,0 +1,165 @@
+//! Assembles the parts of a projection from the entries of a plan document.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+
+use plangate_base::types::PlanOptions;
+use plangate_plan::document::{Additions, Import, Invocation, PlanDocument, Row, RowChange, RowDetails};
+use plangate_plan::drift::{self, Drifted};
+use plangate_plan::value::Value;
+use plangate_secrets::change::DiffNode;
+use plangate_secrets::{DisplayedAddresses, RedactionPolicy, RulesVersion, SecretSearch, redact_variables};
+
+use crate::attributes::ChangeProjector;
+use crate::changes::{ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue};
+
+/// The attributes that identify an object. An object that is only moved or imported is shown with these.
+const IDENTIFYING: [&str; 3] = ["arn", "id", "name"];
+
+/// What all parts of a projection need: the hidden strings, the redactions, and the addresses as people see them.
+#[derive(Clone, Copy)]
+pub(super) struct Assembler<'s> {
+    pub(super) search: &'s SecretSearch,
+    pub(super) redactions: &'s RedactionPolicy,
+    pub(super) addresses: &'s DisplayedAddresses,
+}
+
+/// The additions of a plan document with their parsed values, which the parts of a projection borrow.
+pub(super) struct ParsedAdditions<'m, 'd> {
+    drift: Vec<(Drifted<'m, 'd>, RowChange<'m, 'd>)>,
+    invocations: Vec<(&'m Invocation<'d>, RowChange<'m, 'd>)>,
+}
+
+impl<'m, 'd> ParsedAdditions<'m, 'd> {
+    /// Parses the values of those additions that a projection shows.
+    pub(super) fn of(document: &'m PlanDocument<'d>, rules: RulesVersion) -> Self {
+        let Additions { drift, invocations, .. } = document.additions();
+        let all = document.options().is_some_and(|options| options.refresh_only);
+        let rows = &document.planned().rows;
+        // Without drift, or if all of it is shown, no address is looked up.
+        let changed = rows.iter().filter(|row| !drift.is_empty() && !all && !row.actions.is_no_op());
+        let mut answered: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
+        answered.sort_unstable();
+        let is_shown = |row: &&Row<'_>| all || answered.binary_search(&row.address.as_ref()).is_ok();
+        let shown = if rules >= RulesVersion::V4 && !all {
+            drift::of(document)
+        } else if rules == RulesVersion::V3 && !all {
+            drift::with_new_attributes(document)
+        } else {
+            drift.iter().filter(is_shown).map(|row| Drifted { row, explained: BTreeSet::new() }).collect()
+        };
+        Self {
+            drift: shown.into_iter().map(|one @ Drifted { row, .. }| (one, row.change())).collect(),
+            invocations: invocations.iter().map(|invocation| (invocation, invocation.change())).collect(),
+        }
+    }
+}
+
+impl<'s> Assembler<'s> {
+    /// An entry of `resource_changes` or `resource_drift`.
+    pub(super) fn resource<'d>(
+        self,
+        row: &'s Row<'d>,
+        change: &'s RowChange<'s, 'd>,
+    ) -> ResourceChange<'s, &'s Value<'d>> {
+        let redacted = self.redactions.paths_for(&row.kind);
+        let projector = ChangeProjector::new(self.search, &redacted);
+        let mut attributes = projector.attributes(change);
+        if row.actions.is_no_op() {
+            attributes.retain(|attribute| IDENTIFYING.contains(&attribute.path.as_str()));
+        }
+        let details = row.details.as_deref().map(|details| self.details(details, change, &projector));
+        ResourceChange {
+            address: self.address(&row.address),
+            kind: row.kind.as_ref().into(),
+            actions: row.actions.clone(),
+            attributes,
+            details: details.unwrap_or_default(),
+        }
+    }
+
+    fn details<'d>(
+        self,
+        details: &'s RowDetails<'d>,
+        change: &RowChange<'_, 'd>,
+        projector: &ChangeProjector<'_>,
+    ) -> Details<'s, &'s Value<'d>> {
+        let import = details.import.as_ref().map(|Import { id, identity }| match id.as_ref().or(identity.as_ref()) {
+            Some(value) if projector.redactor.is_import_redacted(&DiffNode::from_change(change), value) => {
+                Shown::Sensitive
+            }
+            Some(value) => Shown::Known(value),
+            None => Shown::Unknown,
+        });
+        let causes = details.replaced_by.iter().filter(|path| !self.search.is_in(path));
+        Details {
+            deposed: details.deposed.as_deref().map(Cow::Borrowed),
+            import,
+            previous_address: details.previous.as_deref().map(|address| self.address(address)),
+            reason: details.reason.as_deref().map(Cow::Borrowed),
+            replaced_by: causes.cloned().collect(),
+            users: None,
+        }
+    }
+
+    /// Everything that is not a change of a resource or an output.
+    pub(super) fn plan_wide<'d>(
+        self,
+        document: &'s PlanDocument<'d>,
+        parsed: &'s ParsedAdditions<'s, 'd>,
+    ) -> PlanWide<'s, &'s Value<'d>> {
+        let additions = document.additions();
+        let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
+            let mut drifted = self.resource(row, change);
+            // Only what was changed outside the configuration. Of a hidden value, its outline tells that.
+            drifted.attributes.retain(|one| one.before != one.after || one.after == Some(Shown::Sensitive));
+            drifted
+                .attributes
+                .retain(|one| one.path.split(['.', '[']).next().is_none_or(|name| !explained.contains(name)));
+            drifted
+        });
+        let deferred = additions.deferred.iter().map(|change| DeferredChange {
+            actions: change.actions.clone(),
+            address: self.address(&change.address),
+            reason: change.reason.as_deref().map(Cow::Borrowed),
+        });
+        let invocations = parsed.invocations.iter().map(|(invocation, change)| ActionInvocation {
+            address: self.address(invocation.address.as_deref().unwrap_or_default()),
+            config: ChangeProjector::new(self.search, &[]).attributes(change),
+            event: invocation.event.as_deref().map(Cow::Borrowed),
+            resource: invocation.resource.as_deref().map(|address| self.address(address)),
+        });
+        PlanWide {
+            deferred: deferred.collect(),
+            drift: drift.collect(),
+            errored: document.errored(),
+            incomplete: additions.complete == Some(false),
+            invocations: invocations.collect(),
+            options: document.options().map(|options| self.options(options)).unwrap_or_default(),
+            variables: redact_variables(document, self.search)
+                .into_iter()
+                .map(|(variable, value)| VariableValue {
+                    name: variable.name.as_ref().into(),
+                    source: variable.source,
+                    value: value.map_or(Shown::Sensitive, Shown::Known),
+                })
+                .collect(),
+        }
+    }
+
+    fn options(self, options: &PlanOptions) -> PlanOptions {
+        let displayed = |all: &[String]| all.iter().map(|one| self.addresses.displayed(one).to_owned()).collect();
+        PlanOptions {
+            destroy: options.destroy,
+            refresh_only: options.refresh_only,
+            replace: displayed(&options.replace),
+            target: displayed(&options.target),
+            exclude: displayed(&options.exclude),
+            unlock: options.unlock.clone(),
+        }
+    }
+
+    fn address(self, address: &'s str) -> Cow<'s, str> {
+        self.addresses.displayed(address).into()
+    }
+}

@@ -1,0 +1,121 @@
+//! Single attributes of resources, masked as a projection would mask them. The resources need not change, and can be those of a state.
+
+use std::borrow::Cow;
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
+use plangate_plan::state::State;
+use plangate_plan::value::Value;
+use plangate_secrets::{RedactionPolicy, SecretSearch, is_withheld};
+
+use crate::attributes::ChangeProjector;
+use crate::changes::{Attribute, Details, ResourceChange, Shown};
+
+/// A resource with some of its attributes. Its address is that of the document, so it can have a hidden key.
+pub type Excerpt<'d> = ResourceChange<'d, Value<'d>>;
+
+/// Makes excerpts of the resources of one plan.
+pub struct Excerpts<'m, 'd> {
+    document: &'m PlanDocument<'d>,
+    redactions: &'m RedactionPolicy,
+    search: SecretSearch,
+}
+
+impl<'m, 'd> Excerpts<'m, 'd> {
+    /// Excerpts that hide what is marked or withheld, and the copies of the plan's `secrets`.
+    #[must_use]
+    pub fn of(document: &'m PlanDocument<'d>, redactions: &'m RedactionPolicy, secrets: SecretSearch) -> Self {
+        Self { document, redactions, search: secrets }
+    }
+
+    /// The secrets for which they are searched.
+    #[must_use]
+    pub const fn secrets(&self) -> &SecretSearch {
+        &self.search
+    }
+
+    /// The attributes of `row` with a wanted name.
+    pub fn row(&self, row: &Row<'d>, is_wanted: impl Fn(&str) -> bool) -> Excerpt<'d> {
+        let change = row.excerpt(&is_wanted);
+        let redacted = self.redactions.paths_for(&row.kind);
+        let mut attributes = ChangeProjector::new(&self.search, &redacted).attributes(&change);
+        // The mask of unknown values still names the other attributes.
+        attributes.retain(|one| one.path.is_empty() || one.path.split(['.', '[']).next().is_some_and(&is_wanted));
+        let owned = |one: Attribute<&Value<'d>>| Attribute {
+            path: one.path,
+            before: one.before.map(Shown::cloned),
+            after: one.after.map(Shown::cloned),
+            outline: None,
+            origin: None,
+        };
+        ResourceChange {
+            address: row.address.clone(),
+            kind: row.kind.clone(),
+            actions: row.actions.clone(),
+            attributes: attributes.into_iter().map(owned).collect(),
+            details: Details::default(),
+        }
+    }
+
+    /// The attribute of another resource that an unknown attribute is proven to be.
+    #[must_use]
+    pub fn reference(&self, address: &str, attribute: &str) -> Option<&'m Reference> {
+        match self.document.sole_references()?.0.get(address)?.get(attribute)? {
+            Referred::One(reference) => Some(reference),
+            Referred::List(_) | Referred::Policy { .. } => None,
+        }
+    }
+
+    /// The managed resources of the `state` after the apply of the plan, which has further `secrets`. `is_wanted` gets a type and the name of an
+    /// attribute.
+    pub fn of_state<'s>(
+        &self,
+        state: &State<'s>,
+        secrets: &SecretSearch,
+        is_wanted: impl Fn(&str, &str) -> bool,
+    ) -> Vec<Excerpt<'s>> {
+        let mut excerpts = Vec::new();
+        for object in state.objects.iter().filter(|object| object.is_managed) {
+            let redacted = self.redactions.paths_for(&object.kind);
+            let values = object.attributes();
+            let marked = Vec::from_iter(object.sensitive_values(&values).map(|(path, _)| path));
+            // The parts of a container have their own marks and withheld paths, which are not read here.
+            let has_secret = |value: &Value<'_>| {
+                matches!(value, Value::Array(_) | Value::Object(_))
+                    || self.search.is_in_value(value)
+                    || secrets.is_in_value(value)
+            };
+
+            let attribute = |(name, value): &(Cow<'s, str>, Value<'s>)| {
+                let is_hidden = marked.iter().any(|path| path.is_empty() || path == name)
+                    || is_withheld(&redacted, name)
+                    || has_secret(value);
+                let shown = if is_hidden { Shown::Sensitive } else { Shown::Known(value.clone()) };
+                Attribute { path: name.to_string(), before: None, after: Some(shown), outline: None, origin: None }
+            };
+            excerpts.push(ResourceChange {
+                address: object.address.clone().into(),
+                kind: object.kind.clone(),
+                actions: Actions::NoOp,
+                attributes: values
+                    .fields()
+                    .iter()
+                    .filter(|(name, _)| is_wanted(&object.kind, name))
+                    .map(attribute)
+                    .collect(),
+                details: Details::default(),
+            });
+        }
+        excerpts
+    }
+}
+
+impl<'d> Shown<&Value<'d>> {
+    fn cloned(self) -> Shown<Value<'d>> {
+        match self {
+            Self::Known(value) => Shown::Known(value.clone()),
+            Self::Unknown => Shown::Unknown,
+            Self::Sensitive => Shown::Sensitive,
+        }
+    }
+}

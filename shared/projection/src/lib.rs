@@ -1,0 +1,254 @@
+//! The redacted plan, or projection: the only form in which a change leaves the control plane (`R23`-`R29`).
+//!
+//! ```text
+//! PlanDocument ── attributes, assemble ── write ── Projection ── ProjectionView ──┬── people, automated reviewers
+//!                      ▲                        (canonical bytes)                 └── rule_input, plan_json, PlanDifference
+//!               plangate-secrets
+//! ```
+//!
+//! A projection has only allow-listed fields, and each value in it is known, unknown or sensitive. Every reader gets the same bytes
+//! (`R28`), and an approval names their digest.
+//!
+//! # Example
+//!
+//! ```
+//! use plangate_plan::document::PlanDocument;
+//! use plangate_projection::{Projection, ProjectionView, Shown};
+//! use plangate_secrets::RedactionPolicy;
+//!
+//! let plan = PlanDocument::parse_untrusted(br#"{"format_version": "1.2", "resource_changes": [{
+//!     "address": "aws_db_instance.main", "type": "aws_db_instance",
+//!     "change": {"actions": ["create"], "after": {"password": "walnut-7"}, "after_sensitive": {"password": true}}
+//! }]}"#)?;
+//! let projection = Projection::from_plan(&plan, &RedactionPolicy::default());
+//!
+//! let view = ProjectionView::parse(projection.bytes())?;
+//! assert_eq!(view.resources[0].attributes[0].after, Some(Shown::Sensitive));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+
+#![allow(clippy::disallowed_methods, reason = "this crate turns the values of a plan into redacted ones")]
+
+mod assemble;
+mod attributes;
+mod changes;
+mod difference;
+mod engine_form;
+mod excerpts;
+mod origins;
+pub mod own_account;
+mod plan_json;
+mod publication;
+mod rule_input;
+mod users;
+mod view;
+mod write;
+
+use std::collections::BTreeMap;
+
+use plangate_base::digest::Digest;
+use plangate_base::types::Counts;
+use plangate_plan::document::{PlanDocument, Row};
+use plangate_secrets::{
+    DisplayedAddresses, RedactionPolicy, RulesVersion, SecretSearch, is_shown_anyway, redact_variables,
+};
+
+use crate::assemble::{Assembler, ParsedAdditions};
+use crate::attributes::project_output;
+use crate::origins::Origins;
+
+pub use changes::{
+    ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, Proof,
+    ResourceChange, Shown, Users, VariableValue, count,
+};
+pub use difference::PlanDifference;
+pub use excerpts::{Excerpt, Excerpts};
+pub use plan_json::plan_json;
+pub use plangate_secrets::change::outline::Outline;
+pub use publication::published;
+pub use rule_input::{rule_input, shape as rule_shape};
+pub use users::{NameSearch, Names};
+pub use view::{ProjectionView, ViewError};
+
+/// A projection as canonical bytes. It is always complete: no function truncates one (`R27`).
+#[derive(Clone)]
+pub struct Projection {
+    bytes: Vec<u8>,
+    counts: Counts,
+    addresses: DisplayedAddresses,
+    /// The search by which it was masked, if that is the newest one.
+    secrets: Option<SecretSearch>,
+}
+
+impl PartialEq for Projection {
+    fn eq(&self, other: &Self) -> bool {
+        self.bytes == other.bytes && self.addresses == other.addresses
+    }
+}
+
+impl Eq for Projection {}
+
+impl Projection {
+    /// Projects a plan document by the newest rules, in the newest format. The same document gives the same bytes on every
+    /// machine.
+    #[must_use]
+    pub fn from_plan(document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Self {
+        Self::with_rules(RulesVersion::NEWEST, FORMAT, document, redactions)
+    }
+
+    /// Projects a plan document by `rules`, in `format`. Rules 1 have only format 1.
+    #[must_use]
+    pub fn with_rules(
+        rules: RulesVersion,
+        format: u32,
+        document: &PlanDocument<'_>,
+        redactions: &RedactionPolicy,
+    ) -> Self {
+        let search = SecretSearch::with_rules(rules, document, redactions);
+        Self::new(&search, format, document, redactions)
+    }
+
+    /// The projection, in `format` at most, whose digest the runner of the plan can confirm before the apply. `None` if that
+    /// would show something that the newest rules hide, or if the runner could not read an order with public values.
+    #[must_use]
+    pub fn for_runner(format: u32, document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Option<Self> {
+        let rules = Self::rules_of_runner(format, document);
+        let search = SecretSearch::with_rules(rules, document, redactions);
+        let projection = Self::new(&search, format, document, redactions);
+        if rules == RulesVersion::NEWEST {
+            return Some(projection);
+        }
+        if rules == RulesVersion::V2 {
+            let newest = Self::from_plan(document, redactions);
+            let newest = String::from_utf8_lossy(newest.bytes());
+            let mut shown = redact_variables(document, &search).into_iter().filter_map(|(_, value)| value);
+            if !shown.all(|value| is_shown_anyway(value, &newest)) {
+                return None;
+            }
+        }
+        let search = search.with_newest(SecretSearch::from_plan(document, redactions));
+        let is_strict = projection == Self::new(&search, format, document, redactions);
+        (is_strict && (rules >= RulesVersion::V3 || redactions.public_values.is_empty())).then_some(projection)
+    }
+
+    /// The newest rules by which the runner of the plan can compute a projection in `format`.
+    #[must_use]
+    pub fn rules_of_runner(format: u32, document: &PlanDocument<'_>) -> RulesVersion {
+        match (document.origin().map_or(1, |origin| origin.projection), format) {
+            (5.., _) => RulesVersion::V5,
+            (4, _) => RulesVersion::V4,
+            (3, _) => RulesVersion::V3,
+            (2, 2..) => RulesVersion::V2,
+            _ => RulesVersion::V1,
+        }
+    }
+
+    /// The projection with `digest` and its format, whichever release has made it.
+    #[must_use]
+    pub fn with_digest(
+        digest: Digest,
+        document: &PlanDocument<'_>,
+        redactions: &RedactionPolicy,
+    ) -> Option<(Self, u32)> {
+        [RulesVersion::V5, RulesVersion::V4, RulesVersion::V3]
+            .into_iter()
+            .flat_map(|rules| [(rules, 2), (rules, 1)])
+            .chain([(RulesVersion::V2, 2), (RulesVersion::V1, 1)])
+            .map(|(rules, format)| (Self::with_rules(rules, format, document, redactions), format))
+            .find(|(projection, _)| projection.digest() == digest)
+    }
+
+    /// Projects a plan in `format`. `search` must be the one that `plangate-secrets` has built for this plan and policy.
+    #[must_use]
+    pub fn new(search: &SecretSearch, format: u32, document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Self {
+        let (planned, additions) = (document.planned(), document.additions());
+        let since_v2 = search.rules() >= RulesVersion::V2;
+        let is_whole = since_v2 && format > 1;
+        // Hidden instance keys are numbered in this order. The addresses of the resources come first, so that addresses
+        // which only findings contain change no byte of the projection.
+        let rows = planned.rows.iter().map(|row| row.address.as_ref());
+        let previous =
+            planned.rows.iter().filter(|_| since_v2).filter_map(|row| row.details.as_ref()?.previous.as_deref());
+        let checks = document.facts().failed_checks.iter().map(AsRef::as_ref);
+        let parts = document.options().into_iter().flat_map(|options| options.parts());
+        let all = rows.chain(previous).chain(additions.addresses()).chain(parts).chain(checks);
+        let addresses = DisplayedAddresses::new(all, search);
+
+        let counts = count(planned.rows.iter().map(|row| &row.actions));
+        let assembler = Assembler { search, redactions, addresses: &addresses };
+        let parsed = ParsedAdditions::of(document, search.rules());
+        let plan = if is_whole { assembler.plan_wide(document, &parsed) } else { PlanWide::default() };
+        let mut bytes = Vec::new();
+        write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan);
+        let outputs = planned.outputs.iter().map(|output| project_output(output, search));
+        write::outputs(&mut bytes, outputs.map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }));
+        let is_left_out = |row: &Row<'_>| if is_whole { row.is_unchanged() } else { row.actions.is_no_op() };
+        let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
+        let has_relations = is_whole && search.rules() >= RulesVersion::V4;
+        let origins = Origins::of(document, search, &addresses);
+        let mut users = if has_relations { users::of(document, assembler) } else { BTreeMap::new() };
+        write::resources(&mut bytes, changed, |out, (position, row)| {
+            let change = row.change();
+            let mut resource = assembler.resource(row, &change);
+            if has_relations {
+                origins.add(row, &mut resource.attributes);
+                resource.details.users = users.remove(&position);
+            }
+            write::resource(out, &if is_whole { resource } else { resource.into_format_1() });
+        });
+        write::close(&mut bytes, &plan);
+        let secrets = if search.rules() == RulesVersion::NEWEST { Some(search.clone()) } else { None };
+        Self { bytes, counts, addresses, secrets }
+    }
+
+    /// The search for the secrets of its `document`, by the newest rules. Building it again would cost about as much as the projection.
+    #[must_use]
+    pub fn secrets(&self, document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> SecretSearch {
+        self.secrets.clone().unwrap_or_else(|| SecretSearch::from_plan(document, redactions))
+    }
+
+    /// The canonical bytes, the same for every consumer (`R28`).
+    #[must_use]
+    pub fn bytes(&self) -> &[u8] {
+        &self.bytes
+    }
+
+    /// The canonical bytes, without a copy.
+    #[must_use]
+    pub fn into_bytes(self) -> Vec<u8> {
+        self.bytes
+    }
+
+    /// The digest of the bytes. An approval and the record of a review name it (`R42`).
+    #[must_use]
+    pub fn digest(&self) -> Digest {
+        Digest::of(&self.bytes)
+    }
+
+    /// The addresses of the document as people see them. Findings use them too.
+    pub const fn addresses(&self) -> &DisplayedAddresses {
+        &self.addresses
+    }
+
+    /// Whether an address of the document contains a hidden instance key.
+    #[must_use]
+    pub fn hides_instance_keys(&self) -> bool {
+        self.addresses.has_hidden()
+    }
+
+    /// How many resources are created, updated, deleted and replaced.
+    #[must_use]
+    pub const fn counts(&self) -> Counts {
+        self.counts
+    }
+}
+
+/// Shows sizes only: a projection is for authorized people, and debug output ends in logs.
+impl std::fmt::Debug for Projection {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Projection").field("bytes", &self.bytes.len()).field("counts", &self.counts).finish()
+    }
+}
+
+#[cfg(test)]
+mod tests;

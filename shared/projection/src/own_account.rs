@@ -1,0 +1,42 @@
+//! The account in which a plan acts, for a trial. A run has it from its providers.
+
+use std::collections::BTreeSet;
+
+use plangate_plan::address::block_of_address;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::provider_target::account_of;
+use plangate_plan::value::Value;
+
+use crate::{ProjectionView, Shown};
+
+/// The account in the ARNs of the workspace's resources, if there is exactly one.
+#[must_use]
+pub fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<String> {
+    if let Some(account) = document.account() {
+        return Some(account);
+    }
+    // An excerpt of a plan lacks the unchanged resources, but has their ARNs where other resources refer to them.
+    let arguments = document.sources().arguments();
+    let mut accounts = BTreeSet::new();
+    for resource in &view.resources {
+        let source = arguments.get(&block_of_address(&resource.address));
+        let Some(expressions) = source.and_then(|source| Value::of_document(source)) else { continue };
+        for attribute in &resource.attributes {
+            if let Some(Shown::Known(value)) = &attribute.after
+                && refers_only_to_resources(expressions.get(&attribute.path))
+            {
+                accounts.extend(value.texts().filter_map(account_of));
+            }
+        }
+    }
+    match Vec::from_iter(accounts).as_slice() {
+        [only] => Some((*only).to_owned()),
+        _ => None,
+    }
+}
+
+/// True for `aws_sns_topic.alarms.arn`. False for a constant, a variable or a data source.
+fn refers_only_to_resources(expression: &Value<'_>) -> bool {
+    let Some(references) = expression.field("references") else { return false };
+    references.texts().all(|reference| reference.starts_with("aws_"))
+}

@@ -1,0 +1,200 @@
+//! Users: the resources with the id or the ARN of a destroyed object in their visible values. They exist since rules 4.
+
+use std::borrow::{Borrow, Cow};
+use std::collections::{BTreeMap, BTreeSet};
+
+use aho_corasick::AhoCorasick;
+use plangate_plan::actions::Actions;
+use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::value::Value;
+
+use crate::assemble::Assembler;
+use crate::attributes::ChangeProjector;
+use crate::changes::{Attribute, Shown, Users};
+
+/// The key of the entry among the attributes of a resource. No path begins with a bracket of this kind.
+pub(super) const KEY: &str = "(still used by)";
+/// How many users of one object are named.
+const NAMED: usize = 20;
+/// A shorter id is not taken for a generated one.
+const GENERATED_BYTES: usize = 8;
+/// Attributes that mention an object without using it.
+const DESCRIBING: [&str; 6] = ["annotations", "comment", "description", "labels", "tags", "tags_all"];
+
+/// The users of each object that a plan destroys, by the position of its row.
+pub(super) fn of(document: &PlanDocument<'_>, assembler: Assembler<'_>) -> BTreeMap<usize, Users> {
+    let rows = &document.planned().rows;
+    let stays = |row: &Row<'_>| matches!(row.actions, Actions::NoOp | Actions::Update);
+    let mut users = BTreeMap::new();
+    if !rows.iter().any(stays) {
+        return users;
+    }
+    let mut names = Names::default();
+    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.actions.destroys()) {
+        let (change, redacted) = (row.change(), assembler.redactions.paths_for(&row.kind));
+        names.add(position, &row.kind, &ChangeProjector::new(assembler.search, &redacted).attributes(&change));
+    }
+    let Some(search) = names.into_search() else { return users };
+    for row in rows.iter().filter(|row| stays(row) && row.sources().any(|json| search.automaton.is_match(json))) {
+        let (change, redacted) = (row.change(), assembler.redactions.paths_for(&row.kind));
+        let attributes = ChangeProjector::new(assembler.search, &redacted).attributes(&change);
+        for used in search.used_in(&attributes, |attribute| attribute.after.as_ref()) {
+            // A leftover of an interrupted replacement can have the name of the object in use.
+            if rows.get(used).is_some_and(|destroyed| destroyed.address != row.address) {
+                let found = users.entry(used).or_insert(Users { addresses: Vec::new(), total: 0 });
+                found.total += 1;
+                if found.addresses.len() < NAMED {
+                    found.addresses.push(assembler.addresses.displayed(&row.address).to_owned());
+                }
+            }
+        }
+    }
+    users
+}
+
+/// One way to name an object.
+struct Name {
+    object: usize,
+    /// For an id that people have chosen, such as `app`: the type of the object.
+    chosen_for: Option<String>,
+}
+
+/// The ids and ARNs of objects, each with a number that the caller gives to its object.
+#[derive(Default)]
+pub struct Names(BTreeMap<String, Vec<Name>>);
+
+impl Names {
+    /// Adds the visible id and ARN that an object of the type `kind` has before its change.
+    pub fn add<'v, V: Borrow<Value<'v>>>(&mut self, object: usize, kind: &str, attributes: &[Attribute<V>]) {
+        let texts: BTreeMap<&str, String> =
+            attributes.iter().filter_map(|one| Some((one.path.as_str(), text(one)?))).collect();
+        let is_on = |one: &Attribute<V>| matches!(&one.before, Some(Shown::Known(value)) if *value.borrow() == Value::Bool(true));
+        // Such an object only leaves the state.
+        if attributes.iter().any(|one| one.path == "skip_destroy" && is_on(one)) {
+            return;
+        }
+        // The policy of a topic has the topic's id and ARN.
+        if kind.ends_with("_policy") && texts.contains_key("policy") && !texts.contains_key("name") {
+            return;
+        }
+        if let Some(arn) = texts.get("arn") {
+            self.0.entry(arn.clone()).or_default().push(Name { object, chosen_for: None });
+        }
+        let Some(id) = texts.get("id").filter(|id| texts.get("arn") != Some(id)) else { return };
+        let copies = || texts.iter().filter(|(key, text)| **key != "id" && *text == id).map(|(key, _)| *key);
+        // The versioning of a bucket has the id of the bucket, in its attribute `bucket` too.
+        if copies().any(|key| !stem(key).is_empty() && !is_about(key, kind)) {
+            return;
+        }
+        let is_generated = |key: &str| key.ends_with("_id") || key == "url";
+        let is_chosen = id.len() < GENERATED_BYTES || !copies().all(is_generated);
+        let chosen_for = if is_chosen { Some(kind.to_owned()) } else { None };
+        self.0.entry(id.clone()).or_default().push(Name { object, chosen_for });
+    }
+
+    /// `None` if there is no name.
+    #[must_use]
+    pub fn into_search(self) -> Option<NameSearch> {
+        if self.0.is_empty() {
+            return None;
+        }
+        Some(NameSearch { automaton: AhoCorasick::new(self.0.keys()).ok()?, names: self.0.into_values().collect() })
+    }
+}
+
+/// Finds the names of objects in the values of other resources.
+pub struct NameSearch {
+    automaton: AhoCorasick,
+    /// For each pattern of the automaton.
+    names: Vec<Vec<Name>>,
+}
+
+impl NameSearch {
+    /// The objects that the known values on one `side` of these attributes name.
+    pub fn used_in<'v, V: Borrow<Value<'v>>>(
+        &self,
+        attributes: &[Attribute<V>],
+        side: impl Fn(&Attribute<V>) -> Option<&Shown<V>>,
+    ) -> BTreeSet<usize> {
+        let mut used = BTreeSet::new();
+        for attribute in attributes {
+            let keys = || attribute.path.split(['.', '[']).filter(|key| !key.ends_with(']'));
+            if let Some(Shown::Known(value)) = side(attribute)
+                && !keys().any(|key| DESCRIBING.contains(&key))
+            {
+                self.search(keys().next_back().unwrap_or_default(), value.borrow(), &mut used);
+            }
+        }
+        used
+    }
+
+    fn search(&self, key: &str, value: &Value<'_>, used: &mut BTreeSet<usize>) {
+        value.elements().iter().for_each(|element| self.search(key, element, used));
+        value.fields().iter().for_each(|(key, field)| self.search(key, field, used));
+        let Some(text) = value.text() else { return };
+        for found in self.automaton.find_overlapping_iter(text) {
+            for name in self.names.get(found.pattern().as_usize()).into_iter().flatten() {
+                let is_use = match &name.chosen_for {
+                    // `role = "app"` uses the role `app`, and `bucket = "app"` does not.
+                    Some(kind) => found.len() == text.len() && is_about(key, kind),
+                    None => is_whole_name(text, found.start(), found.end()),
+                };
+                if is_use {
+                    used.insert(name.object);
+                }
+            }
+        }
+    }
+}
+
+/// The visible text of an attribute before the change, unless it is empty.
+fn text<'v, V: Borrow<Value<'v>>>(attribute: &Attribute<V>) -> Option<String> {
+    let Some(Shown::Known(value)) = &attribute.before else { return None };
+    value.borrow().text().filter(|text| !text.is_empty()).map(str::to_owned)
+}
+
+/// The name of an attribute without the words for the form of a name: `function` of `function_name`, and nothing of `name`.
+fn stem(key: &str) -> &str {
+    let singular = key.strip_suffix('s').unwrap_or(key);
+    let forms = ["name", "identifier", "id", "arn", "url"];
+    let (rest, last) = singular.rsplit_once('_').unwrap_or(("", singular));
+    if forms.contains(&last) { rest } else { singular }
+}
+
+/// Whether an attribute with this name refers to objects of the type `kind`, as `target_bucket` does to `aws_s3_bucket`.
+fn is_about(key: &str, kind: &str) -> bool {
+    let stem = stem(key);
+    let noun = kind.rsplit('_').next().unwrap_or_default();
+    // Groups of subnets, parameters and logs often have the same name.
+    let has_noun = noun != "group" && stem.rsplit('_').next() == Some(noun);
+    !stem.is_empty() && (has_noun || kind.strip_suffix(stem).is_some_and(|rest| rest.ends_with('_')))
+}
+
+/// Whether the part of `text` is no part of a longer name, as the ARN of the queue `jobs` is in that of `jobs-failed`.
+fn is_whole_name(text: &str, start: usize, end: usize) -> bool {
+    let continues = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
+    let name = text.get(start..end).unwrap_or_default();
+    let rest = text.get(end..).unwrap_or_default().as_bytes();
+    // After the ARN of a bucket or a table, a slash begins a key or an index. In other ARNs it belongs to the name.
+    let has_parts = !name.starts_with("arn:") || name.contains(":s3:::") || name.contains(":table/");
+    let ends = match rest {
+        [b'/', ..] => has_parts,
+        [b'.', next, ..] => !(name.starts_with("arn:") && continues(next)),
+        [next, ..] => !continues(next),
+        [] => true,
+    };
+    ends && !start.checked_sub(1).and_then(|before| text.as_bytes().get(before)).is_some_and(continues)
+}
+
+/// The value of the entry.
+pub(super) fn to_entry<'u>(users: &'u Users, total: &'u str) -> Value<'u> {
+    let addresses = users.addresses.iter().map(|address| Value::String(Cow::Borrowed(address)));
+    Value::Object(
+        [("addresses".into(), Value::Array(addresses.collect())), ("total".into(), Value::Number(total))].into(),
+    )
+}
+
+/// The users in the value of such an entry.
+pub(super) fn of_entry(value: &Value<'_>) -> Option<Users> {
+    serde_json::from_str(&value.to_json()).ok()
+}

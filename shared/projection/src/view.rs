@@ -1,0 +1,367 @@
+//! Reads a projection back from its bytes, strictly. The command line, the chat and the reviewer use it.
+
+use std::borrow::Cow;
+
+use plangate_base::types::{Counts, PlanOptions};
+use plangate_plan::actions::Actions;
+use plangate_plan::json::{ReadError, ReadResult, Reader};
+use plangate_plan::value::Value;
+use plangate_secrets::change::outline::{self, Outline, SUFFIX};
+
+use crate::changes::{
+    ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, ResourceChange,
+    Shown, VariableValue, count,
+};
+use crate::{origins, users, write};
+
+/// The bytes are not a projection.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("not a projection: {problem} at byte {offset}")]
+pub struct ViewError {
+    /// What is wrong.
+    pub problem: &'static str,
+    /// Byte offset from the start.
+    pub offset: usize,
+}
+
+impl From<Box<ReadError>> for ViewError {
+    fn from(error: Box<ReadError>) -> Self {
+        Self { problem: error.problem, offset: error.offset }
+    }
+}
+
+/// The content of a projection. It borrows from the bytes that it was read from.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ProjectionView<'a> {
+    /// The format: 1 or 2.
+    pub format: u32,
+    /// The number of changed resources, by kind of change.
+    pub counts: Counts,
+    /// The resources, in the order of the plan document. Format 2 also has those that are only moved or imported.
+    pub resources: Vec<ResourceChange<'a, Value<'a>>>,
+    /// The outputs, sorted by name.
+    pub outputs: Vec<OutputChange<'a, Value<'a>>>,
+    /// What the apply does or leaves out besides.
+    pub plan: PlanWide<'a, Value<'a>>,
+}
+
+impl<'a> ProjectionView<'a> {
+    /// The projection of a plan with these options that changes nothing.
+    #[must_use]
+    pub fn without_changes(options: PlanOptions) -> Self {
+        let plan = PlanWide { options, ..PlanWide::default() };
+        Self { format: FORMAT, counts: Counts::default(), resources: Vec::new(), outputs: Vec::new(), plan }
+    }
+
+    /// Reads the canonical bytes of a projection.
+    ///
+    /// # Errors
+    /// If the bytes are not exactly what [`crate::Projection`] writes. Examples: another format, an unknown
+    /// or missing field, wrong counts, bytes that are not canonical.
+    pub fn parse(bytes: &'a [u8]) -> Result<Self, ViewError> {
+        let mut reader = Reader::new(bytes)?;
+        let mut counts = None;
+        let mut view = Self { format: 0, ..Self::without_changes(PlanOptions::default()) };
+        reader.object(|r, key| match key.as_ref() {
+            "counts" => {
+                counts = Some(read_counts(r)?);
+                Ok(())
+            }
+            "format" => {
+                view.format = r.number()?.parse().unwrap_or_default();
+                if (1..=FORMAT).contains(&view.format) { Ok(()) } else { Err(r.error("a format that is not known")) }
+            }
+            "outputs" => read_list(r, &mut view.outputs, read_output),
+            "resources" => read_list(r, &mut view.resources, read_resource),
+            other => read_plan_wide(r, other, &mut view.plan),
+        })?;
+        reader.end()?;
+        view.counts = counts.filter(|_| view.format > 0).ok_or_else(|| reader.error("a field is missing"))?;
+        if view.counts != count(view.resources.iter().map(|resource| &resource.actions)) {
+            return Err(ViewError { problem: "counts that do not add up", offset: 0 });
+        }
+        let written = view.to_bytes(write::resource);
+        if written == bytes {
+            return Ok(view);
+        }
+        let offset = written.iter().zip(bytes).take_while(|(one, other)| one == other).count();
+        Err(ViewError { problem: "bytes that are not canonical", offset })
+    }
+
+    fn to_bytes(&self, resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>)) -> Vec<u8> {
+        if self.format == 1 {
+            return self.to_format_1();
+        }
+        let mut out = Vec::new();
+        write::open(&mut out, self.format, self.counts, &self.plan);
+        write::outputs(&mut out, self.outputs.iter().cloned());
+        write::resources(&mut out, self.resources.iter(), resource);
+        write::close(&mut out, &self.plan);
+        out
+    }
+
+    /// The bytes of the same projection for rules, which must not take an outline or an origin for a known value.
+    pub fn without_outlines(mut self) -> Vec<u8> {
+        let resources = self.resources.iter_mut().chain(&mut self.plan.drift).flat_map(|one| &mut one.attributes);
+        let invocations = self.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
+        resources.chain(invocations).for_each(|attribute| attribute.outline = None);
+        self.to_bytes(write::resource_for_rules)
+    }
+
+    /// The bytes of the same projection in format 1, for programs that know only that format.
+    #[must_use]
+    pub fn to_format_1(&self) -> Vec<u8> {
+        let nothing = PlanWide::<Value<'_>>::default();
+        let mut out = Vec::new();
+        write::open(&mut out, 1, self.counts, &nothing);
+        write::outputs(&mut out, self.outputs.iter().map(|output| OutputChange { before: None, ..output.clone() }));
+        let changed = self.resources.iter().filter(|resource| !resource.actions.is_no_op());
+        write::resources(&mut out, changed, |out, resource| {
+            write::resource(out, &resource.clone().into_format_1());
+        });
+        write::close(&mut out, &nothing);
+        out
+    }
+
+    /// Whether the apply does something that format 1 leaves out.
+    #[must_use]
+    pub fn exceeds_format_1(&self) -> bool {
+        let relocated = |resource: &ResourceChange<'_, Value<'_>>| {
+            resource.details.import.is_some() || resource.details.previous_address.is_some()
+        };
+        let writes_drift = self.plan.options.refresh_only && !self.plan.drift.is_empty();
+        // What an object contained says nothing more about its destruction.
+        let kept = self.resources.iter().filter(|resource| resource.actions != Actions::Delete);
+        let mut outlines = kept.flat_map(|resource| &resource.attributes).filter_map(|one| one.outline.as_deref());
+        outlines.any(Outline::is_partly_readable)
+            || self.resources.iter().any(relocated)
+            || !self.plan.invocations.is_empty()
+            || writes_drift
+            || self.plan.options.is_partial()
+            || self.plan.options.unlock.is_some()
+    }
+}
+
+/// Reads a list into `items`.
+fn read_list<'a, T>(
+    reader: &mut Reader<'a>,
+    items: &mut Vec<T>,
+    read_item: impl Fn(&mut Reader<'a>) -> ReadResult<T>,
+) -> ReadResult<()> {
+    reader.array(|r, _| {
+        items.push(read_item(r)?);
+        Ok(())
+    })
+}
+
+/// Reads a field that only format 2 has. A projection of format 1 with such a field is not canonical.
+fn read_plan_wide<'a>(reader: &mut Reader<'a>, name: &str, plan: &mut PlanWide<'a, Value<'a>>) -> ReadResult<()> {
+    match name {
+        "deferred" => read_list(reader, &mut plan.deferred, read_deferred),
+        "drift" => read_list(reader, &mut plan.drift, read_resource),
+        "errored" => {
+            plan.errored = reader.bool()?;
+            Ok(())
+        }
+        "incomplete" => {
+            plan.incomplete = reader.bool()?;
+            Ok(())
+        }
+        "invocations" => read_list(reader, &mut plan.invocations, read_invocation),
+        "options" => {
+            plan.options = reader.typed("options that are not known")?;
+            Ok(())
+        }
+        "variables" => read_list(reader, &mut plan.variables, read_variable),
+        _ => Err(reader.error("an unknown field")),
+    }
+}
+
+fn read_counts(reader: &mut Reader<'_>) -> ReadResult<Counts> {
+    let mut counts = Counts::default();
+    reader.object(|r, key| {
+        let slot = match key.as_ref() {
+            "create" => &mut counts.create,
+            "update" => &mut counts.update,
+            "delete" => &mut counts.delete,
+            "replace" => &mut counts.replace,
+            _ => return Err(r.error("an unknown field")),
+        };
+        *slot = r.number()?.parse().map_err(|_| r.error("a count that is no natural number"))?;
+        Ok(())
+    })?;
+    Ok(counts)
+}
+
+fn read_resource<'a>(reader: &mut Reader<'a>) -> ReadResult<ResourceChange<'a, Value<'a>>> {
+    let mut address = None;
+    let mut kind = None;
+    let mut actions = None;
+    let mut attributes = Vec::new();
+    let mut details = Details::default();
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "actions" => actions = Some(Actions::read(r)?),
+            "address" => address = Some(r.string()?),
+            "type" => kind = Some(r.string()?),
+            "attributes" => attributes = read_attributes(r)?,
+            "deposed" => details.deposed = Some(r.string()?),
+            "import" => details.import = Some(read_shown(r)?),
+            "previous_address" => details.previous_address = Some(r.string()?),
+            "reason" => details.reason = Some(r.string()?),
+            "replaced_by" => read_list(r, &mut details.replaced_by, |r| Ok(r.string()?.into_owned()))?,
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    if let Some(position) = attributes.iter().position(|one| one.path == users::KEY) {
+        let users = match attributes.remove(position).before {
+            Some(Shown::Known(value)) => users::of_entry(&value),
+            _ => None,
+        };
+        details.users = Some(users.ok_or_else(|| reader.error("users without addresses"))?);
+    }
+    match (address, kind, actions) {
+        (Some(address), Some(kind), Some(actions)) => {
+            Ok(ResourceChange { address, kind, actions, attributes, details })
+        }
+        _ => Err(reader.error("a field is missing")),
+    }
+}
+
+fn read_deferred<'a>(reader: &mut Reader<'a>) -> ReadResult<DeferredChange<'a>> {
+    let (mut address, mut actions, mut reason) = (None, None, None);
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "actions" => actions = Some(Actions::read(r)?),
+            "address" => address = Some(r.string()?),
+            "reason" => reason = Some(r.string()?),
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    let address = address.ok_or_else(|| reader.error("a field is missing"))?;
+    Ok(DeferredChange { actions, address, reason })
+}
+
+fn read_invocation<'a>(reader: &mut Reader<'a>) -> ReadResult<ActionInvocation<'a, Value<'a>>> {
+    let (mut address, mut event, mut resource) = (None, None, None);
+    let mut config = Vec::new();
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "address" => address = Some(r.string()?),
+            "config" => config = read_attributes(r)?,
+            "event" => event = Some(r.string()?),
+            "resource" => resource = Some(r.string()?),
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    let address = address.ok_or_else(|| reader.error("a field is missing"))?;
+    Ok(ActionInvocation { address, config, event, resource })
+}
+
+fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<VariableValue<'a, Value<'a>>> {
+    let (mut name, mut source, mut value) = (None, None, None);
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "name" => name = Some(r.string()?),
+            "source" => source = Some(r.typed("a source that is not known")?),
+            "value" => value = Some(read_shown(r)?),
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    match (name, source, value) {
+        (Some(name), Some(source), Some(value)) => Ok(VariableValue { name, source, value }),
+        _ => Err(reader.error("a field is missing")),
+    }
+}
+
+fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Value<'a>>>> {
+    let mut attributes: Vec<Attribute<Value<'a>>> = Vec::new();
+    reader.object(|r, path| {
+        let entry = read_attribute(r, path)?;
+        if let Some(proof) = origins::proof_of_key(&entry.path) {
+            let referred = match &entry.after {
+                Some(Shown::Known(value)) => origins::referred_of(value),
+                _ => None,
+            };
+            let referred = referred.ok_or_else(|| r.error("an origin without a reference"))?;
+            let unknown = attributes.last_mut().filter(|last| last.after == Some(Shown::Unknown));
+            unknown.ok_or_else(|| r.error("an origin of no unknown value"))?.origin =
+                Some(Box::new(Origin { referred, proof }));
+            return Ok(());
+        }
+        if !entry.path.ends_with(SUFFIX) {
+            attributes.push(entry);
+            return Ok(());
+        }
+        // Another path or another form is written back differently, and so is not canonical.
+        let [before, after] = [entry.before, entry.after].map(|side| match side {
+            Some(Shown::Known(value)) => outline::owned(&value),
+            _ => None,
+        });
+        let hidden = attributes
+            .last_mut()
+            .filter(|last| last.before.iter().chain(&last.after).all(|side| *side == Shown::Sensitive));
+        hidden.ok_or_else(|| r.error("an outline of no hidden value"))?.outline =
+            Some(Box::new(Outline { before, after }));
+        Ok(())
+    })?;
+    Ok(attributes)
+}
+
+fn read_attribute<'a>(reader: &mut Reader<'a>, path: Cow<'a, str>) -> ReadResult<Attribute<Value<'a>>> {
+    let mut before = None;
+    let mut after = None;
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "before" => before = Some(read_shown(r)?),
+            "after" => after = Some(read_shown(r)?),
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    if before.is_none() && after.is_none() {
+        return Err(reader.error("a field is missing"));
+    }
+    Ok(Attribute { path: path.into_owned(), before, after, outline: None, origin: None })
+}
+
+fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value<'a>>> {
+    let mut name = None;
+    let mut actions = None;
+    let [mut before, mut after] = [None, None];
+    reader.object(|r, key| {
+        match key.as_ref() {
+            "actions" => actions = Some(Actions::read(r)?),
+            "after" => after = Some(read_shown(r)?),
+            "before" => before = Some(read_shown(r)?),
+            "name" => name = Some(r.string()?),
+            _ => return Err(r.error("an unknown field")),
+        }
+        Ok(())
+    })?;
+    match (name, actions, after) {
+        (Some(name), Some(actions), Some(after)) => Ok(OutputChange { name, actions, before, after }),
+        _ => Err(reader.error("a field is missing")),
+    }
+}
+
+fn read_shown<'a>(reader: &mut Reader<'a>) -> ReadResult<Shown<Value<'a>>> {
+    let mut shown = None;
+    reader.object(|r, key| {
+        if shown.is_some() {
+            return Err(r.error("a value that is more than one of known, unknown and sensitive"));
+        }
+        shown = Some(match key.as_ref() {
+            "known" => Shown::Known(Value::read(r)?),
+            "unknown" if r.bool()? => Shown::Unknown,
+            "sensitive" if r.bool()? => Shown::Sensitive,
+            _ => return Err(r.error("a value that is none of known, unknown and sensitive")),
+        });
+        Ok(())
+    })?;
+    shown.ok_or_else(|| reader.error("a value that is none of known, unknown and sensitive"))
+}

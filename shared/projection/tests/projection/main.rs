@@ -1,0 +1,16 @@
+//! The projection against planted secrets, real plans and the digests of earlier releases.
+
+#![allow(
+    clippy::unwrap_used,
+    clippy::expect_used,
+    clippy::indexing_slicing,
+    clippy::panic,
+    clippy::print_stdout,
+    reason = "a test fails in the shortest way"
+)]
+
+mod echoes;
+mod older_rules;
+mod partial;
+mod planted;
+mod readable_copies;

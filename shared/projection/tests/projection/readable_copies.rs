@@ -1,0 +1,126 @@
+//! The unmarked copies that rules 5 leave readable, and the similar ones that stay redacted.
+
+use plangate_base::pattern::Pattern;
+use plangate_plan::document::PlanDocument;
+use plangate_projection::{Projection, ProjectionView, Shown};
+use plangate_secrets::{RedactionPolicy, RulesVersion};
+use serde_json::{Value, json};
+
+const OWN: &str = "111122223333";
+const OTHER: &str = "444455556666";
+
+/// A plan with a marked `source.a.value`, and a resource whose unmarked attributes change.
+fn plan(marked: impl Into<Value>, before: Value, after: Value) -> Value {
+    json!({"format_version": "1.2", "resource_changes": [
+        {"address": "source.a", "type": "source", "change": {"actions": ["create"], "after": {"value": marked.into()}, "after_sensitive": {"value": true}}},
+        {"address": "aws_lambda_function.a", "type": "aws_lambda_function", "change": {"actions": ["update"], "before": before, "after": after}},
+    ]})
+}
+
+fn redacted_by(rules: RulesVersion, plan: &Value, policy: &RedactionPolicy) -> Vec<String> {
+    let projection =
+        Projection::with_rules(rules, 2, &PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), policy);
+    let view = ProjectionView::parse(projection.bytes()).unwrap();
+    assert_eq!(view.resources[0].attributes[0].after, Some(Shown::Sensitive), "a marked place stays redacted");
+
+    let redacted = view.resources[1].attributes.iter().filter(|attribute| attribute.after == Some(Shown::Sensitive));
+    redacted.map(|attribute| attribute.path.clone()).collect()
+}
+
+fn redacted(plan: &Value) -> Vec<String> {
+    redacted_by(RulesVersion::NEWEST, plan, &RedactionPolicy::default())
+}
+
+/// Checks that `path` is readable, but not by rules 4, and not if the marked value is withheld or a workspace secret.
+#[track_caller]
+fn assert_relaxed(plan: &Value, path: &str) {
+    let path = path.to_owned();
+    assert!(!redacted(plan).contains(&path), "{plan}");
+    assert!(redacted_by(RulesVersion::V4, plan, &RedactionPolicy::default()).contains(&path), "{plan}");
+    assert!(redacted_by(RulesVersion::NEWEST, plan, &withhold("value")).contains(&path), "{plan}");
+
+    let mut with_variable = plan.clone();
+    with_variable["variables"] = json!({"secret": plan["resource_changes"][0]["change"]["after"]});
+    let policy = RedactionPolicy::default().with_secret_variables(vec!["secret".to_owned()]);
+    assert!(redacted_by(RulesVersion::NEWEST, &with_variable, &policy).contains(&path), "{plan}");
+}
+
+fn withhold(path: &str) -> RedactionPolicy {
+    RedactionPolicy::default().withhold(vec![Pattern::new("source").unwrap()], vec![Pattern::new(path).unwrap()])
+}
+
+#[test]
+fn the_words_of_the_policy_language_are_not_searched_for() {
+    let copy = |word: &str| json!({"policy": format!(r#"{{"Statement": ["{word}"]}}"#)});
+    for word in ["Allow", "Deny", "Service", "2012-10-17", "Resource", "ForAnyValue:StringLike"] {
+        assert_relaxed(&plan(word, json!({}), copy(word)), "policy");
+    }
+    for word in ["Allow7", "allowed", "Denyse"] {
+        assert_eq!(redacted(&plan(word, json!({}), copy(word))), ["policy"]);
+    }
+
+    let inside_marked = plan(json!({"effect": "Allow"}), json!({}), copy("Allow"));
+    assert_eq!(redacted_by(RulesVersion::NEWEST, &inside_marked, &withhold("value.effect")), ["policy"]);
+}
+
+#[test]
+fn only_the_accounts_that_the_run_displays_are_not_searched_for() {
+    let image = |account| format!("{account}.dkr.ecr.eu-west-1.amazonaws.com/app");
+    let accounts = json!({"prod": OWN, "audit": OTHER, "role": "walnut-7-role"}).to_string();
+    let mut plan = plan(accounts, json!({}), json!({"own": image(OWN), "other": image(OTHER)}));
+    assert_eq!(redacted(&plan), ["other", "own"]);
+
+    plan["plangate_setup"] = json!({"account": OWN});
+    assert_eq!(redacted(&plan), ["other"]);
+    assert_relaxed(&plan, "own");
+
+    for (role, expected) in [
+        (json!({"constant_value": format!("arn:aws:iam::{OTHER}:role/deploy")}), &["own"][..]),
+        (json!({"constant_value": format!("arn:aws:iam::{OTHER}:role/walnut-7-role")}), &["other", "own"]),
+        (json!({"references": ["var.role"]}), &["other", "own"]),
+    ] {
+        plan["plangate_providers"] = json!({"blocks": {"aws": {"assume_role": [{"role_arn": role}]}}});
+        assert_eq!(redacted(&plan), expected, "{role}");
+    }
+}
+
+#[test]
+fn a_runtime_in_a_marked_document_is_readable_only_as_a_runtime() {
+    let before = json!({"runtime": "python3.11", "compatible_runtimes": ["python3.11"]});
+    let after = |name: &str| json!({"runtime": name, "compatible_runtimes": [name], "description": name});
+    let build_plan = |name: &str| json!({"filename": "builds/app.zip", "runtime": name}).to_string();
+
+    for name in ["python3.12", "nodejs20.x", "provided.al2023"] {
+        let mut plan = plan(build_plan(name), before.clone(), after(name));
+        assert_eq!(redacted(&plan), ["description"]);
+        assert_relaxed(&plan, "runtime");
+
+        // Release 0.4 has recorded both places as redacted.
+        plan["plangate_former"] = json!({"secrets": [build_plan("python3.11"), "python3.11"]});
+        assert_eq!(redacted(&plan), ["description"]);
+    }
+
+    for (marked, name) in [
+        (json!("python3.12"), "python3.12"),
+        (json!(build_plan("python3.12-walnut")), "python3.12-walnut"),
+        (json!([build_plan("python3.12"), "thon3.1"]), "python3.12"),
+    ] {
+        assert_eq!(
+            redacted(&plan(marked, before.clone(), after(name))),
+            ["compatible_runtimes", "description", "runtime"]
+        );
+    }
+}
+
+#[test]
+fn a_runner_of_release_0_4_still_confirms_its_own_projection() {
+    let mut plan = plan("Allow", json!({}), json!({"effect": "Allow"}));
+    plan["plangate_plan"] = json!({"projection": 4});
+    let json = plan.to_string();
+    let plan = PlanDocument::parse_untrusted(json.as_bytes()).unwrap();
+    let policy = RedactionPolicy::default();
+
+    let frozen = Projection::with_rules(RulesVersion::V4, 2, &plan, &policy);
+    assert_eq!(Projection::for_runner(2, &plan, &policy).as_ref(), Some(&frozen));
+    assert!(Projection::with_digest(frozen.digest(), &plan, &policy).is_some());
+}

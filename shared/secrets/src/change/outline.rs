@@ -1,0 +1,267 @@
+//! Outlines: what can be said of a hidden value without showing a secret.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use aho_corasick::{AhoCorasick, MatchKind};
+use plangate_plan::json::Reader;
+use plangate_plan::path::PathStep;
+use plangate_plan::value::Value;
+
+use crate::search::SecretSearch;
+use crate::search::encodings::unescape;
+use crate::search::pieces::Piece;
+
+/// Follows the path of an attribute in the key of its outline. No path ends so.
+pub const SUFFIX: &str = " (outline)";
+/// Stands for a hidden value.
+pub const HIDDEN: &str = "(sensitive value)";
+/// Stands for a hidden value that differs from the one before the change.
+pub(super) const CHANGED: &str = "(new sensitive value)";
+/// These stand for an unchanged value whose mark goes, or changes otherwise.
+const UNMARKED: &str = "(sensitive value, unchanged, no longer marked as sensitive)";
+const REMARKED: &str = "(sensitive value, only its mark changes)";
+
+/// Stands for a hidden value where it must not be taken for another one. `place` counts from zero.
+pub(super) fn numbered(place: usize) -> String {
+    format!("(sensitive value {})", place + 1)
+}
+
+/// Whether a text reads like a mask.
+pub(super) fn is_mask(text: &str) -> bool {
+    text.starts_with("(sensitive value") || text == CHANGED
+}
+
+/// The mask in which `text` ends. One for another mark stands for the same value.
+fn mask_at_end(text: &str) -> Option<&str> {
+    let mask = text.get(text.rfind('(')?..).filter(|mask| is_mask(mask))?;
+    Some(if matches!(mask, UNMARKED | REMARKED) { HIDDEN } else { mask })
+}
+
+/// Both sides of a hidden attribute, with masks in place of secrets. An unset value is null. The sides are equal only if the
+/// values are. An outline is for people: to rules, the attribute stays hidden.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outline {
+    /// Before the change, if the path exists then.
+    pub before: Option<Value<'static>>,
+    /// After the change, if the path exists then.
+    pub after: Option<Value<'static>>,
+}
+
+impl Outline {
+    /// The outline of values that are hidden as a whole.
+    pub(super) fn from_whole(before: Option<&Value<'_>>, after: Option<&Value<'_>>) -> Self {
+        let masked = |value, mask: &'static str| if is_unset(value) { Value::Null } else { Value::String(mask.into()) };
+        let changes = before.is_some_and(|before| !is_unset(before)) && before != after;
+        Self {
+            before: before.map(|value| masked(value, HIDDEN)),
+            after: after.map(|value| masked(value, if changes { CHANGED } else { HIDDEN })),
+        }
+    }
+
+    /// The outline of an unchanged value whose marks differ. Engines plan an update for that.
+    pub(super) fn with_other_mark(self, is_unmarked: bool) -> Self {
+        let mask = Value::String(if is_unmarked { UNMARKED } else { REMARKED }.into());
+        Self { after: self.after.map(|after| if after == Value::Null { after } else { mask }), ..self }
+    }
+
+    /// What people read if only the mark of the value changes.
+    pub fn change_of_mark(&self) -> Option<&str> {
+        self.after.as_ref()?.text().filter(|text| matches!(*text, UNMARKED | REMARKED))
+    }
+
+    /// The outline of texts with copies of secrets. `None` if they have to be hidden as a whole.
+    pub(super) fn from_texts(
+        before: Option<&Value<'_>>,
+        after: Option<&Value<'_>>,
+        secrets: &SecretSearch,
+    ) -> Option<Self> {
+        let (mut old, new) = (Text::of(before, secrets)?, Text::of(after, secrets)?);
+        old.hide_predecessors(&new);
+        if new.is_all_hidden() || (new.pieces.is_empty() && old.is_all_hidden()) {
+            return None;
+        }
+        let (old_secrets, new_secrets) = (old.secrets(), new.secrets());
+        let places: BTreeMap<&String, usize> =
+            old_secrets.iter().enumerate().rev().map(|(at, one)| (one, at)).collect();
+        // With equal masks, a secret in the place of another would read as no change.
+        let mut pairs = new_secrets.iter().enumerate();
+        let moves =
+            places.len() > 1 && pairs.any(|(at, one)| places.contains_key(one) && old_secrets.get(at) != Some(one));
+        let mask = |secret: String| match places.get(&secret) {
+            Some(place) if moves => numbered(*place),
+            None if !old.pieces.is_empty() => CHANGED.to_owned(),
+            _ => HIDDEN.to_owned(),
+        };
+        let (old_text, new_text) = (old.masked(mask), new.masked(mask));
+        Some(Self { before: before.map(|_| old_text), after: after.map(|_| new_text) })
+    }
+
+    /// The outline of a container. `None` if nothing in it can be read: then its keys stay hidden too.
+    pub(super) fn from_parts(parts: &[(PathStep<'_>, Self)]) -> Option<Self> {
+        let container = |side: fn(&Self) -> Option<Value<'static>>| {
+            let (mut fields, mut items) = (Vec::new(), Vec::new());
+            for (step, part) in parts {
+                match step {
+                    PathStep::Key(key) => fields.extend(side(part).map(|field| ((*key).to_owned().into(), field))),
+                    PathStep::Position(_) => items.extend(side(part)),
+                }
+            }
+            let object = (!fields.is_empty()).then(|| Value::Object(fields.into()));
+            object.or_else(|| (!items.is_empty()).then(|| Value::Array(items.into())))
+        };
+        let is_readable = parts.iter().any(|(_, part)| part.is_partly_readable());
+        is_readable.then(|| Self {
+            before: container(|part| part.before.clone()),
+            after: container(|part| part.after.clone()),
+        })
+    }
+
+    /// Whether a part of the value can be read.
+    #[must_use]
+    pub fn is_partly_readable(&self) -> bool {
+        self.sides()
+            .any(|side| *side != Value::Null && !matches!(side.text(), Some(HIDDEN | CHANGED | UNMARKED | REMARKED)))
+    }
+
+    /// Whether a hidden part of the value comes, goes or changes.
+    #[must_use]
+    pub fn hides_change(&self) -> bool {
+        let [before, after] = [&self.before, &self.after].map(|side| {
+            let texts = side.iter().flat_map(Value::texts);
+            let mut masks: Vec<&str> =
+                texts.flat_map(|text| text.split_inclusive(')')).filter_map(mask_at_end).collect();
+            masks.sort_unstable();
+            masks
+        });
+        before != after
+    }
+
+    /// Whether the outline says more than that a hidden value comes or goes.
+    pub fn says_something(&self) -> bool {
+        self.sides().count() == 2 || self.sides().any(|side| side.text() != Some(HIDDEN))
+    }
+
+    fn sides(&self) -> impl Iterator<Item = &Value<'static>> {
+        self.before.iter().chain(&self.after)
+    }
+}
+
+/// A side of an outline that was read. `None` if it contains what no outline does.
+pub fn owned(value: &Value<'_>) -> Option<Value<'static>> {
+    Some(match value {
+        Value::Null => Value::Null,
+        Value::String(text) => Value::String(text.to_string().into()),
+        Value::Array(items) => Value::Array(items.iter().map(owned).collect::<Option<_>>()?),
+        Value::Object(fields) => {
+            let fields = fields.iter().map(|(key, field)| Some((key.to_string().into(), owned(field)?)));
+            Value::Object(fields.collect::<Option<_>>()?)
+        }
+        Value::Bool(_) | Value::Number(_) => return None,
+    })
+}
+
+/// Many providers store an unset string as an empty one.
+pub(super) fn is_unset(value: &Value<'_>) -> bool {
+    *value == Value::Null || value.text() == Some("")
+}
+
+/// The lines and JSON strings of the texts `old` that a secret in the texts `new` may have replaced.
+pub(crate) fn predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secrets: &SecretSearch) -> Vec<String> {
+    let [mut old, new] = [old, new].map(|texts| {
+        let whole = |text| vec![Piece { text, label: Some(""), is_hidden: true }];
+        let pieces = texts.iter().flat_map(|text| secrets.pieces(text).map_or_else(|| whole(*text), |(all, _)| all));
+        Text { pieces: pieces.collect(), is_json: false }
+    });
+    let known: Vec<bool> = old.pieces.iter().map(|piece| piece.is_hidden).collect();
+    old.hide_predecessors(&new);
+    let found = old.pieces.iter().zip(known).filter(|(piece, is_known)| piece.is_hidden && !is_known);
+    let mut found: BTreeSet<&str> = found.map(|(piece, _)| piece.text.trim()).filter(|text| !text.is_empty()).collect();
+    // A line that only grows was not replaced, and as a secret it would hide what it has gained.
+    if let Ok(search) = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&found) {
+        for piece in new.pieces.iter().filter(|piece| !piece.is_hidden) {
+            for kept in search.find_iter(piece.text).filter_map(|at| piece.text.get(at.range())) {
+                found.remove(kept);
+            }
+        }
+    }
+    let unquoted = |text: &str| {
+        let mut reader = Reader::of(text);
+        reader.string().ok().filter(|_| reader.end().is_ok()).map_or_else(|| text.to_owned(), Into::into)
+    };
+    found.into_iter().map(unquoted).collect()
+}
+
+/// One side of a changed text. An unset one has no pieces.
+#[derive(Default)]
+struct Text<'t> {
+    pieces: Vec<Piece<'t>>,
+    is_json: bool,
+}
+
+impl<'t> Text<'t> {
+    fn of(value: Option<&'t Value<'_>>, secrets: &SecretSearch) -> Option<Self> {
+        let Some(value) = value.filter(|value| !is_unset(value)) else { return Some(Self::default()) };
+        let (mut pieces, is_json) = secrets.pieces(value.text()?)?;
+        // What reads like a mask becomes one, so that it cannot make a change look like none.
+        for piece in pieces.iter_mut().filter(|piece| piece.label.is_some()) {
+            let plain = unescape(piece.text);
+            let plain = plain.as_deref().unwrap_or(piece.text).trim().trim_matches('"');
+            piece.is_hidden |= is_mask(plain);
+        }
+        Some(Self { pieces, is_json })
+    }
+
+    fn is_all_hidden(&self) -> bool {
+        !self.pieces.is_empty() && self.pieces.iter().all(|piece| piece.is_hidden || piece.text.trim().is_empty())
+    }
+
+    /// Hides what a new secret in `new` may have replaced: a plan does not know the former value of a variable. A removed piece
+    /// stays readable only if its label shows that it is something else.
+    fn hide_predecessors(&mut self, new: &Self) {
+        let mut surplus: BTreeMap<Option<&str>, isize> = BTreeMap::new();
+        for (text, step) in [(new, 1), (&*self, -1)] {
+            for piece in text.pieces.iter().filter(|piece| piece.is_hidden) {
+                *surplus.entry(piece.label).or_default() += step;
+            }
+        }
+        surplus.retain(|_, more| *more > 0);
+        if surplus.is_empty() {
+            return;
+        }
+        let (kept, labels): (BTreeSet<_>, BTreeSet<_>) =
+            new.pieces.iter().map(|piece| (piece.text.trim(), piece.label)).unzip();
+        for piece in self.pieces.iter_mut().filter(|piece| piece.label.is_some() && !kept.contains(piece.text.trim())) {
+            piece.is_hidden |=
+                piece.label == Some("") || surplus.contains_key(&piece.label) || !labels.contains(&piece.label);
+        }
+    }
+
+    /// What the masks stand for, in their order.
+    fn secrets(&self) -> Vec<String> {
+        let mut secrets = Vec::new();
+        self.masked(|secret| {
+            secrets.push(secret);
+            String::new()
+        });
+        secrets
+    }
+
+    /// The text with one mask for each row of hidden pieces, so that the length of a secret does not show.
+    fn masked(&self, mut mask_of: impl FnMut(String) -> String) -> Value<'static> {
+        let mut out = String::new();
+        for row in self.pieces.chunk_by(|one, next| one.is_hidden == next.is_hidden) {
+            let text: String = row.iter().map(|piece| piece.text).collect();
+            match row.first().filter(|piece| piece.is_hidden) {
+                None => out.push_str(&text),
+                Some(Piece { label, .. }) if self.is_json => {
+                    out.extend(["\"", &mask_of(format!("{label:?}{text}")), "\""]);
+                }
+                Some(_) => {
+                    let end = if text.ends_with('\n') { "\n" } else { "" };
+                    out.extend([mask_of(text).as_str(), end]);
+                }
+            }
+        }
+        if out.is_empty() { Value::Null } else { Value::String(out.into()) }
+    }
+}

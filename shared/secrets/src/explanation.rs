@@ -1,0 +1,161 @@
+//! Explains why a value is redacted, and how to avoid that. An explanation names places and never values.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
+
+use plangate_base::display::inert;
+use plangate_plan::address::block_of_address;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::value::Value;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::addresses::DisplayedAddresses;
+use crate::change::DiffNode;
+use crate::policy::{RedactionPolicy, is_withheld};
+use crate::search::{SecretSearch, SensitiveText};
+use crate::set::SecretCause;
+use crate::sources::SecretSources;
+
+/// A longer source is left out, so that a run's record stays small.
+const MAX_SOURCE_BYTES: usize = 200;
+
+/// The reason why a value is redacted.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub struct RedactionReason {
+    pub cause: SecretCause,
+    /// Where the secret comes from, if the value has a copy of it. It is empty if that place cannot be shown.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub source: Option<String>,
+}
+
+impl RedactionReason {
+    /// Completes a sentence that begins with the redacted attribute.
+    #[must_use]
+    pub fn describe(&self) -> String {
+        let source = inert(self.source.as_deref().filter(|source| !source.is_empty()).unwrap_or("another value"));
+        match (self.cause, self.source.is_some()) {
+            (SecretCause::Withheld, false) => "is withheld by the policy".to_owned(),
+            (SecretCause::Withheld, true) => format!("contains {source}, which is withheld or a workspace secret"),
+            (SecretCause::Marked, false) => "is marked as sensitive".to_owned(),
+            (SecretCause::Marked, true) => format!("contains {source}, which is marked as sensitive"),
+            (SecretCause::Contained, _) => format!("contains a part of {source}, which is marked as sensitive"),
+            (SecretCause::Former, _) => "contains a value that was a secret before this change".to_owned(),
+            (SecretCause::Random, _) => format!("contains a value of {source}, which also generates a secret"),
+            (SecretCause::Computed, _) => format!("contains a value that {source} may compute from a secret"),
+            (SecretCause::Undecodable, _) => "is compressed or nested beyond the limits of decoding".to_owned(),
+            (SecretCause::Unrecorded, _) => "loses a line that may have held a secret".to_owned(),
+            (_, false) => "has the form or the name of a credential".to_owned(),
+            (_, true) => format!("contains {source}, which has the form or the name of a credential"),
+        }
+    }
+
+    /// Says how to make the value readable.
+    #[must_use]
+    pub const fn advice(&self) -> &'static str {
+        match (self.cause, self.source.is_some()) {
+            (SecretCause::Withheld, false) => "Change the policy's `withhold`.",
+            (SecretCause::Marked, false) => {
+                "One sensitive part marks a whole text or set. To keep the rest readable, pass the secret by its ARN or path."
+            }
+            (SecretCause::Marked | SecretCause::Contained | SecretCause::Former, _) => {
+                "Pass the secret by its ARN or path. If it is no secret, list it in the policy's `public_values`."
+            }
+            (SecretCause::Random, _) => "Give the secret a random resource of its own.",
+            (SecretCause::Undecodable, _) => "Put large content into a file.",
+            (SecretCause::Unrecorded, _) => {
+                "Such lines are shown once plangate has applied the workspace and recorded its secrets."
+            }
+            _ => "Keep the secret in SecretSearch Manager or Parameter Store, and write its ARN or path here.",
+        }
+    }
+}
+
+/// The secrets that have one cause at one location.
+type SecretOrigin = ((SecretCause, String), Vec<SensitiveText>);
+
+/// Explains the redacted values of one plan.
+pub struct Explainer<'e> {
+    plan: &'e PlanDocument<'e>,
+    policy: &'e RedactionPolicy,
+    addresses: &'e DisplayedAddresses,
+    /// The origins, the plainest cause first, and the search for all of them. Only a copy needs this second pass over the plan.
+    origins: OnceCell<(Vec<SecretOrigin>, SecretSearch)>,
+    /// The searches for ranges of the origins. Most values are redacted for the same few.
+    searches: RefCell<HashMap<Range<usize>, SecretSearch>>,
+}
+
+impl<'e> Explainer<'e> {
+    /// Creates an explainer for the projection of `plan` that has these `addresses`.
+    pub fn new(plan: &'e PlanDocument<'e>, policy: &'e RedactionPolicy, addresses: &'e DisplayedAddresses) -> Self {
+        Self { plan, policy, addresses, origins: OnceCell::new(), searches: RefCell::default() }
+    }
+
+    /// Explains the attribute `path` of the resource with this displayed `address`, or without one the output `path`.
+    #[must_use]
+    pub fn explain(&self, address: Option<&str>, path: &str) -> Option<RedactionReason> {
+        let own = |cause| Some(RedactionReason { cause, source: None });
+        let Some(address) = address else {
+            let output = self.plan.planned().outputs.iter().find(|output| output.name == path)?;
+            let values = [output.before.as_ref(), output.after.as_ref()];
+            return if output.is_masked() {
+                own(SecretCause::Marked)
+            } else {
+                self.explain_copy("output", path, values)
+            };
+        };
+
+        let rows =
+            self.plan.planned().rows.iter().filter(|row| !row.is_unchanged()).chain(&self.plan.additions().drift);
+        rows.filter(|row| self.addresses.displayed(&row.address) == address).find_map(|row| {
+            let change = row.change();
+            match DiffNode::from_change(&change).descendant(path)? {
+                _ if is_withheld(&self.policy.paths_for(&row.kind), path) => own(SecretCause::Withheld),
+                node if node.has_marks() => own(SecretCause::Marked),
+                node => self.explain_copy(address, path, [node.before, node.after]),
+            }
+        })
+    }
+
+    /// Finds the first origin with a copy in `values` by bisection, because each search is expensive to build.
+    fn explain_copy(&self, address: &str, path: &str, values: [Option<&Value<'_>>; 2]) -> Option<RedactionReason> {
+        let (origins, all_secrets) = self.origins.get_or_init(|| self.collect_origins());
+        let has_copy = |range: Range<usize>| {
+            let texts = origins.get(range.clone()).into_iter().flatten().flat_map(|(_, texts)| texts.clone());
+            let mut searches = self.searches.borrow_mut();
+            let search = searches.entry(range).or_insert_with(|| SecretSearch::from_texts(&Vec::from_iter(texts)));
+            values.iter().flatten().any(|value| search.is_in_value(value))
+        };
+
+        let mut range = 0..origins.len();
+        while range.len() > 1 {
+            let middle = range.start + range.len() / 2;
+            range = if has_copy(range.start..middle) { range.start..middle } else { middle..range.end };
+        }
+        let ((cause, location), _) = origins.get(range.start).filter(|_| has_copy(range))?;
+
+        // A key in the location can be a secret itself.
+        let mut sources = [location.clone(), block_of_address(location)].into_iter();
+        let source = sources.find(|source| source.len() <= MAX_SOURCE_BYTES && !all_secrets.is_in(source));
+        let source = (*location != format!("{address}.{path}")).then(|| source.unwrap_or_default());
+        Some(RedactionReason { cause: *cause, source })
+    }
+
+    fn collect_origins(&self) -> (Vec<SecretOrigin>, SecretSearch) {
+        let found =
+            SecretSources { keeps_locations: true, ..SecretSources::from_plan(self.plan, self.policy) }.collect();
+
+        let mut origins = BTreeMap::<_, Vec<_>>::new();
+        found.set.visit(|part| {
+            let cause = if part.origin == SecretCause::Marked { part.cause } else { part.origin };
+            origins
+                .entry((cause, part.location.to_owned()))
+                .or_default()
+                .extend(part.is_searched.then(|| part.to_text()));
+        });
+        (origins.into_iter().collect(), found.search)
+    }
+}

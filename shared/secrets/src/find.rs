@@ -1,0 +1,258 @@
+//! The entry point: alternates between the search and the taint analysis until neither finds more.
+
+use std::collections::{BTreeSet, HashMap};
+
+use plangate_plan::address::{block_of_address, is_data_source, steps_of_address};
+use plangate_plan::document::{MarkedSides, PlanDocument};
+use plangate_plan::json::Reader;
+use plangate_plan::mask::Mask;
+use plangate_plan::state::State;
+use plangate_plan::value::Value;
+
+use crate::log::MessageFilter;
+use crate::policy::RedactionPolicy;
+use crate::rules::RulesVersion;
+use crate::search::{SecretSearch, SensitiveText};
+use crate::set::SecretCause;
+use crate::set::exceptions::is_exempt;
+use crate::set::parts::is_word;
+use crate::sources::{CollectedSecrets, SecretSources};
+use crate::taint::{ComputedPlaces, Configuration, TaintAnalysis, TaintSources};
+
+/// The inputs of [`find_secrets`]. Each one reveals further secrets.
+#[derive(Default)]
+pub struct SecretInputs<'i, 'p, 's> {
+    /// The plan, unless there is none yet. Its computed values get marks.
+    pub plan: Option<&'i mut PlanDocument<'p>>,
+    /// A state in plain text. Its computed values get marks.
+    pub state: Option<&'i mut State<'s>>,
+    /// The configuration. Without it, there is no taint analysis.
+    pub configuration: Option<&'i Configuration>,
+    /// The secrets of the workspace and of its roles.
+    pub workspace_secrets: &'i [SensitiveText],
+    /// Values that count as marked, such as the defaults of sensitive variables.
+    pub sensitive_values: &'i [String],
+    /// The secrets that an earlier call has found.
+    pub known: &'i [SensitiveText],
+    /// The places of computed values that the last apply has recorded.
+    pub formerly_computed: Option<&'i ComputedPlaces>,
+    /// The AWS account of the workspace, if the plan does not record it.
+    pub account: Option<&'i str>,
+    /// Whether to leave out what only a name or a doubt suggests, as published outputs and recorded places do.
+    pub only_certain: bool,
+}
+
+/// Everything that must be redacted, besides the marked and the withheld places.
+pub struct FoundSecrets {
+    /// The secrets and their parts, sorted.
+    pub texts: Vec<SensitiveText>,
+    /// The search for copies of these texts.
+    pub search: SecretSearch,
+    analysis: TaintAnalysis,
+    taint_sources: TaintSources,
+}
+
+/// Finds what must be redacted in a plan, a state and the logs about them.
+///
+/// The added marks are those that the engine would set if every secret were marked. They exist only in plangate's copies: declaring
+/// a variable as sensitive would change the plan, and fail one that has an output or a `for_each` of it.
+#[must_use]
+pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '_>) -> FoundSecrets {
+    if let Some((plan, places)) = inputs.plan.as_deref_mut().zip(inputs.formerly_computed) {
+        plan.add_marks(MarkedSides::Before, |address| places.marker(address));
+    }
+    if let Some((plan, state)) = inputs.plan.as_deref().zip(inputs.state.as_deref_mut()) {
+        copy_data_source_marks(plan, state);
+    }
+
+    let configuration = inputs.configuration;
+    let analyze = |sources: &TaintSources| {
+        configuration.map(|files| TaintAnalysis::run(files, sources, false)).unwrap_or_default()
+    };
+    let mut taint_sources = TaintSources::default();
+    let mut analysis = analyze(&taint_sources);
+    let mut known = [inputs.known, inputs.workspace_secrets].concat();
+
+    // A provider can copy a value that was just marked, and the configuration can compute from that copy.
+    loop {
+        inputs.add_marks(&analysis);
+        let sources = SecretSources { known: &known, ..inputs.to_sources(policy) };
+        let found = sources.collect();
+        if configuration.is_some() {
+            add_taint_sources(&sources, &found, &mut taint_sources);
+        }
+
+        let previous = std::mem::replace(&mut analysis, analyze(&taint_sources));
+        let fields = found.texts.iter().flat_map(|secret| analysis.selected_fields(&secret.text));
+        let is_new = |field: &String| {
+            found.set.is_searched(field, SecretCause::Marked)
+                && found.texts.binary_search_by(|secret| secret.text.cmp(field)).is_err()
+        };
+        let fields = BTreeSet::from_iter(fields.filter(is_new));
+        if previous == analysis && fields.is_empty() {
+            return FoundSecrets { texts: found.texts, search: found.search, analysis, taint_sources };
+        }
+
+        drop(found);
+        match &mut inputs.plan {
+            Some(plan) => plan.add_secret_texts(fields),
+            None => known.extend(fields.into_iter().map(SensitiveText::new)),
+        }
+    }
+}
+
+impl SecretSearch {
+    /// Builds the search that [`find_secrets`] returns for a plan alone, or for one that it has marked already.
+    #[must_use]
+    pub fn from_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+        SecretSources::from_plan(plan, policy).collect().search
+    }
+}
+
+impl SecretInputs<'_, '_, '_> {
+    fn to_sources<'s>(&'s self, policy: &'s RedactionPolicy) -> SecretSources<'s> {
+        SecretSources {
+            rules: RulesVersion::NEWEST,
+            policy,
+            plan: self.plan.as_deref(),
+            state: self.state.as_deref(),
+            sensitive_values: self.sensitive_values,
+            known: self.known,
+            workspace_secrets: self.workspace_secrets,
+            account: self.account,
+            only_certain: self.only_certain,
+            keeps_locations: false,
+        }
+    }
+
+    fn add_marks(&mut self, analysis: &TaintAnalysis) {
+        if let Some(plan) = self.plan.as_deref_mut().filter(|_| !analysis.places.is_empty()) {
+            plan.add_marks(MarkedSides::Both, |address| analysis.places.marker(address));
+            plan.add_secret_texts(find_unmarkable(plan, analysis));
+        }
+        for object in self.state.iter_mut().flat_map(|state| &mut state.objects) {
+            if let Some(mark) = analysis.places.marker(&object.address) {
+                object.add_marks(&mark(&object.attributes()));
+            }
+        }
+    }
+}
+
+impl FoundSecrets {
+    /// Returns the filter for the engine's messages. `plan` is the plan that is about to be applied, if there is one.
+    #[must_use]
+    pub fn take_message_filter(
+        &mut self,
+        configuration: &Configuration,
+        plan: Option<&PlanDocument<'_>>,
+    ) -> MessageFilter {
+        let mut unmarked = std::mem::take(&mut self.analysis.blocks);
+        let marked = TaintAnalysis::run(configuration, &self.taint_sources, true);
+
+        // The apply can print a result that is unknown in the plan before any state has it.
+        if let Some(plan) = plan {
+            for row in plan.planned().rows.iter().filter(|row| !row.unknown().is_clear()) {
+                self.taint_sources.add_unknown(&row.address, row.unknown(), row.excerpt(|_| false).after_sensitive);
+                if marked.places.is_in(&row.address, &row.unknown().to_value()) {
+                    unmarked.all.insert(block_of_address(&row.address));
+                }
+            }
+            unmarked.scripts.extend(TaintAnalysis::run(configuration, &self.taint_sources, false).blocks.scripts);
+        }
+
+        let fields = self.texts.iter().flat_map(|secret| marked.selected_fields(&secret.text));
+        let fields = fields.filter(|text| !is_exempt(text)).map(|text| SensitiveText { is_word: is_word(&text), text });
+        MessageFilter { json_fields: fields.collect(), unmarked, marked: marked.blocks }
+    }
+
+    /// Returns the places of `state` with computed values that are too short or too common for the search.
+    #[must_use]
+    pub fn unsearchable_places(&self, state: &State<'_>) -> ComputedPlaces {
+        let places = &self.analysis.places;
+        let objects = state.objects.iter().filter(|object| {
+            places.marker(&object.address).is_some_and(|mark| {
+                let attributes = object.attributes();
+                self.misses_marked_value(&attributes, &mark(&attributes))
+            })
+        });
+        places.restrict_to(objects.map(|object| object.address.as_str()))
+    }
+
+    fn misses_marked_value(&self, value: &Value<'_>, mask: &Mask<'_>) -> bool {
+        match mask {
+            Mask::Clear => false,
+            Mask::Whole => value.scalars().any(|text| !text.is_empty() && !self.search.is_in(text)),
+            _ => value.children().any(|(step, child)| self.misses_marked_value(child, mask.child(step))),
+        }
+    }
+}
+
+/// OpenTofu stores a data source without the marks of its schema, although it propagates them. Plan JSON has these marks.
+fn copy_data_source_marks(plan: &PlanDocument<'_>, state: &mut State<'_>) {
+    let read = plan.sources().stored.iter().map(|object| (object.address.as_ref(), &object.sensitive));
+    let deferred = plan.planned().rows.iter().filter(|row| row.actions.only_reads());
+    let masks: HashMap<_, _> =
+        read.chain(deferred.map(|row| (row.address.as_ref(), row.change().after_sensitive))).collect();
+
+    for object in state.objects.iter_mut().filter(|object| is_data_source(&object.address)) {
+        // Positions below an attribute can differ between the two.
+        let attributes = masks.get(object.address.as_str()).into_iter().flat_map(|mask| mask.keys());
+        object.add_marks(&Mask::Keys(attributes.filter(|(_, mask)| *mask == Mask::Whole).cloned().collect()));
+    }
+}
+
+/// Adds the attributes with secrets: those of the state, which is newer, or else those of the plan.
+fn add_taint_sources(sources: &SecretSources<'_>, found: &CollectedSecrets<'_>, taint_sources: &mut TaintSources) {
+    let has_secrets = !found.search.is_empty();
+    if let Some(state) = sources.state {
+        for object in
+            state.objects.iter().filter(|object| object.output_name().is_none() && (has_secrets || object.has_marks()))
+        {
+            let attributes = object.attributes();
+            taint_sources.add(&object.address, &attributes, &object.exact_mask(&attributes), found);
+        }
+    } else if let Some(plan) = sources.plan {
+        let rows =
+            plan.planned().rows.iter().chain(&plan.additions().drift).filter(|row| has_secrets || row.is_masked());
+        let stored = plan.sources().stored.iter().filter(|object| has_secrets || !object.sensitive.is_clear());
+        let changes = rows.map(|row| (&row.address, row.change()));
+
+        for (address, change) in changes.chain(stored.map(|object| (&object.address, object.change(|_| true)))) {
+            for (attributes, mask) in [(change.before, change.before_sensitive), (change.after, change.after_sensitive)]
+            {
+                taint_sources.add(address, &attributes.unwrap_or(Value::Null), mask, found);
+            }
+        }
+    }
+}
+
+/// Finds computed instance keys and import ids. The engines refuse a sensitive value there, so plan JSON has no mask for them.
+fn find_unmarkable(plan: &PlanDocument<'_>, analysis: &TaintAnalysis) -> Vec<String> {
+    let mut texts = Vec::new();
+    let rows = &plan.planned().rows;
+
+    let addresses =
+        rows.iter().map(|row| &row.address).chain(plan.sources().stored.iter().map(|object| &object.address));
+    for address in addresses.map(AsRef::as_ref).chain(plan.additions().addresses()) {
+        let mut names = Vec::new();
+        for (name, key) in steps_of_address(address) {
+            names.push(name);
+            if key.starts_with("[\"") && analysis.blocks.keyed.contains(&names.join(".")) {
+                // A key with an escape that JSON lacks is taken as the address writes it.
+                let written = key.trim_start_matches("[\"").trim_end_matches("\"]");
+                texts.push(Reader::of(key.trim_start_matches('[')).string().unwrap_or(written.into()).into_owned());
+            }
+        }
+    }
+
+    // An `import` block has no name, so each one stands for all.
+    for import in rows.iter().filter_map(|row| row.details.as_ref()?.import.as_ref()) {
+        let fields = [("id", &import.id), ("identity", &import.identity)];
+        let arguments =
+            Value::Object(fields.into_iter().filter_map(|(name, value)| Some((name.into(), value.clone()?))).collect());
+        if analysis.places.is_in("import", &arguments) {
+            texts.extend(arguments.texts().map(str::to_owned));
+        }
+    }
+    texts
+}

@@ -1,0 +1,28 @@
+//! The rules of releases 0.1 to 0.4. They never change, and only confirm the digests of those releases' runners and functions.
+
+mod v1;
+mod v2;
+mod v3;
+
+use plangate_plan::document::PlanDocument;
+
+use crate::policy::RedactionPolicy;
+use crate::rules::RulesVersion;
+use crate::search::SecretSearch;
+use crate::sources::SecretSources;
+
+impl SecretSearch {
+    /// Builds the search for the secrets of a plan by any version of the rules.
+    #[must_use]
+    pub fn with_rules(rules: RulesVersion, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+        match rules {
+            RulesVersion::V1 => v1::build_search(plan, policy),
+            RulesVersion::V2 => v2::build_search(plan, policy),
+            RulesVersion::V3 => v3::build_search(plan, policy),
+            // Rules 4 are today's code without the branches for `RulesVersion::V5`.
+            RulesVersion::V4 | RulesVersion::V5 => {
+                SecretSources { rules, ..SecretSources::from_plan(plan, policy) }.collect().search
+            }
+        }
+    }
+}

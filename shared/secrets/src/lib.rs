@@ -1,0 +1,69 @@
+//! Decides what must be redacted in plans, states and logs. The crate does no I/O.
+//!
+//! ```text
+//! plan, state, policy ── sources ── set ── search ──┬── change, addresses, variables ── redacted plan
+//!        ▲                                          ├── log ── redacted logs and errors
+//!        └─ marks ── taint ◄── unmarked copies ─────┴── recorded ── former secrets of the next plan
+//!                      ▲
+//!                configuration
+//! ```
+//!
+//! [`find_secrets`] runs this loop. `legacy` has the frozen [`RulesVersion`]s of earlier releases.
+//!
+//! # Why is this value redacted?
+//!
+//! [`change::ChangeRedactor::is_redacted`] knows three reasons, and [`Explainer`] names the one that applies:
+//!
+//! 1. Its place is marked as sensitive: by the engine, or by `taint` because it is computed from an unmarked secret.
+//! 2. The [`RedactionPolicy`] withholds its place.
+//! 3. The [`SecretSearch`] finds a copy of a secret in it. `sources` gives each secret a [`SecretCause`], and `set` has the exceptions.
+//!
+//! # Example
+//!
+//! ```
+//! use plangate_plan::document::PlanDocument;
+//! use plangate_secrets::{RedactionPolicy, SecretInputs, find_secrets};
+//!
+//! let mut plan = PlanDocument::parse_untrusted(br#"{"format_version": "1.2", "resource_changes": [{
+//!     "address": "aws_db_instance.main", "type": "aws_db_instance",
+//!     "change": {"actions": ["create"], "after": {"password": "walnut-7"}, "after_sensitive": {"password": true}}
+//! }]}"#)?;
+//! let inputs = SecretInputs { plan: Some(&mut plan), ..SecretInputs::default() };
+//! let secrets = find_secrets(&RedactionPolicy::default(), inputs);
+//!
+//! assert!(secrets.search.is_in("postgres://app:walnut-7@db"));
+//! assert!(!secrets.search.is_in("postgres://app@db"));
+//! # Ok::<(), plangate_plan::document::DocumentError>(())
+//! ```
+
+#![allow(clippy::disallowed_methods, reason = "this crate redacts the values of a plan")]
+
+mod addresses;
+pub mod change;
+mod explanation;
+mod find;
+mod legacy;
+pub mod log;
+mod plain_credentials;
+mod policy;
+mod recorded;
+mod rules;
+mod search;
+mod set;
+mod sources;
+mod taint;
+mod variables;
+
+pub use addresses::DisplayedAddresses;
+pub use explanation::{Explainer, RedactionReason};
+pub use find::{FoundSecrets, SecretInputs, find_secrets};
+pub use plain_credentials::{PlainCredential, plain_credentials};
+pub use policy::{RedactionPolicy, is_withheld};
+pub use recorded::HiddenPlaces;
+pub use rules::RulesVersion;
+pub use search::user_data::decode_user_data;
+pub use search::{SecretSearch, SensitiveText};
+pub use set::SecretCause;
+pub use sources::credentials::find_credentials;
+pub use taint::{ComputedPlaces, Configuration, ModuleFiles, TemplateReader};
+pub use variables::{is_shown_anyway, redact_variables};

@@ -1,0 +1,199 @@
+//! Removes the text from those messages of the engine that can repeat a value which is computed from a secret. No search finds such a
+//! value before a plan or a state has it.
+
+use std::borrow::Cow;
+
+use plangate_plan::address::{block_of_address, is_data_source};
+use serde_json::{Value, json};
+
+use crate::log::masker::Masker;
+use crate::search::SensitiveText;
+use crate::taint::{ComputingBlocks, Exposure};
+
+/// The fields in which messages name their object.
+const ADDRESSES: [&str; 3] = ["/diagnostic/address", "/hook/resource/addr", "/change/resource/addr"];
+/// The control plane reads the progress of an apply from these messages. They have values only in brackets.
+const PROGRESS: [&str; 4] = ["apply_start", "apply_progress", "apply_complete", "apply_errored"];
+const REASON: &str = "it can repeat what is computed from a secret (docs/guides/masking.md#computed-values)";
+
+/// The values that the text below a fixed headline can repeat.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Repeats {
+    Nothing,
+    UnmarkedValues,
+    FunctionArguments,
+    Anything,
+}
+
+/// Classifies the engines' fixed headlines. Any other headline can have a value itself.
+fn classify(headline: &str) -> Option<Repeats> {
+    Some(match headline {
+        "Call to unknown function"
+        | "Invalid data source"
+        | "Invalid resource type"
+        | "Missing required argument"
+        | "Reference to undeclared input variable"
+        | "Reference to undeclared local value"
+        | "Reference to undeclared module"
+        | "Reference to undeclared resource"
+        | "Unsupported argument"
+        | "Unsupported block type" => Repeats::Nothing,
+        "Check block assertion failed"
+        | "Invalid count argument"
+        | "Invalid for_each argument"
+        | "Invalid index"
+        | "Invalid reference"
+        | "Invalid value for variable"
+        | "Module output value precondition failed"
+        | "No value for required variable"
+        | "Output refers to sensitive values"
+        | "Resource postcondition failed"
+        | "Resource precondition failed"
+        | "Unsupported attribute" => Repeats::UnmarkedValues,
+        "Error in function call" | "Invalid function argument" => Repeats::FunctionArguments,
+        "Duplicate object key" | "Incorrect attribute value type" | "Invalid value for input variable" => {
+            Repeats::Anything
+        }
+        _ => return None,
+    })
+}
+
+/// Whether the headline of a diagnostic is a fixed text of the engines, without a value.
+pub fn is_fixed_headline(headline: &str) -> bool {
+    classify(headline).is_some()
+}
+
+/// Filters the engine's machine-readable messages.
+#[derive(Default)]
+pub struct MessageFilter {
+    /// The blocks that compute from unmarked secrets. The engine takes no care with their values.
+    pub(crate) unmarked: ComputingBlocks,
+    /// The blocks that compute from any secret. Functions, providers and provisioners get marked values in plain text.
+    pub(crate) marked: ComputingBlocks,
+    /// The selected fields of JSON secrets, which an error can quote alone.
+    pub(crate) json_fields: Vec<SensitiveText>,
+}
+
+impl MessageFilter {
+    /// Also filters what `other` filters.
+    pub fn extend(&mut self, other: Self) {
+        self.unmarked.extend(other.unmarked);
+        self.marked.extend(other.marked);
+        self.json_fields.extend(other.json_fields);
+    }
+
+    /// Returns a JSON `line` as it may be passed to the `masker`, or `None` if it is dropped.
+    pub fn apply<'l>(&self, line: &'l str, masker: &Masker) -> Option<Cow<'l, str>> {
+        let may_match =
+            !self.unmarked.all.is_empty() || !self.unmarked.scripts.is_empty() || line.contains("\"diagnostic\"");
+        let Some(mut message) = may_match.then(|| serde_json::from_str::<Value>(line).ok()).flatten() else {
+            return Some(line.into());
+        };
+        if self.repeats_unmarked(&message) || self.repeats_marked(&message) {
+            return Some(self.strip(&message)?.to_string().into());
+        }
+        if self.json_fields.is_empty() || message.get("diagnostic").is_none() {
+            return Some(line.into());
+        }
+
+        // The fields come second, because replacing one would cut a longer secret in two.
+        let fields = Masker::default().with_sensitive(self.json_fields.clone());
+        for pointer in ["/diagnostic/summary", "/diagnostic/detail"] {
+            if let Some(Value::String(text)) = message.pointer_mut(pointer) {
+                *text = fields.mask(&masker.mask(text));
+            }
+        }
+        Some(message.to_string().into())
+    }
+
+    fn repeats_unmarked(&self, message: &Value) -> bool {
+        let blocks = &self.unmarked;
+        match (address(message), message.get("diagnostic"), header(message)) {
+            (Some(address), ..) if is_about_script(message) => blocks.has_script(address),
+            (Some(address), ..) => blocks.has_object(address),
+            (None, None, _) => false,
+            (None, _, Some(header)) => blocks.has_header(header),
+            _ if text(message, "/diagnostic/range/filename").is_some() => {
+                !blocks.all.is_empty() || !blocks.scripts.is_empty()
+            }
+            // An example is `Provider produced inconsistent final plan`.
+            (None, Some(diagnostic), _) => blocks.has_header("provider") || blocks.is_named_in(&diagnostic.to_string()),
+        }
+    }
+
+    fn repeats_marked(&self, message: &Value) -> bool {
+        let Some(headline) = text(message, "/diagnostic/summary") else { return false };
+        let line = message.pointer("/diagnostic/range/start/line").and_then(Value::as_u64);
+        let exposure = header(message).zip(line).map(|(header, line)| self.marked.exposure_at(header, line as usize));
+        let is_computing = |address| self.marked.all.contains(&block_of_address(address));
+
+        match (classify(headline), exposure, address(message)) {
+            (Some(Repeats::Nothing | Repeats::UnmarkedValues), ..) => false,
+            (Some(Repeats::FunctionArguments), Some(exposure), _) => exposure.is_some(),
+            // JSON syntax has no headers, so any argument can be meant.
+            (Some(_), None, _) => !self.marked.lines.is_empty(),
+            (None, None, Some(address)) => is_computing(address),
+            (_, Some(Some(Exposure::Computes)), _) => true,
+            (None, _, Some(address)) if is_about_script(message) => self.marked.has_script(address),
+            // Neither a plan nor a state has the arguments of a data source that fails.
+            (None, _, Some(address)) => is_data_source(address) && is_computing(address),
+            _ => false,
+        }
+    }
+
+    /// Reduces a message to its fixed words and its place.
+    fn strip(&self, message: &Value) -> Option<Value> {
+        let shown_address = address(message).map(|address| match self.unmarked.has_key_in(address) {
+            true => format!("{}[\"(secret)\"]", block_of_address(address)),
+            false => address.to_owned(),
+        });
+
+        if let Some(diagnostic) = message.get("diagnostic") {
+            let headline = text(diagnostic, "/summary").unwrap_or_default();
+            let is_fixed = is_fixed_headline(headline) || headline == "local-exec provisioner error";
+            let detail = text(diagnostic, "/detail").filter(|_| classify(headline) == Some(Repeats::Nothing));
+            return Some(json!({"@message": "", "diagnostic": {
+                "severity": diagnostic.get("severity"),
+                "summary": if is_fixed { headline } else { "(not shown)" },
+                "address": shown_address,
+                "range": diagnostic.get("range"),
+                "snippet": {"context": text(diagnostic, "/snippet/context")},
+                "detail": detail.map_or_else(|| format!("The text was omitted: {REASON}."), str::to_owned),
+            }}));
+        }
+
+        let words = match text(message, "/type").unwrap_or_default() {
+            "provision_progress" => return None,
+            "provision_start" => format!("The output of a provisioner is omitted: {REASON}"),
+            kind => progress(message)
+                .filter(|_| PROGRESS.contains(&kind))
+                .map_or_else(|| kind.replace('_', " "), str::to_owned),
+        };
+        Some(json!({"@message": format!("{}: {words}", shown_address.unwrap_or_default())}))
+    }
+}
+
+fn text<'m>(message: &'m Value, pointer: &str) -> Option<&'m str> {
+    message.pointer(pointer)?.as_str().filter(|text| !text.is_empty())
+}
+
+fn address(message: &Value) -> Option<&str> {
+    ADDRESSES.into_iter().find_map(|pointer| text(message, pointer))
+}
+
+/// Returns the header of the block that a diagnostic is about, in a file of the native syntax.
+fn header(message: &Value) -> Option<&str> {
+    text(message, "/diagnostic/range/filename").filter(|file| file.ends_with(".tf") || file.ends_with(".tofu"))?;
+    text(message, "/diagnostic/snippet/context")
+}
+
+fn is_about_script(message: &Value) -> bool {
+    text(message, "/type").is_some_and(|kind| kind.starts_with("provision_"))
+        || text(message, "/diagnostic/summary").is_some_and(|headline| headline.ends_with(" provisioner error"))
+}
+
+/// Extracts `Creation complete after 1s` from `a.b: Creation complete after 1s [id=c]`.
+fn progress(message: &Value) -> Option<&str> {
+    let (_, step) = text(message, "/@message")?.strip_prefix(address(message)?)?.split_once(": ")?;
+    step.split(" [").next()
+}

@@ -1,0 +1,62 @@
+//! The credentials that a plan newly writes in plain text.
+
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
+use plangate_plan::document::PlanDocument;
+use plangate_plan::mask::Mask;
+use plangate_plan::path;
+use plangate_plan::value::Value;
+
+use crate::policy::RedactionPolicy;
+use crate::sources::SecretSources;
+use crate::sources::credentials::{CredentialScanner, Sign};
+
+/// Where such a credential stands.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PlainCredential {
+    /// The address of the resource, or `output.NAME`.
+    pub address: String,
+    /// The attribute. `None` for an output, and if its keys have a secret.
+    pub path: Option<String>,
+}
+
+/// The credentials that a resource or an output has after the change and not before, and that nothing marks or withholds.
+#[must_use]
+pub fn plain_credentials(document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Vec<PlainCredential> {
+    // Most plans have no candidate, and need neither search.
+    let sources = SecretSources::from_plan(document, redactions);
+    let marked = LazyCell::new(|| sources.collect_marked().compile().1);
+    let all = LazyCell::new(|| sources.collect());
+    let scanner = CredentialScanner::new(sources.rules);
+
+    let mut found = Vec::new();
+    let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {
+        let mut known = BTreeSet::new();
+        if let Some(before) = before {
+            scanner.scan_value(name, before, &mut |_, text, _| known.extend([text.to_owned()]));
+        }
+        scanner.scan_value(name, after.unwrap_or(&Value::Null), &mut |path, text, sign| {
+            let is_new = sign != Sign::Undecodable && !is_marked(mask, path) && known.insert(text.to_owned());
+            if is_new && !marked.is_in(text) && all.set.is_searched(text, sign.cause()) {
+                let path = Some(path.to_owned()).filter(|path| name.is_empty() && !all.search.is_in(path));
+                found.push(PlainCredential { address: address.to_owned(), path });
+            }
+        });
+    };
+    for row in document.planned().rows.iter().filter(|row| !row.actions.is_no_op()) {
+        let change = row.change();
+        compare(&row.address, "", [change.before.as_ref(), change.after.as_ref()], change.after_sensitive);
+    }
+    for output in document.planned().outputs.iter().filter(|output| !output.actions.is_no_op()) {
+        let sides = [output.before.as_ref(), output.after.as_ref()];
+        compare(&format!("output.{}", output.name), &output.name, sides, &output.after_sensitive);
+    }
+    found
+}
+
+fn is_marked(mask: &Mask<'_>, path: &str) -> bool {
+    let steps = path::parse(path).unwrap_or_default();
+    *steps.iter().fold(mask, |mask, step| if *mask == Mask::Whole { mask } else { mask.child(step.as_step()) })
+        == Mask::Whole
+}

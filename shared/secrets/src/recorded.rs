@@ -1,0 +1,180 @@
+//! The places that are hidden in the state after an apply. A later plan has their values, but perhaps no mark and no variable any more.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use aho_corasick::{AhoCorasick, MatchKind};
+use plangate_plan::address::{block_of_address, is_data_source};
+use plangate_plan::document::FormerSecrets;
+use plangate_plan::state::State;
+use plangate_plan::value::Value;
+use serde::{Deserialize, Serialize};
+
+use crate::addresses::DisplayedAddresses;
+use crate::search::{SecretSearch, SensitiveText, layers};
+use crate::sources::objects::ScannedObject;
+
+/// Stands between the texts of an attribute.
+const SEPARATOR: char = '\0';
+/// Is in an address in place of a hidden instance key.
+const HIDDEN_KEY: &str = "[\"(sensitive ";
+
+/// Where a state has secrets. It contains no value and no hash of one.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HiddenPlaces {
+    /// The serial number of that state.
+    serial: u64,
+    /// By the address, as a projection shows it.
+    objects: BTreeMap<String, Vec<Place>>,
+}
+
+/// The secrets in one attribute. All its keys, numbers and strings count as one text, and base64 also with what it encodes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct Place {
+    attribute: String,
+    /// The length of that text. With another one, the attribute was changed without plangate.
+    bytes: usize,
+    /// Where the secrets begin and end in it.
+    hidden: Vec<[usize; 2]>,
+}
+
+impl HiddenPlaces {
+    /// The places of a state that have one of `texts`, for which `search` search.
+    pub fn new(state: &State<'_>, texts: &[SensitiveText], search: &SecretSearch) -> Self {
+        let mut places = Self { serial: state.serial.unwrap_or_default(), objects: BTreeMap::new() };
+        if texts.is_empty() {
+            return places;
+        }
+        let plain =
+            AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(texts.iter().map(|one| &one.text)).ok();
+        let addresses = DisplayedAddresses::new(state.objects.iter().map(|object| object.address.as_ref()), search);
+        for object in state.objects.iter().map(ScannedObject::from_state).filter(is_kept) {
+            let address = addresses.displayed(object.address);
+            let mut found = Vec::new();
+            for side in object.sides() {
+                for (attribute, value) in
+                    side.fields().iter().filter(|(name, value)| search.is_in_attribute(name, value))
+                {
+                    let (mut bytes, mut hidden) = (0, Vec::new());
+                    for text in Text::all(value) {
+                        let ranges = text.secrets(plain.as_ref(), search);
+                        hidden.extend(ranges.into_iter().map(|range| [bytes + range.start, bytes + range.end]));
+                        bytes += text.content.len() + SEPARATOR.len_utf8();
+                    }
+                    found.push(Place { attribute: attribute.to_string(), bytes, hidden });
+                }
+            }
+            if !found.is_empty() || address != object.address {
+                places.objects.entry(address.to_owned()).or_default().extend(found);
+            }
+        }
+        places
+    }
+
+    /// What `state` has in the `places` of the last apply. Without them, nothing is known about an existing state.
+    #[must_use]
+    pub fn recall(places: Option<&Self>, state: &State<'_>) -> FormerSecrets {
+        let Some(places) = places else {
+            return FormerSecrets { is_incomplete: !state.objects.is_empty(), ..FormerSecrets::default() };
+        };
+        let mut former = FormerSecrets {
+            is_incomplete: places.serial != state.serial.unwrap_or_default(),
+            ..FormerSecrets::default()
+        };
+        // An instance with a hidden key is only known by its block.
+        let mut by_block: BTreeMap<String, Vec<&Place>> = BTreeMap::new();
+        for (address, places) in places.objects.iter().filter(|(address, _)| address.contains(HIDDEN_KEY)) {
+            by_block.entry(block_of_address(address)).or_default().extend(places);
+        }
+        for object in state.objects.iter().map(ScannedObject::from_state).filter(is_kept) {
+            if let Some(own) = places.objects.get(object.address) {
+                recall_object(&object, &Vec::from_iter(own), &mut former);
+            } else if let Some(of_block) = by_block.get(&block_of_address(object.address)) {
+                former.secrets.extend(object.address.split("[\"").skip(1).filter_map(key_at_start));
+                recall_object(&object, of_block, &mut former);
+            }
+        }
+        former
+    }
+}
+
+/// Each plan reads data sources anew, and never shows what they had before.
+fn is_kept(object: &ScannedObject<'_>) -> bool {
+    !is_data_source(object.address)
+}
+
+/// The key with which `text` begins, behind its quote.
+fn key_at_start(text: &str) -> Option<String> {
+    serde_json::Deserializer::from_str(&format!("\"{text}")).into_iter().next()?.ok()
+}
+
+fn recall_object(object: &ScannedObject<'_>, places: &[&Place], former: &mut FormerSecrets) {
+    let attributes: BTreeSet<&str> = places.iter().map(|place| place.attribute.as_str()).collect();
+    for side in object.sides() {
+        for attribute in &attributes {
+            let value = side.get(attribute);
+            let mut joined = String::new();
+            Text::all(value).iter().for_each(|text| joined.extend(text.content.chars().chain([SEPARATOR])));
+            let mut fitting =
+                places.iter().filter(|place| place.attribute == *attribute && place.bytes == joined.len()).peekable();
+            if fitting.peek().is_none() {
+                former.doubtful.extend(value.texts().map(str::to_owned));
+            }
+            let secrets = fitting.flat_map(|place| &place.hidden).filter_map(|[start, end]| joined.get(*start..*end));
+            former.secrets.extend(secrets.map(str::to_owned));
+        }
+    }
+}
+
+/// A key, a number or a string.
+struct Text {
+    content: String,
+    /// Whether the next text is what this one encodes.
+    is_decoded: bool,
+}
+
+impl Text {
+    /// Those of a value, in their order.
+    fn all(value: &Value<'_>) -> Vec<Self> {
+        let plain = |content: &str| Self { content: content.to_owned(), is_decoded: false };
+        match value {
+            Value::Null | Value::Bool(_) => Vec::new(),
+            Value::Number(digits) => vec![plain(digits)],
+            Value::String(text) => match layers::decode_whole(text) {
+                Some(decoded) => vec![Self { is_decoded: true, ..plain(text) }, plain(&decoded)],
+                None => vec![plain(text)],
+            },
+            Value::Array(items) => items.iter().flat_map(Self::all).collect(),
+            Value::Object(fields) => {
+                fields.iter().flat_map(|(key, field)| [plain(key)].into_iter().chain(Self::all(field))).collect()
+            }
+        }
+    }
+
+    /// Where it has secrets: exactly, if `plain` finds them, and otherwise the lines or JSON strings with their copies.
+    fn secrets(&self, plain: Option<&AhoCorasick>, secrets: &SecretSearch) -> Vec<Range<usize>> {
+        if !secrets.is_in(&self.content) {
+            return Vec::new();
+        }
+        let hits = plain.into_iter().flat_map(|plain| plain.find_iter(&self.content));
+        let mut ranges: Vec<Range<usize>> = hits.map(|hit| hit.range()).collect();
+        let mut rest = self.content.clone();
+        for range in &ranges {
+            rest.replace_range(range.clone(), &"*".repeat(range.len()));
+        }
+        if self.is_decoded || !secrets.is_in(&rest) {
+            return ranges;
+        }
+        let Some((pieces, is_json)) = secrets.pieces(&rest) else { return Vec::from([0..rest.len(); 1]) };
+        let mut start = 0;
+        for row in pieces.chunk_by(|one, next| one.is_hidden == next.is_hidden) {
+            let end = start + row.iter().map(|piece| piece.text.len()).sum::<usize>();
+            if let Some(first) = row.first().filter(|first| first.is_hidden) {
+                let quotes = usize::from(is_json && first.text.starts_with('"'));
+                ranges.push(start + quotes..end - quotes);
+            }
+            start = end;
+        }
+        ranges
+    }
+}

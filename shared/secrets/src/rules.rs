@@ -1,0 +1,24 @@
+//! The numbered versions of the redaction rules.
+
+/// A version of the rules. The runner recomputes a projection before the apply, so a released version never changes: a fix applies
+/// from the next version on. Older versions only confirm digests, and may show nothing that the newest one redacts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RulesVersion {
+    /// Release 0.1 redacts plain copies of marked strings.
+    V1 = 1,
+    /// Release 0.2 also redacts encoded copies, but only of strings that look like secrets.
+    V2 = 2,
+    /// Release 0.3 redacts copies of all marked values, with listed exceptions. Redacted values have outlines.
+    V3 = 3,
+    /// Release 0.4 decodes nested encodings, and finds credentials and former secrets without a mark. Unknown values have origins,
+    /// and a new attribute of a provider is no drift.
+    V4 = 4,
+    /// Release 0.5 leaves IAM's grammar, the run's accounts and Lambda runtimes readable. It decodes an encoding after any `NAME=`,
+    /// and finds withheld values inside marked ones.
+    V5 = 5,
+}
+
+impl RulesVersion {
+    /// The rules of this release.
+    pub const NEWEST: Self = Self::V5;
+}

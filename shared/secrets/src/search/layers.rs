@@ -1,0 +1,319 @@
+//! Reads what a text has in base64, hex, gzip and MIME parts, also inside each other. Rules 4 depend on every detail.
+
+use std::collections::BTreeSet;
+use std::io::Read;
+use std::ops::Range;
+
+use base64::Engine as _;
+use flate2::bufread::{MultiGzDecoder, ZlibDecoder};
+
+use crate::rules::RulesVersion;
+use crate::search::encodings::{
+    MIN_BASE64_CHARS, MIN_WRAPPED_CHARS, STANDARD_LENIENT, decode_start, is_base64_digit, is_utf8_prefix, next_digits,
+    skip_while, strip_whitespace, unescape,
+};
+
+/// Encodings can be inside each other this many times.
+const MAX_DEPTH: usize = 8;
+/// All layers of a text together can be this many times as long as the text. So time grows no faster than the plan.
+const MAX_GROWTH: usize = 64;
+/// The most bytes that one stream inflates to.
+const MAX_INFLATED: usize = 32 * 1024 * 1024;
+/// Shorter hex is not decoded.
+const MIN_HEX: usize = 16;
+/// The shortest digests have 128 bits: this many characters of base64, and of hex.
+const DIGEST_IN_BASE64: usize = 22;
+const DIGEST_IN_HEX: usize = 32;
+/// How gzip begins in base64.
+const GZIP_IN_BASE64: &str = "H4sI";
+
+/// A text has more layers, or larger ones, than are read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct BeyondLimits;
+
+/// What the reader meets.
+#[derive(Clone, Copy)]
+pub(crate) enum Layer<'l> {
+    /// A decoded text.
+    Text(&'l str),
+    /// An encoding of something that is no text, such as a digest, a cipher text or an archive.
+    Unreadable(&'l str),
+}
+
+/// Calls `visit` for everything that is encoded in `text`.
+pub(crate) fn decode_all(
+    text: &str,
+    rules: RulesVersion,
+    visit: &mut dyn FnMut(Layer<'_>),
+) -> Result<(), BeyondLimits> {
+    if text.len() < MIN_BASE64_CHARS {
+        return Ok(());
+    }
+    LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH), rules, visit }.text(text, 0)
+}
+
+/// The encodings in `text` that cannot be read to their end.
+pub(crate) fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    let read = decode_all(text, rules, &mut |layer| {
+        if let Layer::Unreadable(run) = layer {
+            found.insert(run.to_owned());
+        }
+    });
+    found.extend(read.is_err().then(|| text.to_owned()));
+    found
+}
+
+/// The text of which all of `encoded` is the base64, with or without gzip. Nothing of `encoded` is left out.
+pub(crate) fn decode_whole(encoded: &str) -> Option<String> {
+    let digits = strip_whitespace(encoded);
+    let mut bytes = STANDARD_LENIENT.decode(&digits).ok().filter(|_| digits.len() >= MIN_BASE64_CHARS)?;
+    if is_gzip(&bytes) {
+        let inflated = inflate(&bytes, digits.len().saturating_mul(MAX_GROWTH)).ok()?;
+        bytes = inflated.is_complete.then_some(inflated.bytes)?;
+    }
+    String::from_utf8(bytes).ok().filter(|text| is_text(text.as_bytes()) && !text.contains('\0'))
+}
+
+struct LayerReader<'v> {
+    bytes_left: usize,
+    rules: RulesVersion,
+    visit: &'v mut dyn FnMut(Layer<'_>),
+}
+
+impl LayerReader<'_> {
+    fn text(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
+        self.encodings(text, depth)?;
+        if let Some(plain) = from_quoted_printable(text) {
+            self.charge(plain.len(), depth)?;
+            (self.visit)(Layer::Text(&plain));
+            self.encodings(&plain, depth + 1)?;
+        }
+        Ok(())
+    }
+
+    fn encodings(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
+        let plain = unescape(text);
+        let text = plain.as_deref().unwrap_or(text);
+        for run in find_runs(text, self.rules).filter_map(|place| text.get(place)) {
+            match run.contains('\n') {
+                true => self.run(&strip_whitespace(run), depth)?,
+                false => self.run(run, depth)?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads characters of base64. They can also be hex, or have a word before the encoding.
+    fn run(&mut self, run: &str, depth: usize) -> Result<(), BeyondLimits> {
+        let mut is_read = self.base64(run, depth)?;
+        if run.contains(GZIP_IN_BASE64) {
+            for (at, _) in run.match_indices(GZIP_IN_BASE64).filter(|(at, _)| *at > 0) {
+                self.base64(run.get(at..).unwrap_or_default(), depth)?;
+            }
+        }
+        for digits in parts(run).map(|part| part.trim_start_matches("0x")).filter(|part| is_hex(part, MIN_HEX)) {
+            let even = digits.get(..digits.len() / 2 * 2).unwrap_or_default();
+            let is_text = self.bytes(&hex::decode(even).unwrap_or_default(), depth)?;
+            is_read |= is_text && digits.len() + "0x".len() >= run.len();
+        }
+        if !is_read && is_encoding(run) {
+            (self.visit)(Layer::Unreadable(run));
+        }
+        Ok(())
+    }
+
+    /// Returns whether all of `run` is the base64 of a text.
+    fn base64(&mut self, run: &str, depth: usize) -> Result<bool, BeyondLimits> {
+        // Most runs are words or ids, and their first bytes tell that.
+        if decode_start(run.as_bytes()).is_some_and(|start| !is_compressed(&start) && !begins_text(&start)) {
+            return Ok(false);
+        }
+        self.bytes(&from_base64(run), depth)
+    }
+
+    /// Returns whether `bytes` are a text, or can be inflated to one.
+    fn bytes(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
+        if is_compressed(bytes) {
+            self.charge(bytes.len(), depth)?;
+            let inflated = inflate(bytes, self.bytes_left)?;
+            if is_gzip(bytes) || inflated.is_complete {
+                // An archive has its files in plain text between binary headers.
+                let is_text = match is_compressed(&inflated.bytes) {
+                    true => self.bytes(&inflated.bytes, depth + 1)?,
+                    false => self.layer(&inflated.bytes, depth)?,
+                };
+                return Ok(is_text && inflated.is_complete);
+            }
+        }
+        if begins_text(bytes.get(..8).unwrap_or(bytes)) { self.layer(bytes, depth) } else { Ok(false) }
+    }
+
+    fn layer(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
+        self.charge(bytes.len(), depth)?;
+        // Text in UTF-16 has a zero beside each ASCII character.
+        let text = String::from_utf8_lossy(bytes).replace('\0', "");
+        (self.visit)(Layer::Text(&text));
+        self.text(&text, depth + 1)?;
+        Ok(is_text(bytes))
+    }
+
+    fn charge(&mut self, bytes: usize, depth: usize) -> Result<(), BeyondLimits> {
+        self.bytes_left = self.bytes_left.checked_sub(bytes).filter(|_| depth < MAX_DEPTH).ok_or(BeyondLimits)?;
+        Ok(())
+    }
+}
+
+/// Finds the runs of base64 digits in `text`, with their padding. An encoding that is wrapped over lines is one run.
+pub(super) fn find_runs(text: &str, rules: RulesVersion) -> impl Iterator<Item = Range<usize>> {
+    let bytes = text.as_bytes();
+    let mut from = 0;
+    std::iter::from_fn(move || {
+        loop {
+            let first = next_digits(bytes, from)?;
+            let last = std::iter::successors(Some(first.clone()), |line| next_line(bytes, line)).last()?;
+            from = skip_while(bytes, last.end, |byte| byte == b'=').min(last.end + 2);
+            if last.end - first.start >= MIN_BASE64_CHARS {
+                return Some(first.start..from);
+            }
+
+            // Rules 4 also skip this byte after `NAME=`, where it is the first digit of the value.
+            from += usize::from(rules < RulesVersion::V5 || from == last.end);
+        }
+    })
+}
+
+/// The digits that continue a wrapped encoding behind `line`.
+fn next_line(bytes: &[u8], line: &Range<usize>) -> Option<Range<usize>> {
+    let is_full = line.len() >= MIN_WRAPPED_CHARS && line.len().is_multiple_of(4);
+    let rest = bytes.get(line.end..).filter(|_| is_full)?;
+    let behind = rest.strip_prefix(b"\r\n").or(rest.strip_prefix(b"\n"))?;
+    let start = skip_while(bytes, bytes.len() - behind.len(), |byte| byte == b' ' || byte == b'\t');
+    let end = skip_while(bytes, start, is_base64_digit);
+    let following = bytes.get(skip_while(bytes, end, |byte| byte == b'='));
+    let stands_alone = following.is_none_or(|byte| b"\r\n\"'".contains(byte));
+    let is_boundary = bytes.get(start..)?.starts_with(b"--");
+    (end > start && stands_alone && !is_boundary).then_some(start..end)
+}
+
+/// The bytes of a run, in either alphabet.
+fn from_base64(run: &str) -> Vec<u8> {
+    let standard = |byte| match byte {
+        b'-' => b'+',
+        b'_' => b'/',
+        other => other,
+    };
+    let mut digits: Vec<u8> = run.trim_end_matches('=').bytes().map(standard).collect();
+    // One character alone at the end of a group is no byte.
+    digits.truncate(digits.len() - usize::from(digits.len() % 4 == 1));
+    STANDARD_LENIENT.decode(digits).unwrap_or_default()
+}
+
+/// The text without the escapes and soft line breaks of MIME, if a header names them.
+fn from_quoted_printable(text: &str) -> Option<String> {
+    let has_name_at = |at: usize| {
+        let here = text.as_bytes().get(at..).unwrap_or_default();
+        [b"quoted-printable", b"Quoted-Printable", b"QUOTED-PRINTABLE"].iter().any(|name| here.starts_with(*name))
+    };
+    memchr::memchr2_iter(b'q', b'Q', text.as_bytes()).find(|at| has_name_at(*at))?;
+    let joined = text.replace("=\r\n", "").replace("=\n", "");
+    let (mut bytes, mut rest) = (Vec::with_capacity(joined.len()), joined.as_bytes());
+    while let Some((first, tail)) = rest.split_first() {
+        let escaped = tail.split_at_checked(2).filter(|_| *first == b'=');
+        match escaped.and_then(|(digits, behind)| Some((hex::decode(digits).ok()?, behind))) {
+            Some((byte, behind)) => (bytes.extend(byte), rest = behind),
+            None => (bytes.push(*first), rest = tail),
+        };
+    }
+    Some(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+fn is_gzip(bytes: &[u8]) -> bool {
+    bytes.starts_with(&[0x1f, 0x8b, 8])
+}
+
+fn is_compressed(bytes: &[u8]) -> bool {
+    is_gzip(bytes) || matches!(bytes, [0x78, 0x01 | 0x5e | 0x9c | 0xda, ..])
+}
+
+struct Inflated {
+    /// Of a damaged stream, what comes before the damage.
+    bytes: Vec<u8>,
+    is_complete: bool,
+}
+
+fn inflate(compressed: &[u8], most_bytes: usize) -> Result<Inflated, BeyondLimits> {
+    let limit = most_bytes.min(MAX_INFLATED);
+    let decoder: Box<dyn Read> = match is_gzip(compressed) {
+        true => Box::new(MultiGzDecoder::new(compressed)),
+        false => Box::new(ZlibDecoder::new(compressed)),
+    };
+    let mut bytes = Vec::new();
+    let is_complete = decoder.take(limit as u64 + 1).read_to_end(&mut bytes).is_ok();
+    if bytes.len() > limit { Err(BeyondLimits) } else { Ok(Inflated { bytes, is_complete }) }
+}
+
+/// Whether a text in UTF-8 or UTF-16 can begin with these bytes. The last character may be incomplete.
+fn begins_text(bytes: &[u8]) -> bool {
+    let bytes = bytes.strip_prefix(&[0xff, 0xfe]).unwrap_or(bytes);
+    is_utf8_prefix(bytes) && !bytes.iter().any(is_binary)
+}
+
+fn is_text(bytes: &[u8]) -> bool {
+    std::str::from_utf8(bytes).is_ok() && !bytes.iter().any(is_binary)
+}
+
+fn is_binary(byte: &u8) -> bool {
+    byte.is_ascii_control() && !b"\0\t\n\r\x1b".contains(byte)
+}
+
+/// The letters and digits between other characters.
+fn parts(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|c: char| !c.is_ascii_alphanumeric())
+}
+
+fn is_hex(part: &str, least: usize) -> bool {
+    part.len() >= least && part.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// Whether a run is base64, base32 or hex of at least a digest, and no name. `cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY` is a name.
+fn is_encoding(run: &str) -> bool {
+    let has_both_cases = |part: &str| {
+        part.bytes().any(|byte| byte.is_ascii_uppercase()) && part.bytes().any(|byte| byte.is_ascii_lowercase())
+    };
+    let is_base64 = |part: &str| has_both_cases(part) && part.len() >= 10 && is_random(part);
+    let is_padded = run.ends_with('=') && run.len().is_multiple_of(4) && has_both_cases(run);
+    let is_base32 = |part: &str| {
+        // The generated parts of AWS's names have these digits too, but at most 26 and no padding.
+        let is_long = part.len() >= 32 || (run.ends_with('=') && part.len() >= MIN_BASE64_CHARS);
+        is_long
+            && !has_both_cases(part)
+            && part.bytes().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'2'..=b'7'))
+    };
+    run.len() >= DIGEST_IN_BASE64
+        && (is_padded || parts(run).any(|part| is_hex(part, DIGEST_IN_HEX) || is_base64(part) || is_base32(part)))
+}
+
+/// Whether `text` has base64 or hex of at least the length of a digest. It is much faster than reading the layers.
+pub(crate) fn has_encoding(text: &str, rules: RulesVersion) -> bool {
+    find_runs(text, rules).filter_map(|place| text.get(place)).any(is_encoding)
+}
+
+/// Whether a part of `text` with at least eight letters and digits is not made of words.
+pub(crate) fn has_random_part(text: &str) -> bool {
+    parts(text).any(|part| part.len() >= 8 && is_random(part))
+}
+
+/// Words and numbers have more than three characters on average: `Db`, `Password`, `2024`. Those in a random text have two.
+fn is_random(part: &str) -> bool {
+    let begins_word = |pair: &&[u8]| match pair {
+        [last, next] if last.is_ascii_digit() != next.is_ascii_digit() => true,
+        [last, next] => last.is_ascii_lowercase() && next.is_ascii_uppercase(),
+        _ => false,
+    };
+    let words = 1 + part.as_bytes().windows(2).filter(begins_word).count();
+    words >= 3 && part.len() < words * 4
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,123 @@
+//! The closed list of marked values whose copies stay readable. `docs/guides/masking.md` gives the reason for each.
+
+use plangate_plan::value::Value;
+
+/// Shorter values occur in every text.
+const MIN_CHARS: usize = 4;
+
+/// Constants, and the default users, engines and stages that stand beside a password in a marked object.
+const WORDS: [&str; 21] = [
+    "true",
+    "false",
+    "null",
+    "admin",
+    "root",
+    "default",
+    "localhost",
+    "http",
+    "https",
+    "postgres",
+    "postgresql",
+    "mysql",
+    "mariadb",
+    "oracle",
+    "sqlserver",
+    "redis",
+    "prod",
+    "production",
+    "staging",
+    "development",
+    "test",
+];
+const AREAS: [&str; 11] = ["af", "ap", "ca", "cn", "eu", "il", "me", "mx", "sa", "us", "us-gov"];
+const DIRECTIONS: [&str; 9] =
+    ["central", "east", "north", "northeast", "northwest", "south", "southeast", "southwest", "west"];
+const ID_PREFIXES: [&str; 30] = [
+    "acl",
+    "ami",
+    "cgw",
+    "dopt",
+    "eigw",
+    "eipalloc",
+    "eni",
+    "fs",
+    "fsap",
+    "i",
+    "igw",
+    "lt",
+    "nat",
+    "pcx",
+    "pl",
+    "rtb",
+    "rtbassoc",
+    "sg",
+    "sgr",
+    "snap",
+    "subnet",
+    "tgw",
+    "tgw-attach",
+    "tgw-rtb",
+    "vgw",
+    "vol",
+    "vpc",
+    "vpce",
+    "vpce-svc",
+    "vpn",
+];
+
+/// The only exception that covers all secrets.
+pub(crate) fn is_too_short(text: &str) -> bool {
+    text.chars().nth(MIN_CHARS - 1).is_none()
+}
+
+/// Whether the whole of `text` is one of the exceptions that hold in every plan.
+pub(crate) fn is_exempt(text: &str) -> bool {
+    is_too_short(text) || WORDS.contains(&text) || is_region(text) || is_resource_id(text) || is_arn(text)
+}
+
+/// Whether a resource of the type `kind` is a parameter of type `String` on all its `sides`. The provider marks the value of
+/// every parameter, although AWS shows this one unencrypted.
+pub(crate) fn is_plain_parameter<'v, 'd: 'v>(kind: &str, sides: impl IntoIterator<Item = &'v Value<'d>>) -> bool {
+    kind == "aws_ssm_parameter"
+        && sides.into_iter().all(|side| side.field("type").and_then(Value::text) == Some("String"))
+}
+
+/// `eu-west-1`, or its zone `eu-west-1a`.
+fn is_region(text: &str) -> bool {
+    let mut parts = text.rsplitn(3, '-');
+    parts.next().is_some_and(|number| matches!(number.as_bytes(), [b'1'..=b'9'] | [b'1'..=b'9', b'a'..=b'f']))
+        && parts.next().is_some_and(|direction| DIRECTIONS.contains(&direction))
+        && parts.next().is_some_and(|area| AREAS.contains(&area))
+}
+
+fn is_resource_id(text: &str) -> bool {
+    text.rsplit_once('-').is_some_and(|(prefix, digits)| {
+        matches!(digits.len(), 8 | 17)
+            && ID_PREFIXES.contains(&prefix)
+            && digits.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
+    })
+}
+
+/// One ARN with nothing behind it.
+pub(crate) fn is_arn(text: &str) -> bool {
+    let Some(rest) = text.strip_prefix("arn:") else { return false };
+    let mut parts = rest.splitn(5, ':');
+    let [partition, service, region, account, resource] = [(); 5].map(|()| parts.next().unwrap_or_default());
+    let is_name = |name: &str, others: &[u8]| {
+        !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || others.contains(&byte))
+    };
+    matches!(partition, "aws" | "aws-cn" | "aws-us-gov")
+        && is_name(service, b"-")
+        && (region.is_empty() || is_region(region))
+        && (matches!(account, "" | "aws") || (account.len() == 12 && account.bytes().all(|byte| byte.is_ascii_digit())))
+        && is_name(resource, b"-_./:*@+!$")
+}
+
+/// Whether `text` is the name of a Lambda runtime, such as `python3.12`, `nodejs20.x` or `provided.al2023`.
+pub(super) fn is_lambda_runtime(text: &str) -> bool {
+    let is_number = |digits: &str| digits.len() <= 2 && digits.bytes().all(|byte| byte.is_ascii_digit());
+    let name = [".al2023", ".al2", ".x"].iter().find_map(|suffix| text.strip_suffix(suffix)).unwrap_or(text);
+
+    let families = ["dotnet", "dotnetcore", "go", "java", "nodejs", "provided", "python", "ruby"];
+    families.iter().filter_map(|family| name.strip_prefix(family)).any(|version| version.splitn(2, '.').all(is_number))
+}

@@ -1,0 +1,205 @@
+//! The sources of secrets. [`SecretSources::collect`] reads them in order, and each later one builds on the secrets found so far.
+
+pub(crate) mod credentials;
+pub(crate) mod marks;
+pub(crate) mod objects;
+mod provider_results;
+mod random;
+pub(crate) mod rotated;
+mod user_data;
+
+use std::cell::LazyCell;
+
+use plangate_plan::document::PlanDocument;
+use plangate_plan::provider_target::{MAX_TARGETS, Setting, account_of};
+use plangate_plan::state::State;
+use plangate_plan::value::Value;
+
+use crate::policy::RedactionPolicy;
+use crate::rules::RulesVersion;
+use crate::search::{SecretSearch, SensitiveText};
+use crate::set::{NOWHERE, SecretCause, SecretSet};
+use credentials::CredentialScanner;
+use marks::MarkVisitor;
+use objects::ScannedObject;
+
+/// The inputs of one pass. [`crate::SecretInputs`] describes the fields.
+#[derive(Clone, Copy)]
+pub(crate) struct SecretSources<'s> {
+    pub(crate) rules: RulesVersion,
+    pub(crate) policy: &'s RedactionPolicy,
+    pub(crate) plan: Option<&'s PlanDocument<'s>>,
+    pub(crate) state: Option<&'s State<'s>>,
+    pub(crate) sensitive_values: &'s [String],
+    pub(crate) known: &'s [SensitiveText],
+    pub(crate) workspace_secrets: &'s [SensitiveText],
+    pub(crate) account: Option<&'s str>,
+    pub(crate) only_certain: bool,
+    pub(crate) keeps_locations: bool,
+}
+
+/// The result of one pass.
+pub(crate) struct CollectedSecrets<'s> {
+    pub(crate) set: SecretSet<'s>,
+    pub(crate) texts: Vec<SensitiveText>,
+    pub(crate) search: SecretSearch,
+}
+
+impl<'s> CollectedSecrets<'s> {
+    /// Calls `add`, and rebuilds the search if that has added a secret.
+    fn extend(&mut self, add: impl FnOnce(&mut Self)) {
+        let count = self.set.len();
+        add(self);
+
+        if self.set.len() > count {
+            // A search for many secrets is large, so the old one is freed first.
+            (self.texts, self.search) = Default::default();
+            (self.texts, self.search) = self.set.compile();
+        }
+    }
+}
+
+impl<'s> SecretSources<'s> {
+    pub(crate) const fn from_plan(plan: &'s PlanDocument<'s>, policy: &'s RedactionPolicy) -> Self {
+        Self {
+            rules: RulesVersion::NEWEST,
+            policy,
+            plan: Some(plan),
+            state: None,
+            sensitive_values: &[],
+            known: &[],
+            workspace_secrets: &[],
+            account: None,
+            only_certain: false,
+            keeps_locations: false,
+        }
+    }
+
+    pub(crate) fn collect(&self) -> CollectedSecrets<'s> {
+        // A role with a secret in its name is not displayed, and then neither is its account.
+        let mut targets = self.targets();
+        loop {
+            let found = self.collect_beside(&targets);
+            let count = targets.len();
+            targets.retain(|target| !found.search.is_in(target));
+            if targets.len() == count {
+                return found;
+            }
+        }
+    }
+
+    /// Returns the role ARNs and the account id that are displayed as the targets of the plan's providers.
+    fn targets(&self) -> Vec<&'s str> {
+        let account = self.account.or_else(|| self.plan?.setup()?.account.as_deref());
+        let providers = self.plan.map(|plan| &plan.facts().aws.configured).filter(|providers| !providers.is_empty());
+        let Some(providers) = providers else { return Vec::from_iter(account) };
+
+        let targets = providers.values().take(MAX_TARGETS).filter_map(|(role, _)| match role {
+            Setting::Workspace => account,
+            Setting::Known(arn) => Some(arn.as_str()),
+            Setting::Unknown => None,
+        });
+        targets.collect()
+    }
+
+    fn collect_beside(&self, targets: &[&'s str]) -> CollectedSecrets<'s> {
+        let mut objects = self.plan.map(ScannedObject::from_plan).unwrap_or_default();
+        objects.extend(self.state.iter().flat_map(|state| &state.objects).map(ScannedObject::from_state));
+        let names = LazyCell::new(|| objects::resource_names(&objects));
+
+        let mut set = self.collect_marked();
+        set.accounts = targets.iter().map(|target| account_of(target).unwrap_or(target)).collect();
+        self.add_known(&mut set);
+        self.add_credentials(&objects, &mut set);
+        if set.needs_resource_names() {
+            set.resource_names = names.clone();
+        }
+
+        let (texts, search) = set.compile();
+        let mut found = CollectedSecrets { set, texts, search };
+        found.extend(|found| self.add_replaced(&found.search, &mut found.set));
+        if !found.search.is_empty() {
+            if objects.iter().any(random::is_random) {
+                found.extend(|found| random::add(&objects, &names, &found.texts, &found.search, &mut found.set));
+            }
+            found.extend(|found| provider_results::add(&objects, self.plan, &found.search, &mut found.set));
+        }
+        found
+    }
+
+    /// Collects only the marked and the withheld values.
+    pub(crate) fn collect_marked(&self) -> SecretSet<'s> {
+        let mut set = SecretSet::new(self.rules, &self.policy.public_values);
+        set.keeps_locations = self.keeps_locations;
+
+        let mut visitor = MarkVisitor::new(self.rules, self.policy, |owner, path, value, cause| {
+            set.add_value((owner.address, path), value, cause);
+        });
+        visitor.needs_paths = self.keeps_locations;
+        self.plan.into_iter().for_each(|plan| visitor.visit_plan(plan));
+        self.state.into_iter().for_each(|state| visitor.visit_state(state));
+        set
+    }
+
+    /// Adds the secrets that the caller knows, and those that the last apply has recorded.
+    fn add_known(&self, set: &mut SecretSet<'s>) {
+        self.sensitive_values.iter().for_each(|text| set.add(NOWHERE, text, SecretCause::Marked));
+        self.known.iter().for_each(|known| set.add(NOWHERE, &known.text, SecretCause::Credential));
+        set.protected.extend(self.workspace_secrets.iter().map(|secret| secret.text.clone()));
+
+        if let Some(former) = self.plan.and_then(PlanDocument::former_secrets) {
+            let doubtful = former.doubtful.iter().filter(|_| !self.only_certain);
+            former.secrets.iter().chain(doubtful).for_each(|text| set.add(NOWHERE, text, SecretCause::Former));
+        }
+    }
+
+    fn add_credentials(&self, objects: &[ScannedObject<'_>], set: &mut SecretSet<'s>) {
+        let scanner = CredentialScanner::new(self.rules);
+        let mut scan = |address: &str, name: &str, value: &Value<'_>| {
+            scanner.scan_value(name, value, &mut |path, text, sign| {
+                if !(self.only_certain && sign.is_name()) {
+                    set.add((address, path), text.to_owned(), sign.cause());
+                }
+            });
+        };
+
+        for object in objects.iter().filter(|object| object.is_shown || object.sources().any(credentials::may_be_in)) {
+            for side in object.sides() {
+                match object.address.strip_prefix("output.").filter(|_| object.kind.is_empty()) {
+                    Some(name) => scan(object.address, name, side.get("value")),
+                    None => scan(object.address, "", &side),
+                }
+                if let Some((_, key)) = object.address.split_once("[\"") {
+                    scan("", "", &Value::String(key.into()));
+                }
+            }
+        }
+
+        let Some(plan) = self.plan else { return };
+        for output in &plan.planned().outputs {
+            let address = format!("output.{}", output.name);
+            output.before.iter().chain(&output.after).for_each(|value| scan(&address, &output.name, value));
+        }
+
+        let actions = plan.additions().invocations.iter().flat_map(|action| &action.config);
+        let imports = plan.planned().rows.iter().filter_map(|row| row.details.as_ref()?.import.as_ref());
+        let import_ids = imports.flat_map(|import| import.id.iter().chain(&import.identity));
+        actions.chain(import_ids).for_each(|value| scan("", "", value));
+
+        let recorded = plan.origin().into_iter().flat_map(|origin| &origin.variables);
+        let recorded = recorded.filter_map(|variable| Some((variable.name.clone(), variable.value.clone()?)));
+        for (name, value) in plan.sources().variables().into_iter().chain(recorded) {
+            scan(&format!("var.{name}"), &name, &value);
+        }
+    }
+
+    /// Adds the old values that secrets replace, and the removed lines of user data that may have held one.
+    fn add_replaced(&self, search: &SecretSearch, set: &mut SecretSet<'s>) {
+        let Some(plan) = self.plan else { return };
+        set.add_unmarked("", rotated::find_replaced(plan, search), SecretCause::Former);
+
+        if !self.only_certain && plan.former_secrets().is_none_or(|former| former.is_incomplete) {
+            user_data::add_unrecorded(plan, search, set);
+        }
+    }
+}

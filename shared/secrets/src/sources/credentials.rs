@@ -1,0 +1,170 @@
+//! Credentials that nothing marks. They are found by their form or by their name, and only hide more. Rules 4 depend on every detail.
+
+mod forms;
+mod names;
+mod settings;
+
+use std::sync::LazyLock;
+
+use aho_corasick::AhoCorasick;
+use plangate_plan::path::{self, PathStep};
+use plangate_plan::value::Value;
+
+use crate::rules::RulesVersion;
+use crate::search::layers::{self, Layer};
+use crate::search::memo::Memo;
+use crate::set::SecretCause;
+
+/// What tells that a text is a credential.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Sign {
+    /// It is a well-known token, a private key, the password of a URL or the address of a webhook.
+    Form,
+    /// Only its name tells, such as `DB_PASSWORD`.
+    Name,
+    /// Only a name such as `DB_SECRET` tells, which can also mean where a secret is.
+    AmbiguousName,
+    /// It cannot be decoded within the limits, so it can have anything.
+    Undecodable,
+}
+
+impl Sign {
+    pub(crate) const fn cause(self) -> SecretCause {
+        match self {
+            Self::Form | Self::Name => SecretCause::Credential,
+            Self::AmbiguousName => SecretCause::CredentialOrName,
+            Self::Undecodable => SecretCause::Undecodable,
+        }
+    }
+
+    pub(crate) const fn is_name(self) -> bool {
+        matches!(self, Self::Name | Self::AmbiguousName)
+    }
+}
+
+/// Gets each credential of a text.
+type Found<'f> = &'f mut dyn FnMut(&str, Sign);
+
+/// Searches many values. A plan repeats its keys and most of its texts, so this remembers those that have nothing.
+pub(crate) struct CredentialScanner {
+    rules: RulesVersion,
+    memo: Memo,
+}
+
+impl CredentialScanner {
+    pub(crate) fn new(rules: RulesVersion) -> Self {
+        Self { rules, memo: Memo::default() }
+    }
+
+    /// Calls `found` with the path, the text and the sign of each credential in `value`. `name` is its attribute or variable.
+    pub(crate) fn scan_value(&self, name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
+        visit(name, value, &mut String::new(), &mut |path, name, text| {
+            let mut search = || {
+                let mut has_one = false;
+                scan_text(name, text, self.rules, &mut |credential, sign| {
+                    has_one = true;
+                    found(path, credential, sign);
+                });
+                has_one
+            };
+            // Under all other names, a text has the same result.
+            if names::may_name_credential(name) || forms::says_hook(name) {
+                search();
+            } else {
+                self.memo.search(text, search);
+            }
+        });
+    }
+}
+
+/// The credentials in a text of a log.
+#[must_use]
+pub fn find_credentials(text: &str) -> Vec<String> {
+    let mut all = Vec::new();
+    scan_text("", text, RulesVersion::NEWEST, &mut |credential, _| all.push(credential.to_owned()));
+    all
+}
+
+/// Whether the JSON `source` can have a credential whose copies only its name or its place would reveal. It is much faster than the search.
+pub(crate) fn may_be_in(source: &str) -> bool {
+    static HINTS: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
+        let words = ["pass", "pwd", "secret", "token", "key", "authorization", "hook"];
+        let cases = words.iter().flat_map(|word| {
+            let (first, rest) = word.split_at(1);
+            [(*word).to_owned(), word.to_uppercase(), first.to_uppercase() + rest]
+        });
+        AhoCorasick::new(cases.chain(["@".to_owned()])).ok()
+    });
+    HINTS.as_ref().is_none_or(|hints| hints.is_match(source))
+}
+
+/// Calls `text` with the path, the name and the text of each string, number and key.
+fn visit(name: &str, value: &Value<'_>, path: &mut String, text: &mut dyn FnMut(&str, &str, &str)) {
+    let length = path.len();
+    match value {
+        Value::Null | Value::Bool(_) => {}
+        Value::Number(digits) => text(path, name, digits),
+        Value::String(string) => text(path, name, string),
+        Value::Array(items) => {
+            let mut option = None;
+            for (position, item) in items.iter().enumerate() {
+                path::push(path, PathStep::Position(position));
+                let is_option = item.text().is_some_and(|text| text.starts_with("--"));
+                visit(option.filter(|_| !is_option).unwrap_or(name), item, path, text);
+                path.truncate(length);
+                // In the arguments of a command, `--token` names the next one.
+                option = item.text().filter(|text| is_option && !text.contains('='));
+            }
+        }
+        Value::Object(fields) => {
+            for (key, field) in fields {
+                text(path, "", key);
+                path::push(path, PathStep::Key(key));
+                visit(name_of_field(value, key), field, path, text);
+                path.truncate(length);
+            }
+        }
+    }
+}
+
+/// In a list of settings, the field `name` names the field `value`.
+fn name_of_field<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
+    let names: &[&str] = match key {
+        "value" => &["name", "key"],
+        "Value" => &["Name", "Key"],
+        "insecure_value" => &["name"],
+        "ParameterValue" => &["ParameterKey", "ParameterName"],
+        "parameter_value" => &["parameter_key", "parameter_name"],
+        "values" => &["http_header_name"],
+        _ => &[],
+    };
+    names.iter().find_map(|name| object.field(name)?.text()).unwrap_or(key)
+}
+
+fn scan_text(name: &str, text: &str, rules: RulesVersion, found: Found<'_>) {
+    in_layer(name, text, found);
+    let read = layers::decode_all(text, rules, &mut |layer| {
+        if let Layer::Text(decoded) = layer {
+            in_layer("", decoded, found);
+        }
+    });
+    if read.is_err() {
+        found(text, Sign::Undecodable);
+    }
+}
+
+fn in_layer(name: &str, text: &str, found: Found<'_>) {
+    if let Some(sign) = names::sign_of(name, text.trim()) {
+        found(text.trim(), sign);
+    }
+    match Value::of_document(text) {
+        Some(document) => visit("", &document, &mut String::new(), &mut |_, name, text| in_layer(name, text, found)),
+        None => {
+            forms::find(name, text, found);
+            settings::find(text, found);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

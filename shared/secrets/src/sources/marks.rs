@@ -1,0 +1,269 @@
+//! Visits the values that a plan or a state marks as sensitive, and those that the policy withholds.
+
+use std::cell::LazyCell;
+
+use plangate_base::pattern::Pattern;
+use plangate_base::types::VariableSource;
+use plangate_plan::document::{PlanDocument, RowChange};
+use plangate_plan::path;
+use plangate_plan::state::State;
+use plangate_plan::value::Value;
+
+use crate::change::node::DiffNode;
+use crate::change::shift::ShiftedList;
+use crate::policy::{RedactionPolicy, is_withheld};
+use crate::rules::RulesVersion;
+use crate::set::SecretCause;
+use crate::set::exceptions::is_plain_parameter;
+
+/// The resource, output or variable that has a value.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Owner<'o> {
+    pub(crate) address: &'o str,
+    /// The type of a resource, or the name of an output.
+    pub(crate) name: &'o str,
+    withheld: &'o [&'o Pattern],
+    is_plain_parameter: bool,
+}
+
+/// Calls `visit` with the owner, the path and the cause of each such value.
+pub(crate) struct MarkVisitor<'p, F> {
+    rules: RulesVersion,
+    policy: &'p RedactionPolicy,
+    /// Without paths, the values around a marked one need not be parsed.
+    pub(crate) needs_paths: bool,
+    visit: F,
+}
+
+impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p, F> {
+    pub(crate) fn new(rules: RulesVersion, policy: &'p RedactionPolicy, visit: F) -> Self {
+        Self { rules, policy, needs_paths: rules < RulesVersion::V3, visit }
+    }
+
+    pub(crate) fn visit_plan(&mut self, plan: &PlanDocument<'d>) {
+        let since_v2 = self.rules >= RulesVersion::V2;
+        self.visit_resources(plan);
+
+        for action in plan.additions().invocations.iter().filter(|_| since_v2) {
+            let owner = Owner { address: action.address.as_deref().unwrap_or_default(), ..Owner::default() };
+            self.visit_node(owner, DiffNode::from_change(&action.change()), &mut String::new());
+        }
+        for output in &plan.planned().outputs {
+            if !output.after_sensitive.is_clear() || (since_v2 && output.is_masked()) {
+                let values = output.before.iter().filter(|_| since_v2).chain(&output.after);
+                values.for_each(|value| self.visit_named("output", &output.name, value, SecretCause::Marked));
+            }
+        }
+        if self.rules >= RulesVersion::V3 {
+            self.visit_variables(plan);
+        }
+
+        // A partial plan has the other resources and outputs only in its prior state.
+        if plan.is_partial() {
+            for object in plan.sources().stored.iter().filter(|object| !self.policy.paths_for(&object.kind).is_empty())
+            {
+                self.visit_change(&object.address, &object.kind, &object.change(|_| true), false);
+            }
+            for (name, value) in plan.sources().sensitive_outputs() {
+                self.visit_named("output", &name, &value, SecretCause::Marked);
+            }
+        }
+    }
+
+    pub(crate) fn visit_state(&mut self, state: &State<'d>) {
+        for object in &state.objects {
+            let withheld =
+                if object.output_name().is_some() { Vec::new() } else { self.policy.paths_for(&object.kind) };
+            if !object.has_marks() && withheld.is_empty() {
+                continue;
+            }
+
+            let attributes = object.attributes();
+            let is_plain_parameter = is_plain_parameter(&object.kind, [&attributes]);
+            let owner = Owner { address: &object.address, name: &object.kind, withheld: &withheld, is_plain_parameter };
+            object.sensitive_values(&attributes).for_each(|(path, value)| self.visit_marked(owner, &path, value));
+            self.visit_withheld(owner, &attributes, &mut String::new());
+        }
+    }
+
+    fn visit_resources(&mut self, plan: &PlanDocument<'d>) {
+        let Self { rules, policy, needs_paths, .. } = *self;
+        let withholds = |kind: &str| !policy.paths_for(kind).is_empty();
+        let needs_paths = |kind: &str| needs_paths || withholds(kind) || is_plain_parameter(kind, []);
+        let secret_parameters = LazyCell::new(|| plan.sources().parameters_of_secrets());
+
+        let rows =
+            plan.planned().rows.iter().chain(plan.additions().drift.iter().filter(|_| rules >= RulesVersion::V2));
+        for row in rows.filter(|row| row.is_masked() || withholds(&row.kind)) {
+            if !needs_paths(&row.kind)
+                && let Some(values) = row.marked_values()
+            {
+                values.iter().for_each(|value| self.visit_marked(Owner::default(), "", value));
+                continue;
+            }
+
+            let change = if withholds(&row.kind) { row.change() } else { row.masked_change() };
+            let mut names = row.address.split("aws_ssm_parameter.").filter_map(|rest| rest.split('[').next());
+            let has_secret_input =
+                is_plain_parameter(&row.kind, []) && names.any(|name| secret_parameters.contains(name));
+            self.visit_change(&row.address, &row.kind, &change, has_secret_input);
+        }
+
+        for object in plan.sources().masked_objects().filter(|_| rules >= RulesVersion::V3) {
+            if !needs_paths(&object.kind)
+                && let Some(values) = object.marked_values()
+            {
+                values.iter().for_each(|value| self.visit_marked(Owner::default(), "", value));
+            } else {
+                let is_whole = withholds(&object.kind);
+                self.visit_change(&object.address, &object.kind, &object.change(|_| is_whole), false);
+            }
+        }
+    }
+
+    /// Visits sensitive variables, workspace secrets, and the secrets for which plan JSON has no mask.
+    fn visit_variables(&mut self, plan: &PlanDocument<'d>) {
+        let added = plan.secret_texts().iter().map(|text| Value::String(text.clone().into()));
+        for value in added.chain(plan.origin().and_then(|origin| origin.copies.clone())) {
+            (self.visit)(Owner::default(), "", &value, SecretCause::Withheld);
+        }
+
+        let sensitive = plan.sources().sensitive_variables();
+        let workspace_secrets: Vec<&str> = match plan.origin() {
+            Some(origin) => {
+                let secrets = origin.variables.iter().filter(|variable| variable.source == VariableSource::Secret);
+                secrets.map(|variable| variable.name.as_ref()).collect()
+            }
+            None => self.policy.secret_variables.iter().map(String::as_str).collect(),
+        };
+        for (name, value) in &plan.sources().variables() {
+            if workspace_secrets.contains(&name.as_ref()) {
+                self.visit_named("var", name, value, SecretCause::Withheld);
+            } else if sensitive.contains(name) {
+                self.visit_named("var", name, value, SecretCause::Marked);
+            }
+        }
+    }
+
+    fn visit_named(&mut self, prefix: &str, name: &str, value: &Value<'d>, cause: SecretCause) {
+        (self.visit)(Owner { address: &format!("{prefix}.{name}"), name, ..Owner::default() }, "", value, cause);
+    }
+
+    fn visit_change(&mut self, address: &str, kind: &str, change: &RowChange<'_, 'd>, has_secret_input: bool) {
+        let is_plain_parameter =
+            !has_secret_input && is_plain_parameter(kind, change.before.iter().chain(&change.after));
+        let owner = Owner { address, name: kind, withheld: &self.policy.paths_for(kind), is_plain_parameter };
+        self.visit_node(owner, DiffNode::from_change(change), &mut String::new());
+    }
+
+    fn visit_node(&mut self, owner: Owner<'_>, node: DiffNode<'_, 'd>, path: &mut String) {
+        if is_withheld(owner.withheld, path) {
+            node.values().for_each(|value| (self.visit)(owner, path, value, SecretCause::Withheld));
+        } else if owner.withheld.is_empty()
+            && !node.is_unmasked()
+            && self.rules >= RulesVersion::V3
+            && let Some(list) = ShiftedList::new(node, |_| false)
+        {
+            list.redact_sides(|secret, _| {
+                self.visit_marked(owner, path, secret);
+                Value::Null
+            });
+        } else if node.is_sensitive() {
+            for value in node.values() {
+                self.visit_marked(owner, path, value);
+                if self.rules >= RulesVersion::V5 {
+                    self.visit_withheld(owner, value, path);
+                }
+            }
+        } else if !owner.withheld.is_empty() || node.has_marks() {
+            for (step, child) in node.children() {
+                path::descend(path, step, |path| self.visit_node(owner, child, path));
+            }
+        }
+    }
+
+    fn visit_marked(&mut self, owner: Owner<'_>, path: &str, value: &Value<'d>) {
+        // Any other mark on the value of a plain parameter still makes it a secret.
+        if !(self.rules >= RulesVersion::V3 && owner.is_plain_parameter && path == "value") {
+            (self.visit)(owner, path, value, SecretCause::Marked);
+        }
+    }
+
+    fn visit_withheld(&mut self, owner: Owner<'_>, value: &Value<'d>, path: &mut String) {
+        if is_withheld(owner.withheld, path) {
+            (self.visit)(owner, path, value, SecretCause::Withheld);
+        } else if !owner.withheld.is_empty() {
+            for (step, child) in value.children() {
+                path::descend(path, step, |path| self.visit_withheld(owner, child, path));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use fastrand::Rng;
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+
+    fn mask(rng: &mut Rng, depth: u8) -> Json {
+        match rng.u8(..if depth == 0 { 2 } else { 7 }) {
+            0 => json!(true),
+            1 => json!(false),
+            2..5 => (0..rng.u8(1..4)).map(|_| mask(rng, depth - 1)).collect(),
+            _ => json!({"a": mask(rng, depth - 1), "bb": mask(rng, depth - 1)}),
+        }
+    }
+
+    /// A value that mostly has the shape of the mask. There are few texts, so that they also move in lists.
+    fn value(rng: &mut Rng, shape: &Json) -> Json {
+        match (rng.u8(..30), shape) {
+            (0, _) => Json::Null,
+            (1, _) => {
+                let other = mask(rng, 1);
+                value(rng, &other)
+            }
+            (_, Json::Array(items)) => items.iter().map(|item| value(rng, item)).collect(),
+            (odd, Json::Object(fields)) => {
+                fields.iter().skip(usize::from(odd == 2)).map(|(key, field)| (key.clone(), value(rng, field))).collect()
+            }
+            _ => json!(format!("secret-{}", rng.u8(..12))),
+        }
+    }
+
+    #[test]
+    fn the_marked_values_alone_are_what_the_whole_change_hides() {
+        let (rng, mut short_ways) = (&mut Rng::with_seed(1), 0);
+        for _ in 0..4000 {
+            let shape = mask(rng, 3);
+            let [before, after] = [(); 2].map(|()| if rng.u8(..5) == 0 { Json::Null } else { value(rng, &shape) });
+            let [old, new] = [(); 2].map(|()| if rng.u8(..5) == 0 { mask(rng, 1) } else { shape.clone() });
+            let change = json!({"actions": [], "before": before, "after": after, "before_sensitive": old, "after_sensitive": new});
+            let stored = json!({"values": value(rng, &shape), "sensitive_values": shape});
+            let text = json!({
+                "format_version": "1.2",
+                "resource_changes": [{"address": "a.b", "type": "a", "change": change}],
+                "prior_state": {"values": {"root_module": {"resources": [stored]}}},
+            })
+            .to_string();
+            let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+            let rows = document.planned().rows.iter().map(|row| (row.marked_values(), row.change()));
+            let objects = document.sources().masked_objects().map(|one| (one.marked_values(), one.change(|_| true)));
+            for (values, change) in rows.chain(objects) {
+                let Some(values) = values else { continue };
+                let short = BTreeSet::from_iter(values.iter().flat_map(Value::scalars).map(str::to_owned));
+                let mut plain = BTreeSet::new();
+                MarkVisitor::new(RulesVersion::NEWEST, &RedactionPolicy::default(), |_, _, value, _| {
+                    plain.extend(value.scalars().map(str::to_owned))
+                })
+                .visit_change("", "", &change, false);
+                assert_eq!(short, plain, "{text}");
+                short_ways += 1;
+            }
+        }
+        assert!(short_ways > 4000, "{short_ways}");
+    }
+}

@@ -1,0 +1,81 @@
+//! Finds the former values of rotated secrets. A plan lacks the former value of a variable, so nothing marks its copies.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_plan::actions::Actions;
+use plangate_plan::document::PlanDocument;
+use plangate_plan::value::Value;
+
+use crate::change::outline::predecessors;
+use crate::rules::RulesVersion;
+use crate::search::SecretSearch;
+
+/// The texts before and after a change, by their keys. Positions do not count, because elements move.
+type Places<'v> = BTreeMap<Vec<&'v str>, [BTreeSet<&'v str>; 2]>;
+
+/// What the secrets that `search` find may have replaced in a plan.
+pub(crate) fn find_replaced(document: &PlanDocument<'_>, search: &SecretSearch) -> Vec<String> {
+    if search.is_empty() {
+        return Vec::new();
+    }
+
+    let mut found = Vec::new();
+    let mut compare = |name: &str, before: Option<&Value<'_>>, after: &Value<'_>| {
+        if let Some(before) = before.filter(|before| *before != after)
+            && search.is_in_attribute(name, after)
+        {
+            found.extend(replaced(name, before, after, search));
+        }
+    };
+    let rows = document.planned().rows.iter().chain(&document.additions().drift);
+    for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)) {
+        let change = row.difference();
+        for (name, after) in change.after.iter().flat_map(Value::fields) {
+            compare(name, change.before.as_ref().and_then(|before| before.field(name)), after);
+        }
+    }
+    for output in &document.planned().outputs {
+        compare("", output.before.as_ref(), output.after.as_ref().unwrap_or(&Value::Null));
+    }
+    found
+}
+
+/// What a new secret in `after` may have replaced in `before`. Both are the attribute `name`.
+fn replaced(name: &str, before: &Value<'_>, after: &Value<'_>, search: &SecretSearch) -> Vec<String> {
+    let mut places = Places::new();
+    add(before, false, &mut Vec::new(), &mut places);
+    add(after, true, &mut Vec::new(), &mut places);
+    places.retain(|_, [old, new]| new.difference(old).any(|text| search.is_in(text)));
+    let mut found = Vec::new();
+    for (keys, sides) in &places {
+        let name = if search.rules() >= RulesVersion::V4 { keys.last().copied().unwrap_or(name) } else { "" };
+        let [old, new] = sides.each_ref().map(|texts| readable(search, name, texts));
+        let [old, new] = [&old, &new].map(|texts| texts.iter().map(String::as_str).collect());
+        found.extend(predecessors(&old, &new, search));
+    }
+    found
+}
+
+/// The texts under `name` as people read them.
+fn readable(search: &SecretSearch, name: &str, texts: &BTreeSet<&str>) -> Vec<String> {
+    texts.iter().map(|text| search.decode_user_data(name, text).unwrap_or_else(|| (*text).to_owned())).collect()
+}
+
+fn add<'v>(value: &'v Value<'_>, is_after: bool, keys: &mut Vec<&'v str>, places: &mut Places<'v>) {
+    let length = keys.len();
+    if let Some(text) = value.scalar() {
+        let [old, new] = places.entry(keys.clone()).or_default();
+        if is_after { new } else { old }.insert(text);
+    }
+    for item in value.elements() {
+        // In a list of settings, the name is the key.
+        keys.extend(item.field("value").and(item.field("name")).and_then(Value::text));
+        add(item, is_after, keys, places);
+        keys.truncate(length);
+    }
+    for (key, field) in value.fields() {
+        keys.push(key);
+        add(field, is_after, keys, places);
+        keys.truncate(length);
+    }
+}

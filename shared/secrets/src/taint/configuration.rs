@@ -1,0 +1,66 @@
+//! The parsed configuration that the taint analysis reads.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use plangate_hcl::{Attribute, Block, Body, Expression};
+
+/// A root module with the modules that it calls. It has no `Debug` output, because a literal can be a secret.
+pub struct Configuration {
+    pub modules: Vec<ModuleFiles>,
+    /// The root variables that workspace secrets set.
+    pub secret_variables: Vec<String>,
+    pub read_template: Box<TemplateReader>,
+}
+
+/// Parses the template at a path that is relative to the root module.
+pub type TemplateReader = dyn Fn(&str) -> Option<Expression> + Send + Sync;
+
+/// The root module, or one module call.
+pub struct ModuleFiles {
+    /// The beginning of its addresses, such as `module.dns.`.
+    pub prefix: String,
+    /// The value of its `path.module`.
+    pub directory: String,
+    /// Its files, overrides last.
+    pub files: Vec<Arc<Body>>,
+}
+
+/// A node of the dependency graph.
+pub(super) struct Definition<'a> {
+    pub(super) module: &'a ModuleFiles,
+    /// The name within the module, such as `local.name` or `data.aws_ami.web`.
+    pub(super) name: String,
+    pub(super) content: DefinitionContent<'a>,
+}
+
+pub(super) enum DefinitionContent<'a> {
+    Local(&'a Attribute),
+    /// A block, and those that override it.
+    Blocks(Vec<&'a Block>),
+}
+
+impl ModuleFiles {
+    pub(super) fn definitions(&self) -> impl Iterator<Item = Definition<'_>> {
+        let blocks = || self.files.iter().flat_map(|file| &file.blocks);
+        let in_checks = blocks().filter(|block| block.kind == "check").flat_map(|block| block.body.blocks_of("data"));
+
+        let mut locals = Vec::new();
+        let mut named = BTreeMap::<String, Vec<&Block>>::new();
+        let mut unnamed = Vec::new();
+        for block in blocks().chain(in_checks) {
+            let labels = block.labels.join(".");
+            match block.kind.as_str() {
+                "locals" => locals.extend(&block.body.attributes),
+                "resource" => named.entry(labels).or_default().push(block),
+                // Nothing refers to these, but an error can repeat their settings.
+                kind if kind == "provider" || labels.is_empty() => unnamed.push((kind.to_owned(), vec![block])),
+                kind => named.entry(format!("{kind}.{labels}")).or_default().push(block),
+            }
+        }
+
+        let locals = locals.into_iter().map(|local| (format!("local.{}", local.key), DefinitionContent::Local(local)));
+        let blocks = named.into_iter().chain(unnamed).map(|(name, blocks)| (name, DefinitionContent::Blocks(blocks)));
+        locals.chain(blocks).map(|(name, content)| Definition { module: self, name, content })
+    }
+}
