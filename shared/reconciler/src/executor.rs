@@ -27,7 +27,7 @@ use plangate_wire::{CancelRequest, DecisionRequest, Reason, ReportedResult};
 
 use crate::commands::{sentence, with_names};
 use crate::situation::{Situation, reported_runs};
-use crate::survey::Contents;
+use crate::survey::contents::Contents;
 
 /// What commands are carried out with.
 pub(crate) struct CommandExecutor<'a> {

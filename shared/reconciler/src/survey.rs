@@ -1,7 +1,8 @@
 //! Reads from GitHub or GitLab, and from the table, how a pull request relates to what its workspaces have applied.
 
 mod branch;
-mod contents;
+mod cache;
+pub(crate) mod contents;
 mod history;
 mod people;
 mod reviews;
@@ -27,9 +28,7 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 
-pub(crate) use self::contents::Contents;
-use self::history::HistoryCache;
-use self::people::AccountCache;
+use self::cache::{AccountCache, HistoryCache};
 use crate::requirements::ReviewState;
 use crate::situation::{Situation, reported_runs};
 

@@ -1,6 +1,6 @@
 //! Splits a range of the target branch into the merges and direct pushes that may touch a workspace.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use plangate_base::ids::WorkspaceId;
@@ -10,6 +10,7 @@ use plangate_control::workspaces::apply_history::ApplyHistory;
 use plangate_forge::{BranchUpdate, CallError, CommitNode, PullRequestFacts};
 use plangate_wire::{PullRequestReport, ReportedResult};
 
+use super::cache::PushResults;
 use super::{ReconcileError, Surveyor, applied_commit, unless_refused};
 use crate::commit_graph::{children_first, updates_by_commit};
 use crate::situation::Situation;
@@ -67,24 +68,6 @@ pub(super) struct CommitRange {
     /// `None` if these are only the newest commits.
     base: Option<CommitId>,
     pub(super) commits: Arc<[CommitNode]>,
-}
-
-/// A push report without the workspaces that the pull request does not affect.
-#[derive(Debug)]
-struct PushResults {
-    commit: CommitId,
-    results: BTreeMap<WorkspaceId, ReportedResult>,
-}
-
-type RangeEnds = (Option<CommitId>, CommitId);
-
-#[derive(Default)]
-pub(super) struct HistoryCache {
-    heads: BTreeMap<String, Option<CommitId>>,
-    updates: Option<Arc<[BranchUpdate]>>,
-    ranges: BTreeMap<RangeEnds, Option<Arc<[CommitNode]>>>,
-    reports: BTreeMap<CommitId, Option<Arc<PushResults>>>,
-    merges: BTreeMap<CommitId, Option<Vec<u64>>>,
 }
 
 impl Surveyor<'_> {

@@ -1,6 +1,6 @@
 //! Who is behind a merge or a push, and who is left to approve it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::purpose::CommitId;
@@ -14,13 +14,6 @@ use plangate_records::pull_request::requirements::Stage;
 use super::history::Landing;
 use super::{ReconcileError, Surveyor, unless_refused};
 use crate::situation::Situation;
-
-#[derive(Default)]
-pub(super) struct AccountCache {
-    authors: BTreeMap<u64, BTreeSet<u64>>,
-    commit_authors: BTreeMap<CommitId, Option<u64>>,
-    owners: BTreeMap<u64, Option<AccountOwner>>,
-}
 
 impl Surveyor<'_> {
     /// Finds who could approve the apply in each workspace that needs a second person.

@@ -6,6 +6,7 @@ use plangate_base::types::Kind;
 use plangate_guardrails::Reason;
 
 use crate::run::lifecycle::Status;
+use crate::run::merges::IncludedMerge;
 use crate::run::provenance::{PullRequestSource, Renewal, RepeatedRun};
 use crate::run::{Actor, Run};
 
@@ -182,5 +183,17 @@ impl Run {
     pub fn short_name(&self) -> String {
         let id = self.pull_request_id().filter(|_| self.is_from_forge());
         id.map_or_else(|| self.id.to_string(), |id| format!("#{}", id.number))
+    }
+
+    /// The merges whose approvals are counted separately.
+    #[must_use]
+    pub fn merges(&self) -> &[IncludedMerge] {
+        self.pull_request().map_or(&[], |source| &source.merges)
+    }
+
+    /// Whether the first approval may not be the decision.
+    #[must_use]
+    pub fn counts_approvals(&self) -> bool {
+        !self.required_approvals.is_empty() || !self.merges().is_empty()
     }
 }

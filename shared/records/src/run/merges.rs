@@ -6,8 +6,6 @@ use plangate_base::ids::Person;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::run::Run;
-
 /// A merge or a direct push that a run applies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
@@ -45,18 +43,4 @@ pub fn counted_separately(merges: Vec<IncludedMerge>) -> Vec<IncludedMerge> {
         }
     }
     if kept.len() > 1 { kept } else { Vec::new() }
-}
-
-impl Run {
-    /// The merges whose approvals are counted separately.
-    #[must_use]
-    pub fn merges(&self) -> &[IncludedMerge] {
-        self.pull_request().map_or(&[], |source| &source.merges)
-    }
-
-    /// Whether the first approval may not be the decision.
-    #[must_use]
-    pub fn counts_approvals(&self) -> bool {
-        !self.required_approvals.is_empty() || !self.merges().is_empty()
-    }
 }
