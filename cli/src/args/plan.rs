@@ -2,6 +2,7 @@
 
 use clap::Args;
 use plangate_base::types::PlanOptions;
+use plangate_records::run::instance_keys::check_proposed_options;
 
 use crate::error::CliError;
 
@@ -33,7 +34,7 @@ impl PlanArguments {
     pub(crate) fn read(self) -> Result<PlanOptions, CliError> {
         let Self { destroy, replace, refresh_only, target, exclude } = self;
         let options = PlanOptions { destroy, refresh_only, replace, target, exclude, unlock: None };
-        options.check().map_err(|error| CliError::Usage(error.to_owned()))?;
+        check_proposed_options(&options).map_err(|error| CliError::Usage(error.to_owned()))?;
         Ok(options)
     }
 }

@@ -250,6 +250,13 @@ fn options_of_the_plan_are_checked_and_sent() {
     {
         assert_eq!(propose(options).code, 2, "{options:?}");
     }
+    for option in ["--target", "--exclude", "--replace"] {
+        let said = propose(&[option, r#"a.b["postgres://app:Zs6Kd3Hf5Jg0@db"]"#]);
+        assert!(
+            said.code == 2 && said.err.contains("looks like a credential") && !said.err.contains("Zs6K"),
+            "{said:?}"
+        );
+    }
     assert_eq!(gate.seen_at("POST", "/v1/runs").len(), proposals);
 }
 

@@ -357,6 +357,10 @@ async fn a_partial_plan_needs_its_own_permission_format_4_and_an_engine_with_the
         assert!(status == 400 && body.contains("needs OpenTofu 1.9"), "{body}");
     }
     assert_eq!(proposes(&world, &workspace(), "target", "a.b -destroy").await.0, 400);
+    for option in ["target", "exclude", "replace"] {
+        let (status, body) = proposes(&world, &workspace(), option, r#"a.b["postgres://app:Zs6Kd3Hf5Jg0@db"]"#).await;
+        assert!(status == 400 && body.contains("looks like a credential") && !body.contains("Zs6K"), "{body}");
+    }
     world.record_format = 3;
     assert_eq!(proposes(&world, &workspace(), "target", "a.b").await.0, 503);
     world.record_format = 4;

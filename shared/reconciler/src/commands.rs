@@ -14,6 +14,7 @@ use plangate_records::pull_request::accepted::{Action, Source};
 use plangate_records::pull_request::command::{Command, Named, Verb, listed};
 use plangate_records::pull_request::requirements::wrong_time;
 use plangate_records::run::Run;
+use plangate_records::run::instance_keys::{CREDENTIAL_IN_KEY, has_credential_key};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::ReportedResult;
 use serde_json::json;
@@ -138,6 +139,9 @@ impl CommandInterpreter<'_> {
             return Err(format!("This button belongs to an older commit. The newest one is `{}`.", newest.short()));
         }
         let command = Command::parse(&message.line)?;
+        if matches!(command.verb, Verb::Plan | Verb::Apply) && has_credential_key(&message.line) {
+            return Err(sentence(CREDENTIAL_IN_KEY));
+        }
         if command.verb == Verb::Help {
             return Ok(CommandResponse::Answer { done: true, text: HELP.to_owned() });
         }

@@ -34,6 +34,7 @@ use plangate_records::pull_request::requirements::Stage;
 use plangate_records::pull_request::status::Outcome;
 use plangate_records::pull_request::{CommandAnswer, PullRequestId};
 use plangate_records::run::Run;
+use plangate_records::run::instance_keys::without_credential_keys;
 
 use crate::commands::{CommandInterpreter, CommandMessage, CommandResponse};
 use crate::display::{EnabledFeatures, PullRequestView, is_report_due};
@@ -488,6 +489,8 @@ impl Reconciler<'_> {
             match response {
                 CommandResponse::Answer { done, text } => {
                     tracing::info!(%source, account = author.id, done, "a command was answered");
+                    // The answer is stored, and quotes the command.
+                    let command = without_credential_keys(command);
                     self.answer(&source, CommandAnswer { by: author.login, command, at, done, text }).await;
                 }
                 CommandResponse::Accept { actions, refused } => {

@@ -6,6 +6,7 @@ pub mod confirmation;
 pub mod drift;
 pub mod engine_log;
 pub mod freeze;
+pub mod instance_keys;
 pub mod lifecycle;
 mod lineage;
 pub mod lock;

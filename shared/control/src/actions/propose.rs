@@ -11,6 +11,7 @@ use plangate_records::audit::{Chain, EventKind};
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::instance_keys::check_proposed_options;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::provenance::{Provenance, RepeatedRun};
 use plangate_records::run::{Actor, EarlierRun, Origin, Proposer, Run, RunSchema};
@@ -55,10 +56,10 @@ pub async fn restore_keys(store: &dyn Store, request: &mut ProposeRequest) -> Re
 /// Requires that `caller` may propose a run with these options.
 ///
 /// # Errors
-/// The caller may not, or no engine accepts the options.
+/// The caller may not, no engine accepts the options, or they contain a credential.
 pub fn permit(caller: &Caller, workspace: &WorkspaceId, options: &PlanOptions) -> Result<(), Refusal> {
     caller.require(Action::Propose, Some(workspace))?;
-    options.check().map_err(|message| Refusal::new(Reason::InvalidRequest, message))?;
+    check_proposed_options(options).map_err(|message| Refusal::new(Reason::InvalidRequest, message))?;
     if options.destroy && !caller.may(Action::Destroy, Some(workspace)) {
         let message = "a plan that destroys everything needs the action `destroy` in a grant, besides `propose`";
         return Err(Refusal::new(Reason::NotPermitted, message));

@@ -155,3 +155,15 @@ async fn a_pipeline_cannot_report_a_partial_plan() {
     let refusal = put_report(&team.world.context(), &team.world.pipeline().await, &report).await.unwrap_err();
     has(&refusal.to_string(), "is partial");
 }
+
+#[tokio::test]
+async fn a_credential_in_an_instance_key_is_refused_and_not_quoted() {
+    let mut team = reviewed().await;
+    let token = concat!("ghp_", "R7tq2Lw9Xc4Vb8Nm1Zs6Kd3Hf5Jg0PyUaEoI");
+    for command in ["plan --target a.b", "apply --exclude a.b", "apply --replace=a.b"] {
+        team.says(1, ANA, &format!(r#"{command}["{token}"]"#)).await;
+        shows(&team, 1, "looks like a credential");
+        shows(&team, 1, &format!("{command}[…]`"));
+    }
+    assert!(team.world.applies().is_empty());
+}
