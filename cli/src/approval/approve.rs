@@ -6,7 +6,7 @@ use std::path::Path;
 use plangate_approval::SignedApproval;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_overview::{Explained, Overview, Tense, gravest_first};
+use plangate_overview::{Explained, Overview, Tense, UnreviewableWarning, gravest_first};
 use plangate_records::run::Choice;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver, Obstacle};
 use plangate_records::run::lifecycle::Status;
@@ -165,6 +165,7 @@ struct Shown {
     /// The numbers of changes.
     tally: String,
     gravest: Option<Explained>,
+    unreviewable: Option<UnreviewableWarning>,
 }
 
 /// Shows the whole change and the facts of a run.
@@ -204,6 +205,7 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
         digest: projection.digest(),
         tally: overview.tally(Tense::of(&view.run)),
         gravest: findings.into_iter().next(),
+        unreviewable: overview.unreviewable_warning(),
     })
 }
 
@@ -222,8 +224,11 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
         }
         let name = inert(view.run.workspace_name());
         console.note(&console.err_paint.tone(Tone::Strong, &format!("{name} ({run})")));
-        let Shown { digest, tally, gravest } = show(api, console, &view, args)?;
+        let Shown { digest, tally, gravest, unreviewable } = show(api, console, &view, args)?;
         let mut line = format!("  {name}: {tally}; {}", count(view.run.findings().len() as u64, "finding"));
+        if let Some(warning) = unreviewable {
+            line += &format!("\n    {}", console.err_paint.tone(Tone::Wait, &warning.headline));
+        }
         if let Some(finding) = &gravest {
             line += &format!("\n    {}", gravest::line(finding, console.err_paint));
         }

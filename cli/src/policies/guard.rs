@@ -8,7 +8,7 @@ use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
-use plangate_overview::Judged;
+use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
 use plangate_projection::{Projection, ProjectionView, Proof};
@@ -60,6 +60,8 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     let bytes = projection.map(|projection| projection.bytes().len() as u64);
     let judged =
         Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account: context.account.as_deref() };
+    let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
+    let warning = warning.map(|warning| format!("  {}\n", warning.to_note())).unwrap_or_default();
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
         let described = plangate_overview::by_gravity(&record.findings, &judged).into_iter().filter_map(|one| {
@@ -68,7 +70,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         });
         console.out_json(&Judgement { record: &record, approvals, described: described.collect() })?;
     } else if record.eligible {
-        console.out(&format!("{}\n", console.paint.tone(Tone::Good, "eligible")))?;
+        console.out(&format!("{}\n{warning}", console.paint.tone(Tone::Good, "eligible")))?;
     } else {
         let approvals = match outcome.approvals() {
             [] => String::new(),
@@ -83,7 +85,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         let more = if more > 0 { format!("  and {}\n", count(more, "more finding")) } else { String::new() };
         let moves = view.iter().flat_map(|view| moved_blocks(&record.findings, view));
         let moves: String = moves.map(|block| format!("\n{block}")).collect();
-        console.out(&format!("{outcome}\n{findings}{more}{approvals}{moves}"))?;
+        console.out(&format!("{outcome}\n{warning}{findings}{more}{approvals}{moves}"))?;
     }
     if view.as_ref().is_some_and(|view| lacks_proof(&record.findings, view)) {
         console.note("some unknown values refer to resources of this plan; `--configuration FOLDER` may resolve them");

@@ -44,6 +44,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     }
     let (projected, explainer) = Projection::explained(&document, &redactions);
     let mut overview = Overview::of(&projection::view(projected.bytes())?);
+    overview.notes.extend(overview.unreviewable_warning().map(|warning| warning.to_note()));
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
     overview.notes.extend(overview.instance_refresh().map(|note| format!("{note}.")));
     overview.notes.extend(providers::targets(&document, &redactions, None).iter().map(format::provider));

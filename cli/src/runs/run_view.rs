@@ -2,7 +2,7 @@
 
 use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
-use plangate_overview::{Explained, Judged, Overview, explain, finding, settings};
+use plangate_overview::{Explained, Judged, NOT_COMPARED, Overview, explain, finding, settings};
 use plangate_records::advice::either;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::review::ReviewRecord;
@@ -327,7 +327,7 @@ fn drift(status: &DriftStatus) -> String {
         DriftStatus::Nothing => "none, as before".to_owned(),
         DriftStatus::Found { previous: None } => "new".to_owned(),
         DriftStatus::Found { previous: Some(_) } => "new, and different from the drift before".to_owned(),
-        DriftStatus::Standing { first } => format!("unchanged since {first} found it"),
+        DriftStatus::Standing { first } => format!("unchanged since {first} found it ({NOT_COMPARED})"),
         DriftStatus::Gone { .. } => "gone".to_owned(),
         DriftStatus::Failing | DriftStatus::StillFailing { .. } => "unknown, because the check failed".to_owned(),
         DriftStatus::Unclear => "unknown, because of an apply during the check; it is repeated soon".to_owned(),

@@ -19,6 +19,7 @@ const OPEN: usize = 30;
 /// The last fact, if the whole change follows.
 pub(crate) fn shown_row(overview: &Overview) -> String {
     let shown = overview.shown("below");
+    // Only redacted changes are named here, and their addresses must not be read as markup.
     format!("- shown: {}\n", if overview.unreadable.is_empty() { shown } else { code(&shown) })
 }
 

@@ -6,6 +6,7 @@
 
 mod containers;
 pub(crate) mod contents;
+pub(crate) mod definitions;
 mod describe;
 mod destinations;
 mod diff;
@@ -17,6 +18,7 @@ mod origins;
 mod outsiders;
 mod plan_role;
 mod pods;
+mod redacted_policies;
 mod row_shape;
 mod sentences;
 mod step_budget;
@@ -41,6 +43,7 @@ use crate::policy::{AccessWidening, Policy};
 use crate::resolved_policies::ResolvedPolicies;
 
 pub(super) use origins::Origins;
+pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;
 pub(super) use step_budget::StepBudget;
 

@@ -60,8 +60,14 @@ pub fn describe<'f>(
         let (_, [before, after]) = &*last.get_or_insert_with(|| (address, origins.sides(resource)));
         let change = sides::Change { kind: &resource.kind, actions: &resource.actions, before, after };
         let of_harm = harm::describe(change, tables.of(&resource.kind), reason, path, &budget);
-        let of_origins = || if reason.is_harm() { None } else { origins.describe(resource, change, path) };
-        Some(of_harm.or_else(of_origins).unwrap_or_else(|| access::describe(change, path, account, &budget)))
+        let of_partial_values = || {
+            if reason.is_harm() {
+                return None;
+            }
+            let of_unknown = origins.describe(resource, change, path);
+            of_unknown.or_else(|| access::describe_visible_part(resource, path?, account, &budget))
+        };
+        Some(of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, &budget)))
     };
     let is_revision = |finding: &FindingRecord| {
         let resource = finding.address.as_deref().and_then(|address| *resources.get(address)?);

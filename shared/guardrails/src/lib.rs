@@ -30,6 +30,7 @@ pub mod test_case;
 pub mod toggles;
 mod trial;
 mod type_patterns;
+pub mod unknown_values;
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;

@@ -18,6 +18,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{CancelRecord, Run};
 
 use crate::counts::Tense;
+use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::Explained;
 use crate::group::split;
@@ -49,10 +50,15 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
     facts.extend(run.urgent().map(urgent));
     let hidden = overview.and_then(Overview::unreadable_access);
     facts.extend(hidden.map(|text| Fact::new("hidden", text, Weight::Danger)));
+    if let Some(warning) = overview.and_then(Overview::unreviewable_warning) {
+        let [headline, remedy] = warning.to_facts();
+        facts.push(headline);
+        facts.extend((!matches!(run.status, Status::Applying | Status::Applied)).then_some(remedy));
+    }
     facts.extend(dangers(run, overview, findings));
     facts.extend(run.cancel.as_ref().map(canceled));
     facts.extend(interruption(run));
-    facts.extend(provenance(run));
+    facts.extend(provenance(run, overview));
     if let Some(overview) = overview {
         for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
             facts.extend(overview.common_changes(effect).into_iter().map(|text| Fact::new(label, text, Weight::Plain)));
@@ -164,7 +170,7 @@ fn interruption(run: &Run) -> Option<Fact> {
 }
 
 /// What the run repeats, and whether it is what people have reviewed.
-fn provenance(run: &Run) -> Vec<Fact> {
+fn provenance(run: &Run, overview: Option<&Overview>) -> Vec<Fact> {
     let mut facts = Vec::new();
     if let Some(first) = run.repeats() {
         let (end, weight) = match (&first.rejected_by, first.status) {
@@ -179,7 +185,10 @@ fn provenance(run: &Run) -> Vec<Fact> {
         let (comparison, weight) = match &renewal.difference {
             None if run.projection.is_none() => (String::new(), Weight::Plain),
             None => (", without a plan to compare this one with".to_owned(), Weight::Notice),
-            Some(difference) if difference.total == 0 => (", with the same plan as before".to_owned(), Weight::Plain),
+            Some(difference) if difference.total == 0 => {
+                let (text, weight) = same_plan("before", overview);
+                (format!(", with {text}"), weight)
+            }
             Some(difference) => (format!(", with another plan than before: it {}", named(difference)), Weight::Danger),
         };
         facts.extend(
@@ -195,7 +204,7 @@ fn provenance(run: &Run) -> Vec<Fact> {
         let place = format!("#{} into {}", source.id.number, inert(&source.branch));
         let (text, weight) = match &source.difference {
             None => (format!("{place} has no plan of its pipeline to compare this one with"), Weight::Notice),
-            Some(difference) if difference.total == 0 => (format!("the same plan as in {place}"), Weight::Plain),
+            Some(difference) if difference.total == 0 => same_plan(&format!("in {place}"), overview),
             Some(difference) => {
                 let reviewed = source.reviewed.as_ref().map(|run| format!("; compare {run}")).unwrap_or_default();
                 (format!("another plan than in {place}: it {}{reviewed}", named(difference)), Weight::Danger)
@@ -210,6 +219,17 @@ fn provenance(run: &Run) -> Vec<Fact> {
         ));
     }
     facts
+}
+
+/// Says that a comparison with `other` found no difference, and what it could not compare. Equal redacted plans have
+/// the same gaps, so those of this run are enough.
+fn same_plan(other: &str, overview: Option<&Overview>) -> (String, Weight) {
+    let gaps = overview.map_or_else(|| Some(NOT_COMPARED.to_owned()), Overview::not_compared);
+    let limit = gaps.map(|gaps| format!(", but {gaps}")).unwrap_or_default();
+    let needs_attention =
+        overview.is_some_and(|plan| !plan.unknown.unreviewable.is_empty() || !plan.unreadable.is_empty());
+
+    (format!("the same plan as {other}{limit}"), if needs_attention { Weight::Notice } else { Weight::Plain })
 }
 
 /// That the plan is partial. The addresses are in the notes of the overview, because only a projection hides instance keys.

@@ -20,6 +20,8 @@ pub enum FactKind {
     Finding,
     /// Running instances are replaced.
     InstanceRefresh,
+    /// Something is unknown until apply, and cannot be reviewed.
+    Unreviewable,
     /// Who proposed the run.
     Proposer,
     /// The proposer's message.
@@ -74,7 +76,11 @@ impl Fact {
     pub fn sign(&self) -> &'static str {
         match self.weight {
             Weight::Danger => "🔴 ",
-            Weight::Notice if self.is_finding() || self.kind == FactKind::InstanceRefresh => "🟠 ",
+            Weight::Notice
+                if matches!(self.kind, FactKind::Finding | FactKind::InstanceRefresh | FactKind::Unreviewable) =>
+            {
+                "🟠 "
+            }
             Weight::Notice | Weight::Plain => "",
         }
     }

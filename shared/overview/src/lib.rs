@@ -5,6 +5,7 @@
 
 mod compare;
 mod counts;
+mod coverage;
 mod decision;
 mod fact;
 mod findings;
@@ -19,17 +20,21 @@ mod members;
 mod model;
 mod notes;
 mod outline;
+mod places;
 mod readers;
 mod replacement;
 mod resource;
 mod text;
 mod unreadable;
+mod unreviewable;
 
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::record::FindingRecord;
-use plangate_projection::ProjectionView;
+use plangate_guardrails::unknown_values::UnknownValues;
+use plangate_plan::projection::ProjectionView;
 
 pub use counts::{Tense, summary};
+pub use coverage::NOT_COMPARED;
 pub use decision::{Waiting, facts};
 pub use fact::{Fact, FactKind, Weight};
 pub use findings::{
@@ -41,6 +46,7 @@ pub use model::{
 pub use plangate_guardrails::Gravity;
 pub use plangate_guardrails::revisions::is_revision;
 pub use text::{Marks, TextStyle};
+pub use unreviewable::UnreviewableWarning;
 
 impl Overview {
     /// The overview of a projection that was not judged.
@@ -67,6 +73,7 @@ impl Overview {
             deferred: plan.deferred.iter().map(notes::deferred).collect(),
             variables: plan.variables.iter().map(notes::variable).collect(),
             unreadable: unreadable::of(view),
+            unknown: UnknownValues::from_plan(view),
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
             losses: losses.into_iter().flatten().collect(),
             moved_blocks: moved_blocks(findings, view),

@@ -1,7 +1,8 @@
 //! The parts of an overview. All text in them is [`inert`](plangate_base::display::inert).
 
 use plangate_guardrails::objects::Remains;
-use plangate_projection::Users;
+use plangate_guardrails::unknown_values::UnknownValues;
+use plangate_plan::projection::Users;
 
 /// What an apply does to a resource. The order is that of the overview.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -238,6 +239,8 @@ pub struct Overview {
     pub variables: Vec<Line>,
     /// The hidden values that change.
     pub unreadable: Vec<Unreadable>,
+    /// The values that are unknown until apply. Their texts are not inert yet.
+    pub unknown: UnknownValues,
     /// The groups of instances that are replaced, although no resource of the plan is.
     pub refreshes: Vec<InstanceRefresh>,
     /// The destroyed objects that hold data or are still used.

@@ -1,10 +1,12 @@
 //! The change of one resource.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use std::collections::HashSet;
 
 use plangate_base::display::inert;
+use plangate_guardrails::policy_documents::PolicyPreview;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
@@ -103,7 +105,8 @@ fn read(
         phrase = format!("(leftover {} of an interrupted replacement, not the object in use) {phrase}", inert(key));
     }
     let mut lines = Vec::new();
-    let unchanged = if resource.actions.is_no_op() { 0 } else { comparison(attributes, &mut lines) };
+    let unchanged =
+        if resource.actions.is_no_op() { 0 } else { comparison(&with_policy_previews(attributes), &mut lines) };
     drop_repeated_tags(&mut lines);
     name_origins(attributes, &mut lines);
     let mut identity = unchanged_identity(resource);
@@ -129,6 +132,21 @@ fn read(
         lines,
         unchanged,
     }
+}
+
+/// Shows what is known of policies from `jsonencode`, in place of `(known after apply)`.
+fn with_policy_previews<'r, 'a>(attributes: &'r [Attribute<Value<'a>>]) -> Cow<'r, [Attribute<Value<'a>>]> {
+    let mut shown = Cow::Borrowed(attributes);
+    for (index, attribute) in attributes.iter().enumerate() {
+        let Some(PolicyPreview { text, .. }) = PolicyPreview::from_attribute(attribute) else { continue };
+        // A placeholder must not read as unchanged because the current policy has the same words.
+        let is_ambiguous =
+            matches!(&attribute.before, Some(Shown::Known(old)) if old.texts().any(|old| old.contains("(known after")));
+        if !is_ambiguous && let Some(attribute) = shown.to_mut().get_mut(index) {
+            attribute.after = Some(Shown::Known(Value::String(text.into())));
+        }
+    }
+    shown
 }
 
 /// Adds to an unknown value the resources from which it comes: `role = (known after apply) (aws_iam_role.task.arn)`.

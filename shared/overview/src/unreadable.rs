@@ -7,11 +7,8 @@ use plangate_guardrails::is_about_access;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, ProjectionView, Shown};
 
-use crate::members::ROOM;
 use crate::model::{Overview, Unreadable};
-
-/// The most changes that one sentence names.
-const NAMED: usize = 5;
+use crate::places::{attribute_place, list_places};
 
 impl Unreadable {
     /// Where it is: `aws_iam_role.deploy (assume_role_policy)`.
@@ -19,8 +16,7 @@ impl Unreadable {
     pub fn place(&self) -> String {
         match &self.address {
             None => format!("output {}", inert(&self.path)),
-            Some(address) if self.path.is_empty() => inert(address),
-            Some(address) => format!("{} ({})", inert(address), inert(&self.path)),
+            Some(address) => attribute_place(address, &self.path),
         }
     }
 }
@@ -81,15 +77,6 @@ fn hides_change(attribute: &Attribute<Value<'_>>) -> bool {
 }
 
 impl Overview {
-    /// What a surface says that has the whole change at `place`: `everything, below`, or which changes cannot be read.
-    #[must_use]
-    pub fn shown(&self, place: &str) -> String {
-        match self.unreadable_changes() {
-            None => format!("everything, {place}"),
-            Some(changes) => format!("{place}, but {changes}"),
-        }
-    }
-
     /// `2 changes cannot be read: a.b (c), output d`, if there are any.
     #[must_use]
     pub fn unreadable_changes(&self) -> Option<String> {
@@ -107,14 +94,6 @@ impl Overview {
     }
 }
 
-/// As many as fit on a first screen.
 fn places(all: &[Unreadable]) -> String {
-    let mut named: Vec<String> = all.iter().take(NAMED).map(|one| one.place().chars().take(ROOM).collect()).collect();
-    while named.len() > 1 && named.iter().map(String::len).sum::<usize>() > ROOM {
-        named.pop();
-    }
-    match all.len() - named.len() {
-        0 => named.join(", "),
-        more => format!("{} and {more} more", named.join(", ")),
-    }
+    list_places(all.iter().map(Unreadable::place))
 }

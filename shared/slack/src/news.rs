@@ -2,7 +2,7 @@
 //! remained on the state, an urgent run, and a plan that expires soon. They are made of identifiers, counts and the projection.
 
 use plangate_base::display::{inert, moment_utc};
-use plangate_overview::Overview;
+use plangate_overview::{Overview, UnreviewableWarning};
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::drift::DriftStatus;
 use plangate_records::run::state_tracker::ObservedState;
@@ -129,6 +129,9 @@ impl Message {
         fields.push(field(if changed.is_empty() { "Changes to undo the drift" } else { "Changes" }, &counts));
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
         if !gone {
+            if let Some(warning) = view.as_ref().and_then(UnreviewableWarning::from_plan) {
+                blocks.extend(crate::facts::blocks(&warning.to_facts(), None));
+            }
             let listed = view.as_ref().and_then(|view| change(&Overview::of(view))).and_then(|shown| {
                 let blocks = [blocks.clone(), shown, vec![footer(run, &[])]].concat();
                 // The text that follows needs some room.

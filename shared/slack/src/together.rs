@@ -1,7 +1,9 @@
 //! The message that shows all runs of a pull request, and approves them with one press. Each run also has its own message.
 
 use plangate_base::display::{capital, inert};
-use plangate_overview::{Explained, Fact, FactKind, Overview, Tense, Waiting, Weight, gravest_first};
+use plangate_overview::{
+    Explained, Fact, FactKind, Overview, Tense, UnreviewableWarning, Waiting, Weight, gravest_first,
+};
 use plangate_records::run::lifecycle::Status;
 use serde_json::{Value, json};
 
@@ -20,6 +22,7 @@ struct Listed<'a> {
     subject: Subject<'a>,
     waiting: Waiting,
     findings: Vec<Explained>,
+    unreviewable: Option<UnreviewableWarning>,
 }
 
 impl Listed<'_> {
@@ -27,10 +30,11 @@ impl Listed<'_> {
         self.subject.run.status == Status::AwaitingApproval
     }
 
-    /// The status, and below it the gravest finding.
+    /// The status, and below it what cannot be reviewed and the gravest finding.
     fn lines(&self) -> String {
         let mut text = format!("{}: {}", cut(&inert(self.subject.workspace), 100), headline(self.subject.run));
-        if let Some(fact) = self.findings.first().map(Explained::fact) {
+        let warning = self.unreviewable.as_ref().map(UnreviewableWarning::to_facts).map(|[headline, _]| headline);
+        for fact in warning.into_iter().chain(self.findings.first().map(Explained::fact)) {
             text += &format!("\n{}{}: {}", fact.sign(), capital(fact.label), cut(&fact.text, 160));
         }
         text
@@ -39,10 +43,10 @@ impl Listed<'_> {
 
 /// First the runs that wait, the gravest first.
 fn listed<'a>(runs: &[(Subject<'a>, Waiting)]) -> Vec<Listed<'a>> {
-    let one = |&(subject, waiting): &(Subject<'a>, Waiting)| Listed {
-        subject,
-        waiting,
-        findings: findings(&subject, view(&subject).as_ref()),
+    let one = |&(subject, waiting): &(Subject<'a>, Waiting)| {
+        let view = view(&subject);
+        let unreviewable = view.as_ref().and_then(UnreviewableWarning::from_plan);
+        Listed { subject, waiting, findings: findings(&subject, view.as_ref()), unreviewable }
     };
     let (mut waiting, others): (Vec<_>, Vec<_>) = runs.iter().map(one).partition(Listed::waits);
     waiting.sort_by_key(|one| gravest_first(one.findings.first()));
@@ -87,7 +91,7 @@ fn whole(title: &str, runs: &[Listed<'_>]) -> Option<Vec<Value>> {
     }
     let (mut blocks, mut values, mut names) = (vec![header(title)], Vec::new(), Vec::new());
     let mut previous: Vec<Fact> = Vec::new();
-    for Listed { subject, waiting, findings } in runs {
+    for Listed { subject, waiting, findings, .. } in runs {
         let view = view(subject)?;
         let overview = Overview::with_findings(&view, subject.run.findings());
         let all = about(subject, findings, Some(&overview), *waiting);

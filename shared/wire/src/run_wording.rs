@@ -1,7 +1,7 @@
 //! The answer about a run in words, for the command line and the console.
 
 use plangate_base::display::{count, inert};
-use plangate_overview::{Explained, Fact, Gravity, Overview, Weight};
+use plangate_overview::{Explained, Fact, Gravity, NOT_COMPARED, Overview, Weight};
 use plangate_records::review::ReviewRecord;
 use plangate_records::review::verdict::Judgement;
 use plangate_records::run::confirmation::ConfirmationResult;
@@ -69,7 +69,7 @@ fn changes(confirmation: &ConfirmationView) -> String {
     let total = confirmation.counts.map_or(0, |found| found.create + found.update + found.delete + found.replace);
     // Without a changed resource, there are moves, imports or outputs.
     let changes = if total == 0 { "changes".to_owned() } else { count(total, "change") };
-    let known = confirmation.known_since.as_ref().map(|first| format!(", the same as {first}"));
+    let known = confirmation.known_since.as_ref().map(|first| format!(", the same as {first} ({NOT_COMPARED})"));
     format!("{changes}{}", known.unwrap_or_default())
 }
 

@@ -257,7 +257,7 @@ fn whether_an_apply_was_confirmed_is_shown_with_the_run_that_has_checked_it() {
         ),
         (
             json!({"result": "changes", "run": check, "counts": Counts::default(), "known_since": id}),
-            format!("{check} still finds changes, the same as {id}"),
+            format!("{check} still finds changes, the same as {id} (unknown and redacted values were not compared)"),
             "applied, differs ",
         ),
         (json!({"result": "unclear", "run": check}), format!("{check} could not check the apply"), "applied "),

@@ -357,3 +357,74 @@ fn each_first_screen_has_what_a_decision_needs_in_the_same_order() {
         }
     }
 }
+
+fn plan_with_unknown_policy() -> Value {
+    let change =
+        json!({"actions": ["update"], "before": {"policy": "{}"}, "after": {}, "after_unknown": {"policy": true}});
+    let resource = json!({"address": "aws_s3_bucket_policy.logs", "type": "aws_s3_bucket_policy", "change": change});
+    json!({"format_version": "1.2", "resource_changes": [resource]})
+}
+
+const UNREVIEWABLE: &str = "1 policy cannot be reviewed, because it is unknown until apply";
+
+#[test]
+fn every_surface_says_that_an_unknown_policy_cannot_be_reviewed() {
+    for (name, text, _) in Waiting::of_document(&plan_with_unknown_policy()).surfaces() {
+        let text = Vec::from_iter(text.split_whitespace()).join(" ");
+        let (first_lines, _) = text.split_once("May widen access").unwrap();
+        assert!(first_lines.contains(UNREVIEWABLE) && first_lines.contains("--target"), "{name}: {text}");
+        assert!(!text.contains("everything, "), "{name}: {text}");
+    }
+}
+
+#[test]
+fn project_and_guard_begin_with_what_cannot_be_reviewed() {
+    let plan = plan_with_unknown_policy();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, plan.to_string()).unwrap();
+    let path = file.path().to_str().unwrap();
+    let policy = concat!(env!("CARGO_MANIFEST_DIR"), "/../examples/policy.json");
+
+    for arguments in [["project", path].as_slice(), &["guard", path, "--policy", policy]] {
+        let text = Waiting::of_document(&plan).gate.run(arguments).out;
+        assert!(text.lines().take(3).any(|line| line.contains(UNREVIEWABLE) && line.contains("--target")), "{text}");
+    }
+}
+
+#[test]
+fn lists_of_runs_say_what_cannot_be_reviewed() {
+    let Waiting { view, projection, .. } = Waiting::of_document(&plan_with_unknown_policy());
+    let subject =
+        Subject { run: &view.run, workspace: "a", projection: Some(projection.bytes()), limits: None, next: &[] };
+    let slack = Message::together_without_changes(1, &[(subject, view.waiting())]);
+    assert!(json!(slack.blocks).to_string().contains(UNREVIEWABLE));
+
+    let change = ProjectionView::parse(projection.bytes()).unwrap();
+    let content = SectionContent::Run { view: &view, change: Some(&change) };
+    let comment = of_pull_request(&PullRequestComment {
+        commit: &"a".repeat(40).parse().unwrap(),
+        workspaces: &["a", "b"].map(|name| Section {
+            name,
+            folder: "",
+            content,
+            next: None,
+            can_decide: true,
+            missing: &[],
+        }),
+        unaffected: 0,
+        answers: &[],
+        takes_commands: true,
+        notice: None,
+    });
+    assert_eq!(comment.split_once("<details").unwrap().0.matches(UNREVIEWABLE).count(), 2, "{comment}");
+}
+
+#[test]
+fn the_same_plan_comes_with_what_could_not_be_compared() {
+    let mut waiting = Waiting::of_document(&plan_with_unknown_policy());
+    let renewal = json!({"of": run_id(), "by": "bob", "until": now(), "difference": {"total": 0, "named": []}});
+    waiting.view.run.provenance = serde_json::from_value(json!({"renewal": renewal})).unwrap();
+
+    let expected = "the same plan as before, but unknown or redacted values could not be compared: aws_s3_bucket_policy.logs (policy)";
+    assert!(waiting.slack().contains(expected) && waiting.pull_request().contains(expected));
+}

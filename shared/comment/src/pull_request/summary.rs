@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::{inert, moment_utc};
 use plangate_base::types::{Counts, Kind};
-use plangate_overview::{Effect, Explained, Tense, gravest_first, is_revision};
-use plangate_projection::ProjectionView;
+use plangate_overview::{Effect, Explained, Tense, UnreviewableWarning, gravest_first, is_revision};
+use plangate_plan::projection::ProjectionView;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;
@@ -68,8 +68,10 @@ fn whole_line(section: &Section<'_>, (urgency, state): &(State, String), is_alon
     let finding = match (section.content, gravest(section)) {
         // The details of a single workspace are unfolded, and begin with its findings.
         (SectionContent::Run { change: Some(_), .. }, _) if is_alone => String::new(),
-        (_, Some(finding)) => format!("  {}", fact_row(&finding.fact())),
-        (_, None) => String::new(),
+        (_, finding) => {
+            let warning = unreviewable(section).into_iter().flat_map(|warning| warning.to_facts());
+            warning.chain(finding.map(|finding| finding.fact())).map(|fact| format!("  {}", fact_row(&fact))).collect()
+        }
     };
     format!(
         "- {} **{}**{folder}: {state}.{next}{}\n{finding}",
@@ -82,7 +84,19 @@ fn whole_line(section: &Section<'_>, (urgency, state): &(State, String), is_alon
 fn short_line(section: &Section<'_>, (urgency, state): &(State, String)) -> String {
     let fact = gravest(section).map(|finding| finding.fact());
     let gravity = fact.map_or(String::new(), |fact| format!(", {}{}", fact.sign(), fact.label));
-    format!("- {} {}: {state}{gravity}{}\n", sign(*urgency), code(&inert(section.name)), source(section, false))
+    let warning = if unreviewable(section).is_some() { ", a part cannot be reviewed" } else { "" };
+    format!(
+        "- {} {}: {state}{gravity}{warning}{}\n",
+        sign(*urgency),
+        code(&inert(section.name)),
+        source(section, false)
+    )
+}
+
+fn unreviewable(section: &Section<'_>) -> Option<UnreviewableWarning> {
+    let SectionContent::Run { view, change } = section.content else { return None };
+    let is_undecided = matches!(view.run.status, Status::Planned | Status::AwaitingApproval);
+    UnreviewableWarning::from_plan(change.filter(|_| is_undecided)?)
 }
 
 fn gravest(section: &Section<'_>) -> Option<Explained> {

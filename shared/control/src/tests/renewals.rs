@@ -86,7 +86,10 @@ async fn an_approver_renews_a_run_once_and_is_no_proposer_of_it() {
     assert!(matches!(&events[0], EventKind::RunProposed { renews: Some(run), .. } if *run == first.id));
 
     world.to_approval(&renewal.id).await;
-    assert_eq!(told(&world.run(&renewal.id).await, "renewed"), "by bob, with the same plan as before");
+    assert_eq!(
+        told(&world.run(&renewal.id).await, "renewed"),
+        "by bob, with the same plan as before, but unknown and redacted values were not compared"
+    );
     grant(&world, "ana", json!(["read", "propose", "approve"])).await;
     assert!(world.decide("ana", &renewal.id, Choice::Approve, at(7)).await.is_err());
     world.decide("bob", &renewal.id, Choice::Approve, at(7)).await.unwrap();

@@ -10,6 +10,6 @@ mod principal;
 mod resource;
 
 pub(super) use compare::widens;
-pub(super) use gains::{gains, lockout, new_callers};
+pub(super) use gains::{REDACTED, gains, lockout, new_callers};
 pub(super) use name_set::Unclear;
 pub(super) use policy::IamPolicy;

@@ -20,6 +20,8 @@ use crate::access::{containers, describe as by_rules, destinations, table};
 use crate::description::{Description, Grade};
 use crate::sides::{Change, is_unseen};
 
+pub(super) use sources::ADDRESS_LISTS;
+
 /// Describes the finding about the attribute `path`, or about the whole resource.
 pub(crate) fn describe(
     change: Change<'_>,

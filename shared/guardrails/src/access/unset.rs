@@ -12,6 +12,15 @@ use plangate_plan::value::Value;
 /// The table. Its lines are part of the digest of the rule set.
 pub(super) const TABLE: &str = include_str!("unset.txt");
 
+fn entries(resource_type: &str) -> Option<&'static str> {
+    TABLE.lines().find_map(|line| line.strip_prefix(resource_type)?.strip_prefix(' '))
+}
+
+/// Whether the table lists the attribute, which the provider then computes if it is unset.
+pub(super) fn is_listed(resource_type: &str, attribute: &str) -> bool {
+    entries(resource_type).is_some_and(|line| line.split(' ').any(|entry| entry.split('+').next() == Some(attribute)))
+}
+
 /// What the configuration of a plan leaves unset.
 pub(super) struct Unset<'m, 'd> {
     document: &'m PlanDocument<'d>,
@@ -30,7 +39,7 @@ impl<'m, 'd> Unset<'m, 'd> {
         let (after, unknown) = (change.after.as_ref()?, change.after_unknown);
         // After any other action, the default would take the place of a value that may have denied something.
         (row.actions == Actions::Create && !unknown.keys().is_empty()).then_some(())?;
-        let listed = TABLE.lines().find_map(|line| line.strip_prefix(&*row.kind)?.strip_prefix(' '))?;
+        let listed = entries(&row.kind)?;
         // Engines leave `dynamic` blocks out of the plan document, so a run needs its runner's word on them.
         let dynamic = self.document.setup().and_then(|setup| setup.dynamic_blocks.as_ref());
         (dynamic.is_some() || !self.is_of_run).then_some(())?;

@@ -6,8 +6,10 @@ mod grades;
 mod harm;
 mod no_new_access;
 mod objects;
+mod redacted_policies;
 mod references;
 mod sentences;
+mod unreviewable;
 mod unset;
 
 use plangate_guardrails::policy::Policy;

@@ -8,6 +8,9 @@ use crate::access::iam::principal::Principal;
 use crate::access::step_budget::StepBudget;
 use crate::description::{Description, Grade, codes};
 
+/// Stands for a redacted value in a policy. It is no evidence of another account.
+pub(in crate::access) const REDACTED: &str = "(sensitive value)";
+
 /// Actions with which a caller can give rights, also to itself.
 const GIVE_RIGHTS: &str = "eks:associateaccesspolicy eks:createaccessentry iam:addusertogroup iam:attachgrouppolicy \
     iam:attachrolepolicy iam:attachuserpolicy iam:createaccesskey iam:createloginprofile iam:createpolicyversion \
@@ -152,8 +155,9 @@ impl Statement {
 
     /// How far beyond the accounts `own` the statement reaches.
     fn reach(&self, own: &[&str]) -> Option<Grade> {
-        let of_accounts =
-            |accounts: Vec<&str>| accounts.iter().any(|one| !own.contains(one)).then_some(Grade::OtherAccount);
+        let of_accounts = |accounts: Vec<&str>| {
+            accounts.iter().any(|one| !own.contains(one) && *one != REDACTED).then_some(Grade::OtherAccount)
+        };
         // All conditions have to hold, so the narrowest one decides.
         let confined = self.conditions.iter().filter_map(|one| one.accounts()).map(of_accounts).min();
         let of_anybody = confined.unwrap_or(Some(Grade::Public));
@@ -162,6 +166,7 @@ impl Statement {
         }
         let reach = |principal: &Principal| match principal.kind {
             _ if principal.name == "*" => of_anybody,
+            _ if principal.name == REDACTED => None,
             "Service" => confined.flatten(),
             "Federated"
                 if is_shared_issuer(&principal.name) && !self.conditions.iter().any(|one| one.names_subject()) =>

@@ -7,7 +7,7 @@ use crate::access::sentences::wording::{named, visible};
 use crate::description::{Description, Grade, code};
 
 /// Parts of the names of attributes that list admitted addresses, in any provider.
-const LISTS: [&str; 10] = [
+pub(in crate::access) const ADDRESS_LISTS: [&str; 10] = [
     "allow_list",
     "allowed_ip",
     "allowlist",
@@ -61,7 +61,7 @@ pub(super) fn ports(protocol: &Value<'_>, port: &Value<'_>) -> String {
 
 /// The ranges that a list such as `authorized_networks` admits, at any depth of an attribute.
 pub(super) fn admitted(name: &str, value: &Value<'_>) -> Vec<Description> {
-    if LISTS.iter().any(|part| name.contains(part)) {
+    if ADDRESS_LISTS.iter().any(|part| name.contains(part)) {
         let ranges = value.leaves().into_iter().filter(|leaf| leaf.text().and_then(AddressRange::parse).is_some());
         return ranges.map(|range| opened("it", range).possibly(Grade::ALL)).collect();
     }

@@ -7,11 +7,11 @@ use plangate_secrets::{RedactionPolicy, RulesVersion};
 
 use super::*;
 
-const DOCUMENT: &str = "data.aws_iam_policy_document.d";
+pub(super) const DOCUMENT: &str = "data.aws_iam_policy_document.d";
 const QUEUE: &str = "arn:aws:sqs:eu-central-1:111122223333:jobs";
 
 /// An entry at `address`. The text `?` is unknown at any depth.
-fn entry(address: &str, action: &str, before: Value, mut after: Value) -> Value {
+pub(super) fn entry(address: &str, action: &str, before: Value, mut after: Value) -> Value {
     fn mask(value: &mut Value) -> Value {
         match value {
             Value::Array(items) => items.iter_mut().map(mask).collect(),
@@ -26,11 +26,11 @@ fn entry(address: &str, action: &str, before: Value, mut after: Value) -> Value 
     json!({ "address": address, "type": kind, "change": change })
 }
 
-fn new(address: &str, after: Value) -> Value {
+pub(super) fn new(address: &str, after: Value) -> Value {
     entry(address, "create", Value::Null, after)
 }
 
-fn read(statements: Value) -> Value {
+pub(super) fn read(statements: Value) -> Value {
     entry(
         DOCUMENT,
         "read",
@@ -57,7 +57,7 @@ fn term(expression: &Value) -> Term {
 }
 
 /// The plan of a run whose configuration has these expressions, by address.
-fn of_run(rows: impl IntoIterator<Item = Value>, expressions: &Value) -> Value {
+pub(super) fn of_run(rows: impl IntoIterator<Item = Value>, expressions: &Value) -> Value {
     let mut plan = plan(rows);
     let text = plan.to_string();
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
