@@ -31,7 +31,7 @@ mod unreviewable;
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::unknown_values::UnknownValues;
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 
 pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;

@@ -2,7 +2,7 @@
 
 use plangate_guardrails::objects::Remains;
 use plangate_guardrails::unknown_values::UnknownValues;
-use plangate_plan::projection::Users;
+use plangate_projection::Users;
 
 /// What an apply does to a resource. The order is that of the overview.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

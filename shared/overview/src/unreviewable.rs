@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
 use plangate_guardrails::unknown_values::{DefinitionKind, UnknownValues, UnreviewableValue};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 
 use crate::fact::{Fact, FactKind, Weight};
 use crate::places::{attribute_place, list_places};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use plangate_base::display::{inert, moment_utc};
 use plangate_base::types::{Counts, Kind};
 use plangate_overview::{Effect, Explained, Tense, UnreviewableWarning, gravest_first, is_revision};
-use plangate_plan::projection::ProjectionView;
+use plangate_projection::ProjectionView;
 use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::engine_log::failed_phase;

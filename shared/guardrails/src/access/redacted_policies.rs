@@ -3,8 +3,8 @@
 //! The input is the redacted plan, and all its masks are made equal first. So a sentence depends neither on a redacted
 //! value nor on whether that value changes.
 
-use plangate_plan::projection::Shown;
 use plangate_plan::value::Value;
+use plangate_projection::Shown;
 use serde_json::Value as Json;
 
 use crate::access::describe::describe;

@@ -2,8 +2,8 @@
 
 use plangate_plan::address::{is_managed, type_of_address};
 use plangate_plan::document::{Reference, Referred};
-use plangate_plan::projection::Attribute;
 use plangate_plan::value::Value;
+use plangate_projection::Attribute;
 use serde_json::Value as Json;
 
 use crate::policy_documents::{PolicyDocuments, proven, render};

@@ -3,7 +3,7 @@
 //! This is not part of [`PlanOptions::check`], which also validates the work orders of stored runs.
 
 use plangate_base::types::PlanOptions;
-use plangate_plan::projection::credentials_in;
+use plangate_secrets::find_credentials;
 
 /// The error for the proposer. It does not repeat the key.
 pub const CREDENTIAL_IN_KEY: &str = "an instance key in `--target`, `--exclude` or `--replace` looks like a credential, \
@@ -28,7 +28,7 @@ pub fn has_credential_key(text: &str) -> bool {
         let quoted = serde_json::Deserializer::from_str(rest).into_iter::<String>().next().and_then(Result::ok);
         // A shell may have removed the quotes.
         let key = quoted.as_deref().or(rest.split(']').next()).unwrap_or_default();
-        !credentials_in(key).is_empty()
+        !find_credentials(key).is_empty()
     })
 }
 
