@@ -20,6 +20,7 @@ mod plan_rules;
 mod plangate_resources;
 pub mod policy;
 pub mod policy_documents;
+pub mod policy_preview;
 pub mod providers;
 pub mod reassembly;
 pub mod record;

@@ -3,7 +3,6 @@
 //! Such a policy is made from the arguments of the read, if they are all known and visible, and if the attribute is that reference alone.
 //! Everything here comes from the projection, so a hidden argument cannot show.
 
-mod preview;
 mod render;
 
 use std::cell::RefCell;
@@ -16,8 +15,6 @@ use plangate_plan::path;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
-pub use preview::PolicyPreview;
-pub(crate) use preview::identifier_placeholders;
 pub use render::render;
 
 /// The type of the data source.
@@ -96,7 +93,7 @@ impl<'v, 'a> PolicyDocuments<'v, 'a> {
     }
 
     /// The read whose result an attribute is proven to be.
-    fn referenced_read(&self, attribute: &Attribute<Value<'_>>) -> Option<&'v Resource<'a>> {
+    pub(crate) fn referenced_read(&self, attribute: &Attribute<Value<'_>>) -> Option<&'v Resource<'a>> {
         match &proven(attribute)?.referred {
             Referred::One(one) if RESULTS.contains(&one.attribute.as_str()) => {
                 self.reads.get(one.address.as_str()).copied()

@@ -14,7 +14,8 @@ use plangate_projection::{Attribute, ProjectionView, Proof, Shown};
 
 use crate::access::definitions::Definition;
 pub use crate::access::definitions::DefinitionKind;
-use crate::policy_documents::{PolicyDocuments, Resource, identifier_placeholders, proven};
+use crate::policy_documents::{PolicyDocuments, Resource, proven};
+use crate::policy_preview::identifier_placeholders;
 
 /// An attribute of a resource. Both texts come from the plan, and must be escaped for display.
 #[derive(Debug, Clone, PartialEq, Eq)]

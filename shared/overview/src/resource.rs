@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::collections::HashSet;
 
 use plangate_base::display::inert;
-use plangate_guardrails::policy_documents::PolicyPreview;
+use plangate_guardrails::policy_preview::PolicyPreview;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
