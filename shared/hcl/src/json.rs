@@ -1,4 +1,4 @@
-//! JSON configuration as the engines read it: the same key may stand several times, and each one counts.
+//! Parses JSON configuration as the engines do, keeping duplicate keys.
 
 use std::fmt;
 
@@ -20,7 +20,7 @@ pub enum JsonNode {
 }
 
 impl JsonNode {
-    /// The members of an object, or of all objects of an array: both say the same to an engine.
+    /// Returns the members of an object, or of all objects in an array. The engines treat both forms alike.
     pub fn members(&self) -> Vec<(&str, &JsonNode)> {
         match self {
             Self::Object(members) => members.iter().map(|(key, value)| (key.as_str(), value)).collect(),
@@ -29,7 +29,7 @@ impl JsonNode {
         }
     }
 
-    /// The object itself, or the objects of an array: the bodies of blocks of one type.
+    /// Returns the bodies of the blocks of one type: the object itself, or the objects in an array.
     pub fn objects(&self) -> Vec<&JsonNode> {
         match self {
             Self::Array(items) => items.iter().flat_map(Self::objects).collect(),
@@ -47,12 +47,12 @@ impl JsonNode {
         }
     }
 
-    /// Every value under `key`.
+    /// Returns every value stored under `key`.
     pub fn get_all<'a>(&'a self, key: &'a str) -> impl Iterator<Item = &'a JsonNode> {
         self.members().into_iter().filter(move |(name, _)| *name == key).map(|(_, value)| value)
     }
 
-    /// The string, if it is one.
+    /// Returns the content of a string node.
     pub fn as_str(&self) -> Option<&str> {
         match self {
             Self::String(text) => Some(text),
@@ -63,34 +63,43 @@ impl JsonNode {
 
 impl<'de> Deserialize<'de> for JsonNode {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Any;
-        impl<'de> Visitor<'de> for Any {
+        struct NodeVisitor;
+
+        impl<'de> Visitor<'de> for NodeVisitor {
             type Value = JsonNode;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str("JSON")
             }
+
             fn visit_bool<E>(self, value: bool) -> Result<JsonNode, E> {
                 Ok(JsonNode::Bool(value))
             }
+
             fn visit_i64<E>(self, number: i64) -> Result<JsonNode, E> {
                 Ok(JsonNode::Number(number.to_string()))
             }
+
             fn visit_u64<E>(self, number: u64) -> Result<JsonNode, E> {
                 Ok(JsonNode::Number(number.to_string()))
             }
+
             fn visit_f64<E>(self, number: f64) -> Result<JsonNode, E> {
                 Ok(JsonNode::Number(number.to_string()))
             }
+
             fn visit_unit<E>(self) -> Result<JsonNode, E> {
                 Ok(JsonNode::Null)
             }
+
             fn visit_str<E>(self, text: &str) -> Result<JsonNode, E> {
                 Ok(JsonNode::String(text.to_owned()))
             }
+
             fn visit_string<E>(self, text: String) -> Result<JsonNode, E> {
                 Ok(JsonNode::String(text))
             }
+
             fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<JsonNode, A::Error> {
                 let mut list = Vec::new();
                 while let Some(item) = items.next_element()? {
@@ -98,6 +107,7 @@ impl<'de> Deserialize<'de> for JsonNode {
                 }
                 Ok(JsonNode::Array(list))
             }
+
             fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<JsonNode, A::Error> {
                 let mut object = Vec::new();
                 while let Some(member) = members.next_entry()? {
@@ -106,7 +116,8 @@ impl<'de> Deserialize<'de> for JsonNode {
                 Ok(JsonNode::Object(object))
             }
         }
-        deserializer.deserialize_any(Any)
+
+        deserializer.deserialize_any(NodeVisitor)
     }
 }
 

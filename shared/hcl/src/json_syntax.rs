@@ -1,5 +1,5 @@
-//! A file in JSON as the syntax tree that the same file in HCL would have. Blocks of providers become objects, because only their
-//! schemas tell the two apart.
+//! Converts HCL's JSON syntax to the tree of the native syntax. Provider-defined blocks become objects, because only
+//! the provider's schema distinguishes the two.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -7,12 +7,12 @@ use crate::json::JsonNode;
 use crate::parser::{parse, parse_template};
 use crate::syntax::{Attribute, Block, Body, Expression, Operator};
 
-/// The tree of a configuration file. `bytes` are its text.
+/// Converts a `.tf.json` file. `bytes` is the source of `json`, and supplies the line numbers.
 pub fn json_to_body(json: &JsonNode, bytes: &[u8]) -> Body {
     LineIndex::new(bytes).convert_body("", json)
 }
 
-/// A value in which strings are no templates, as in a variable file.
+/// Converts a value whose strings are literals instead of templates, as in a `.tfvars.json` file.
 pub fn json_to_constant(json: &JsonNode) -> Expression {
     convert_expression(json, &mut |text| Expression::String(text.to_owned()))
 }
@@ -35,7 +35,7 @@ fn convert_expression(json: &JsonNode, string: &mut dyn FnMut(&str) -> Expressio
     }
 }
 
-/// The number of labels, if `kind` is a block inside of `parent`.
+/// Returns the number of labels, if `kind` is a block type inside `parent`.
 fn label_count(parent: &str, kind: &str) -> Option<usize> {
     match (parent, kind) {
         ("" | "check", "resource" | "data" | "ephemeral" | "action") => Some(2),
@@ -47,7 +47,7 @@ fn label_count(parent: &str, kind: &str) -> Option<usize> {
     }
 }
 
-/// The lines in which each string stands. They are taken in the order of the file.
+/// The line numbers of each string's occurrences, consumed in source order.
 struct LineIndex(BTreeMap<String, VecDeque<usize>>);
 
 impl LineIndex {
@@ -73,10 +73,12 @@ impl LineIndex {
         for (key, value) in json.members().into_iter().filter(|(key, _)| *key != "//") {
             let line = self.take_line(key);
             if let Some(count) = label_count(parent, key) {
-                let head = Block { kind: key.to_owned(), labels: Vec::new(), body: Body::default(), line, span: 0..0 };
-                self.convert_blocks(&head, count, value, &mut body.blocks);
+                let header =
+                    Block { kind: key.to_owned(), labels: Vec::new(), body: Body::default(), line, span: 0..0 };
+                self.convert_blocks(&header, count, value, &mut body.blocks);
                 continue;
             }
+
             let value = convert_expression(value, &mut |text| {
                 let line = self.take_line(text);
                 let parsed = match (parent, key) {
@@ -90,19 +92,21 @@ impl LineIndex {
             });
             body.attributes.push(Attribute { key: key.to_owned(), value, line, end_line: line, span: 0..0 });
         }
+
         body
     }
 
-    fn convert_blocks(&mut self, head: &Block, labels: usize, json: &JsonNode, found: &mut Vec<Block>) {
-        if head.labels.len() == labels {
-            let bodies = json.objects().into_iter().map(|body| self.convert_body(&head.kind, body));
-            found.extend(bodies.map(|body| Block { body, ..head.clone() }));
+    fn convert_blocks(&mut self, header: &Block, labels: usize, json: &JsonNode, blocks: &mut Vec<Block>) {
+        if header.labels.len() == labels {
+            let bodies = json.objects().into_iter().map(|body| self.convert_body(&header.kind, body));
+            blocks.extend(bodies.map(|body| Block { body, ..header.clone() }));
             return;
         }
+
         for (label, inner) in json.members() {
-            let mut head = Block { line: self.take_line(label), ..head.clone() };
-            head.labels.push(label.to_owned());
-            self.convert_blocks(&head, labels, inner, found);
+            let mut header = Block { line: self.take_line(label), ..header.clone() };
+            header.labels.push(label.to_owned());
+            self.convert_blocks(&header, labels, inner, blocks);
         }
     }
 }

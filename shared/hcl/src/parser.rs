@@ -1,17 +1,17 @@
-//! Parses the native syntax of HCL in one pass. It never recovers from an error, so nothing of a file can go unseen.
+//! A recursive descent parser for HCL's native syntax. It has no error recovery, so it never skips part of a file.
 
 use std::collections::BTreeSet;
 
 use crate::syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionCall, Operator};
 use crate::template::{TemplateToken, assemble, dedent};
 
-/// The most blocks, expressions and directives inside each other.
+/// The maximum nesting of blocks, expressions and template directives.
 const MAX_NESTING_LEVELS: usize = 128;
 
-/// Binary operators. A longer one stands before its beginning.
+/// Binary operators, ordered so that the longest match wins.
 const OPERATORS: [&str; 13] = ["||", "&&", "==", "!=", "<=", ">=", "<", ">", "+", "-", "*", "/", "%"];
 
-/// Where a text stops being HCL. It quotes nothing of the text.
+/// A syntax error with its line. The message never quotes the source.
 #[derive(Debug, thiserror::Error)]
 #[error("line {line}: expected {expected}")]
 pub struct SyntaxError {
@@ -21,22 +21,23 @@ pub struct SyntaxError {
 
 type ParseResult<T> = Result<T, SyntaxError>;
 
-/// Parses a file. As for the engines, only its comments may be in another encoding than UTF-8.
+/// Parses a file. As in the engines, only comments may contain invalid UTF-8.
 pub fn parse(bytes: &[u8]) -> ParseResult<Body> {
     let mut parser = Parser::new(bytes, 1);
     parser.take("\u{feff}");
+
     let body = parser.parse_body()?;
     if parser.rest.is_empty() { Ok(body) } else { parser.fail("a name") }
 }
 
-/// Parses a template file, or a string of JSON that stands in `line`.
+/// Parses a template file, or a JSON string that starts at `line`.
 pub fn parse_template(bytes: &[u8], line: usize) -> ParseResult<Expression> {
     let mut parser = Parser::new(bytes, line);
-    let pieces = parser.tokenize_template(TemplateEnd::File)?;
-    parser.assemble_template(pieces)
+    let tokens = parser.tokenize_template(TemplateEnd::File)?;
+    parser.assemble_template(tokens)
 }
 
-/// What ends a template.
+/// The delimiter that ends a template.
 #[derive(Clone, Copy, PartialEq)]
 enum TemplateEnd<'a> {
     Quote,
@@ -50,8 +51,8 @@ struct Parser<'a> {
     offset: usize,
     line: usize,
     depth: usize,
-    /// Whether a line end is a space here. In bodies and objects it ends a value.
-    joins_lines: bool,
+    /// Whether a newline counts as whitespace. In bodies and objects it ends a value.
+    ignores_newlines: bool,
 }
 
 const fn is_identifier_byte(byte: u8) -> bool {
@@ -61,7 +62,7 @@ const fn is_identifier_byte(byte: u8) -> bool {
 /// Tokens.
 impl<'a> Parser<'a> {
     const fn new(rest: &'a [u8], line: usize) -> Self {
-        Self { rest, offset: 0, line, depth: 0, joins_lines: false }
+        Self { rest, offset: 0, line, depth: 0, ignores_newlines: false }
     }
 
     const fn fail<T>(&self, expected: &'static str) -> ParseResult<T> {
@@ -76,15 +77,15 @@ impl<'a> Parser<'a> {
         taken
     }
 
-    fn advance_while(&mut self, fits: impl Fn(u8) -> bool) -> &'a [u8] {
-        self.advance(self.rest.iter().position(|byte| !fits(*byte)).unwrap_or(usize::MAX))
+    fn advance_while(&mut self, predicate: impl Fn(u8) -> bool) -> &'a [u8] {
+        self.advance(self.rest.iter().position(|byte| !predicate(*byte)).unwrap_or(usize::MAX))
     }
 
     fn decode_utf8(&self, bytes: &'a [u8]) -> ParseResult<&'a str> {
         std::str::from_utf8(bytes).or_else(|_| self.fail("UTF-8: save the file in this encoding"))
     }
 
-    /// Takes `token` if it stands exactly here.
+    /// Consumes `token` if it starts at the current byte.
     fn take(&mut self, token: &str) -> bool {
         if !self.rest.starts_with(token.as_bytes()) {
             return false;
@@ -93,12 +94,12 @@ impl<'a> Parser<'a> {
         true
     }
 
-    /// Skips spaces and comments, and line ends if `lines`.
-    fn skip_trivia(&mut self, lines: bool) {
+    /// Skips whitespace and comments.
+    fn skip_trivia(&mut self, skip_newlines: bool) {
         loop {
             match self.rest {
                 [b' ' | b'\t' | b'\r', ..] => self.advance_while(|byte| matches!(byte, b' ' | b'\t' | b'\r')),
-                [b'\n', ..] if lines => self.advance(1),
+                [b'\n', ..] if skip_newlines => self.advance(1),
                 [b'#', ..] | [b'/', b'/', ..] => self.advance_while(|byte| byte != b'\n'),
                 [b'/', b'*', rest @ ..] => match rest.windows(2).position(|two| two == b"*/") {
                     Some(length) => self.advance(length + 4),
@@ -109,13 +110,13 @@ impl<'a> Parser<'a> {
         }
     }
 
-    /// A parser at the next token.
+    /// Returns a copy of the parser, positioned at the next token.
     fn lookahead(mut self) -> Self {
-        self.skip_trivia(self.joins_lines);
+        self.skip_trivia(self.ignores_newlines);
         self
     }
 
-    /// Takes the next token if it is this sign or keyword.
+    /// Consumes the next token if it is this punctuation or keyword.
     fn eat(&mut self, token: &str) -> bool {
         let mut next = self.lookahead();
         let is_word = token.starts_with(char::is_alphabetic);
@@ -126,7 +127,7 @@ impl<'a> Parser<'a> {
         found
     }
 
-    /// Takes the token between the backticks of `quoted`.
+    /// Consumes the token between the backticks of `quoted`, or fails.
     fn require(&mut self, quoted: &'static str) -> ParseResult<()> {
         if self.eat(quoted.trim_matches('`')) { Ok(()) } else { self.lookahead().fail(quoted) }
     }
@@ -150,6 +151,7 @@ impl<'a> Parser<'a> {
                 _ => break,
             };
         }
+
         let digits = start.advance(self.offset - start.offset);
         Ok(self.decode_utf8(digits)?.to_owned())
     }
@@ -158,17 +160,19 @@ impl<'a> Parser<'a> {
         if matches!(self.lookahead().rest, [] | [b'\n' | b'}', ..]) { Ok(()) } else { self.fail("the end of the line") }
     }
 
-    /// Reads something one level deeper.
-    fn descend<T>(&mut self, joins_lines: bool, read: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
+    /// Runs `read` one nesting level deeper.
+    fn descend<T>(&mut self, ignores_newlines: bool, read: impl FnOnce(&mut Self) -> ParseResult<T>) -> ParseResult<T> {
         if self.depth >= MAX_NESTING_LEVELS {
             return self.fail("at most 128 levels inside each other");
         }
+
         let outer = *self;
         self.depth += 1;
-        self.joins_lines = joins_lines;
+        self.ignores_newlines = ignores_newlines;
+
         let result = read(self);
         self.depth = outer.depth;
-        self.joins_lines = outer.joins_lines;
+        self.ignores_newlines = outer.ignores_newlines;
         result
     }
 }
@@ -183,6 +187,7 @@ impl Parser<'_> {
             if matches!(self.rest, [] | [b'}', ..]) {
                 return Ok(body);
             }
+
             let line = self.line;
             let start = self.offset;
             let name = self.parse_identifier()?;
@@ -205,6 +210,7 @@ impl Parser<'_> {
                 self.require("`}`")?;
                 body.blocks.push(Block { kind: name, labels, body: inner, line, span: start..self.offset });
             }
+
             self.require_item_end()?;
         }
     }
@@ -232,11 +238,13 @@ impl Parser<'_> {
             *self = next;
             rest.push((operator, self.parse_operand()?));
         }
+
         let condition = group_by_precedence(first, rest);
         if !self.eat("?") {
             return Ok(condition);
         }
-        self.descend(self.joins_lines, |parser| {
+
+        self.descend(self.ignores_newlines, |parser| {
             let then = parser.parse_expression()?;
             parser.require("`:`")?;
             let otherwise = parser.parse_expression()?;
@@ -247,22 +255,23 @@ impl Parser<'_> {
     fn parse_operand(&mut self) -> ParseResult<Expression> {
         *self = self.lookahead();
         if self.take("!") {
-            let operand = self.descend(self.joins_lines, Self::parse_operand)?;
+            let operand = self.descend(self.ignores_newlines, Self::parse_operand)?;
             return Ok(Expression::Operation(Operator::Not, vec![operand]));
         }
         if self.take("-") {
-            return Ok(match self.descend(self.joins_lines, Self::parse_operand)? {
+            return Ok(match self.descend(self.ignores_newlines, Self::parse_operand)? {
                 Expression::Number(digits) if !digits.starts_with('-') => Expression::Number(format!("-{digits}")),
                 operand => Expression::Operation(Operator::Other, vec![operand]),
             });
         }
+
         let offset = self.offset;
         let term = self.parse_term()?;
         let keys = self.parse_traversal_keys()?;
         Ok(if keys.is_empty() { term } else { Expression::Traversal(Box::new(term), keys, offset) })
     }
 
-    /// The steps of a traversal, such as `.name` and `[0]`. A splat is `None`.
+    /// Parses the steps of a traversal, such as `.name` and `[0]`. A splat is `None`.
     fn parse_traversal_keys(&mut self) -> ParseResult<Vec<Option<Expression>>> {
         let mut keys = Vec::new();
         while !self.lookahead().rest.starts_with(b"...") {
@@ -287,6 +296,7 @@ impl Parser<'_> {
         if self.eat("*") {
             return Ok(None);
         }
+
         *self = self.lookahead();
         if self.rest.first().is_some_and(u8::is_ascii_digit) {
             return Ok(Some(Expression::Number(self.parse_number()?)));
@@ -327,6 +337,7 @@ impl Parser<'_> {
         while self.eat("::") {
             name = if name == "core" { self.parse_identifier()? } else { name + "::" + &self.parse_identifier()? };
         }
+
         if self.eat("(") {
             let (arguments, expands) = self.descend(true, |parser| parser.parse_items("`)`"))?;
             return Ok(Expression::Call(Box::new(FunctionCall {
@@ -337,6 +348,7 @@ impl Parser<'_> {
                 span: start..self.offset,
             })));
         }
+
         Ok(match name.as_str() {
             "null" => Expression::Null,
             "true" | "false" => Expression::Bool(name == "true"),
@@ -344,7 +356,7 @@ impl Parser<'_> {
         })
     }
 
-    /// Expressions with commas between them, and whether `...` follows.
+    /// Parses comma-separated expressions, and reports whether `...` follows them.
     fn parse_items(&mut self, end: &'static str) -> ParseResult<(Vec<Expression>, bool)> {
         let mut items = Vec::new();
         while self.require(end).is_err() {
@@ -366,13 +378,15 @@ impl Parser<'_> {
         if self.eat("for") {
             return self.parse_for("`}`");
         }
-        self.joins_lines = false;
+
+        self.ignores_newlines = false;
         let mut fields = Vec::new();
         loop {
             self.skip_trivia(true);
             if self.take("}") {
                 return Ok(Expression::Object(fields));
             }
+
             let is_in_parentheses = self.rest.starts_with(b"(");
             let key = match self.parse_expression()? {
                 Expression::Variable(name) if !is_in_parentheses => Expression::String(name),
@@ -383,6 +397,7 @@ impl Parser<'_> {
             if !self.eat(":") {
                 self.require("`=`")?;
             }
+
             fields.push((key, self.parse_expression()?));
             if !self.eat(",") {
                 self.require_item_end()?;
@@ -390,7 +405,7 @@ impl Parser<'_> {
         }
     }
 
-    /// The names and the collection behind `for`.
+    /// Parses the variables and the collection after `for`.
     fn parse_for_header(&mut self) -> ParseResult<Box<ForExpression>> {
         let mut key_name = None;
         let mut value_name = self.parse_identifier()?;
@@ -398,6 +413,7 @@ impl Parser<'_> {
             key_name = Some(value_name);
             value_name = self.parse_identifier()?;
         }
+
         self.require("`in`")?;
         let collection = self.parse_expression()?;
         let value = Expression::Null;
@@ -413,19 +429,22 @@ impl Parser<'_> {
     }
 
     fn parse_for(&mut self, end: &'static str) -> ParseResult<Expression> {
-        let mut each = self.parse_for_header()?;
+        let mut for_expr = self.parse_for_header()?;
         self.require("`:`")?;
-        each.value = self.parse_expression()?;
+
+        for_expr.value = self.parse_expression()?;
         if self.eat("=>") {
-            each.key = Some(each.value);
-            each.value = self.parse_expression()?;
+            for_expr.key = Some(for_expr.value);
+            for_expr.value = self.parse_expression()?;
         }
-        each.groups = self.eat("...");
+
+        for_expr.groups = self.eat("...");
         if self.eat("if") {
-            each.condition = Some(self.parse_expression()?);
+            for_expr.condition = Some(self.parse_expression()?);
         }
+
         self.require(end)?;
-        Ok(Expression::For(each))
+        Ok(Expression::For(for_expr))
     }
 }
 
@@ -434,20 +453,22 @@ fn group_by_precedence(first: Expression, rest: Vec<(&str, Expression)>) -> Expr
     if rest.is_empty() {
         return first;
     }
-    let (weakest, operator) = lowest_precedence_operator(&rest);
+
+    let (lowest, operator) = lowest_precedence_operator(&rest);
     let mut groups = vec![(first, Vec::new())];
-    for (sign, operand) in rest {
+    for (symbol, operand) in rest {
         match groups.last_mut() {
-            Some((_, stronger)) if sign != weakest && operator != Operator::Other => stronger.push((sign, operand)),
+            Some((_, stronger)) if symbol != lowest && operator != Operator::Other => stronger.push((symbol, operand)),
             _ => groups.push((operand, Vec::new())),
         }
     }
+
     Expression::Operation(operator, groups.into_iter().map(|(first, rest)| group_by_precedence(first, rest)).collect())
 }
 
-/// The operator of a chain that binds last, with its sign. A chain that the analysis does not evaluate has `Other`.
+/// Finds the operator of a chain that binds last, with its symbol. A chain that is not evaluated has `Other`.
 fn lowest_precedence_operator(chain: &[(&str, Expression)]) -> (&'static str, Operator) {
-    let count = |sign: &str| chain.iter().filter(|(operator, _)| *operator == sign).count();
+    let count = |symbol: &str| chain.iter().filter(|(operator, _)| *operator == symbol).count();
     if count("||") > 0 {
         ("||", Operator::Or)
     } else if count("&&") > 0 {
@@ -464,8 +485,8 @@ fn lowest_precedence_operator(chain: &[(&str, Expression)]) -> (&'static str, Op
 /// Strings and heredocs.
 impl Parser<'_> {
     fn parse_quoted(&mut self) -> ParseResult<Expression> {
-        let pieces = self.tokenize_template(TemplateEnd::Quote)?;
-        self.assemble_template(pieces)
+        let tokens = self.tokenize_template(TemplateEnd::Quote)?;
+        self.assemble_template(tokens)
     }
 
     fn parse_heredoc(&mut self) -> ParseResult<Expression> {
@@ -474,15 +495,16 @@ impl Parser<'_> {
         if !self.take("\n") && !self.take("\r\n") {
             return self.fail("the end of the line");
         }
-        let mut pieces = self.tokenize_template(TemplateEnd::Marker(&marker))?;
+
+        let mut tokens = self.tokenize_template(TemplateEnd::Marker(&marker))?;
         if is_indented {
-            dedent(&mut pieces);
+            dedent(&mut tokens);
         }
-        self.assemble_template(pieces)
+        self.assemble_template(tokens)
     }
 
-    fn assemble_template(&self, pieces: Vec<TemplateToken>) -> ParseResult<Expression> {
-        match assemble(&mut pieces.into_iter()) {
+    fn assemble_template(&self, tokens: Vec<TemplateToken>) -> ParseResult<Expression> {
+        match assemble(&mut tokens.into_iter()) {
             Some((whole, None)) => Ok(whole),
             _ => self.fail("one end for each `%{ if }` and `%{ for }`"),
         }
@@ -490,42 +512,47 @@ impl Parser<'_> {
 
     fn tokenize_template(&mut self, end: TemplateEnd<'_>) -> ParseResult<Vec<TemplateToken>> {
         let outer_depth = self.depth;
-        let mut pieces = Vec::new();
+        let mut tokens = Vec::new();
         let mut begins_line = true;
         // `~}` strips the spaces that follow.
         let mut strips_next = false;
+
         while !self.take_template_end(end, begins_line)? {
             let is_value = self.take("${");
             if !is_value && !self.take("%{") {
                 let text = self.parse_literal(end == TemplateEnd::Quote)?;
                 begins_line = text.ends_with('\n');
-                pieces.push(TemplateToken::Text(if strips_next { text.trim_start().to_owned() } else { text }));
+                tokens.push(TemplateToken::Text(if strips_next { text.trim_start().to_owned() } else { text }));
                 strips_next = false;
                 continue;
             }
+
             let strips_previous = self.take("~");
-            if strips_previous && let Some(TemplateToken::Text(before)) = pieces.last_mut() {
+            if strips_previous && let Some(TemplateToken::Text(before)) = tokens.last_mut() {
                 before.truncate(before.trim_end().len());
             }
-            let piece = self.descend(true, |parser| {
-                let piece = if is_value {
+
+            let token = self.descend(true, |parser| {
+                let token = if is_value {
                     TemplateToken::Value(parser.parse_expression()?)
                 } else {
                     parser.parse_directive()?
                 };
                 strips_next = parser.eat("~");
                 parser.require("`}`")?;
-                Ok(piece)
+                Ok(token)
             })?;
-            match piece {
+
+            match token {
                 TemplateToken::If(_) | TemplateToken::For(_) => self.depth += 1,
                 TemplateToken::EndIf | TemplateToken::EndFor if self.depth > outer_depth => self.depth -= 1,
                 _ => {}
             }
-            pieces.push(piece);
+            tokens.push(token);
             begins_line = false;
         }
-        Ok(pieces)
+
+        Ok(tokens)
     }
 
     fn take_template_end(&mut self, end: TemplateEnd<'_>, begins_line: bool) -> ParseResult<bool> {
@@ -558,12 +585,13 @@ impl Parser<'_> {
         }
     }
 
-    /// Text up to the next `${` or `%{`, or to the end of the string or the line.
+    /// Parses literal text up to the next `${` or `%{`, or to the end of the string or line.
     fn parse_literal(&mut self, is_quoted: bool) -> ParseResult<String> {
         let mut text = String::new();
         loop {
             let plain = self.advance_while(|byte| !matches!(byte, b'$' | b'%' | b'"' | b'\\' | b'\n'));
             text.push_str(self.decode_utf8(plain)?);
+
             match self.rest {
                 [] | [b'$' | b'%', b'{', ..] => return Ok(text),
                 [b'"', ..] if is_quoted => return Ok(text),
@@ -593,7 +621,8 @@ impl Parser<'_> {
             br"\U" => self.advance(8),
             _ => &[],
         };
-        let letter = u32::from_str_radix(self.decode_utf8(digits)?, 16).ok().and_then(char::from_u32);
-        letter.map_or_else(|| self.fail("a known escape behind `\\`"), Ok)
+
+        let character = u32::from_str_radix(self.decode_utf8(digits)?, 16).ok().and_then(char::from_u32);
+        character.map_or_else(|| self.fail("a known escape behind `\\`"), Ok)
     }
 }

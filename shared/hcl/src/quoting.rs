@@ -1,6 +1,6 @@
-//! Writes texts as strings of HCL.
+//! Writes HCL string literals.
 
-/// A text in quotes. The engines read `${` and `%{` as the beginning of a template, so `${x}` becomes `"$${x}"`.
+/// Quotes a string, and escapes the template markers `${` and `%{`: `${x}` becomes `"$${x}"`.
 pub fn quote(text: &str) -> String {
     let escaped: String = text.chars().map(escape_char).collect();
     format!("\"{}\"", escaped.replace("${", "$${").replace("%{", "%%{"))

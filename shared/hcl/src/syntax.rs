@@ -1,4 +1,4 @@
-//! The syntax tree of a file. It keeps what decides a value, and nothing of the layout.
+//! The abstract syntax tree. It keeps neither comments nor layout.
 
 use std::ops::Range;
 
@@ -9,13 +9,14 @@ pub struct Body {
     pub blocks: Vec<Block>,
 }
 
-/// Shows no content: it may be a secret.
+/// Omits the content, which may contain secrets.
 impl std::fmt::Debug for Body {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Body").finish_non_exhaustive()
     }
 }
 
+/// An argument: `key = value`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Attribute {
     pub key: String,
@@ -23,34 +24,35 @@ pub struct Attribute {
     pub line: usize,
     /// The line in which the value ends.
     pub end_line: usize,
-    /// The bytes of the value in its file.
+    /// The byte range of the value in its file.
     pub span: Range<usize>,
 }
 
+/// A block: `kind "label" { body }`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Block {
     pub kind: String,
     pub labels: Vec<String>,
     pub body: Body,
     pub line: usize,
-    /// Its bytes in its file.
+    /// The byte range of the block in its file.
     pub span: Range<usize>,
 }
 
-/// Chains of operators and of keys are flat, so only nesting makes a tree deep.
+/// An expression. Chains of operators and of keys are flat, so only nesting makes the tree deep.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Expression {
     Null,
     Bool(bool),
-    /// As it is written.
+    /// A number, as written in the source.
     Number(String),
     String(String),
-    /// Its parts. A directive is a conditional, or a `join` of a loop.
+    /// The parts of a template. A directive is desugared to a conditional, or to a `join` over a loop.
     Template(Vec<Expression>),
     Array(Vec<Expression>),
     Object(Vec<(Expression, Expression)>),
     Variable(String),
-    /// A value, the keys behind it, and the byte at which it begins. `None` is a splat.
+    /// A value, the keys applied to it, and its byte offset. A `None` key is a splat.
     Traversal(Box<Expression>, Vec<Option<Expression>>, usize),
     Call(Box<FunctionCall>),
     /// The condition and both results.
@@ -66,28 +68,29 @@ pub enum Operator {
     Not,
     Equal,
     NotEqual,
-    /// Arithmetic and order, which nothing here evaluates.
+    /// An arithmetic or ordering operator, which is never evaluated.
     Other,
 }
 
 #[derive(Clone, PartialEq, Eq)]
 pub struct FunctionCall {
-    /// With its namespace, unless that is `core`.
+    /// The function's name, including any namespace other than `core`.
     pub name: String,
     pub arguments: Vec<Expression>,
     /// Whether `...` follows the last argument.
     pub expands: bool,
     pub line: usize,
-    /// Its bytes in the file.
+    /// The byte range of the call in its file.
     pub span: Range<usize>,
 }
 
+/// A loop: `for key_name, value_name in collection : key => value if condition`.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ForExpression {
     pub key_name: Option<String>,
     pub value_name: String,
     pub collection: Expression,
-    /// Present if the result is an object.
+    /// The key expression, if the result is an object.
     pub key: Option<Expression>,
     pub value: Expression,
     /// Whether `...` follows the value.
@@ -132,20 +135,20 @@ impl Expression {
         if let Self::Array(items) = self { Some(items) } else { None }
     }
 
-    /// A field of an object. Of a repeated key, the last one counts.
+    /// Returns a field of an object literal. The last duplicate key wins.
     pub fn field(&self, name: &str) -> Option<&Self> {
         let Self::Object(fields) = self else { return None };
         fields.iter().rfind(|(key, _)| key.as_str() == Some(name)).map(|(_, value)| value)
     }
 
-    /// The first two names of a reference such as `var.size`.
+    /// Returns the first two names of a reference such as `var.size`.
     pub fn reference(&self) -> Option<(&str, &str)> {
         let Self::Traversal(start, keys, _) = self else { return None };
         let Self::Variable(name) = &**start else { return None };
         Some((name, keys.first()?.as_ref()?.as_str()?))
     }
 
-    /// A keyword or an address, with or without quotes. Empty for anything else.
+    /// Formats a quoted or bare keyword or address. Any other expression gives an empty string.
     pub fn address(&self) -> String {
         match self {
             Self::String(text) | Self::Variable(text) => text.clone(),
@@ -157,7 +160,7 @@ impl Expression {
         }
     }
 
-    /// The expressions directly in this one.
+    /// Returns the direct subexpressions.
     pub fn parts(&self) -> Vec<&Self> {
         match self {
             Self::Null | Self::Bool(_) | Self::Number(_) | Self::String(_) | Self::Variable(_) => Vec::new(),
@@ -166,13 +169,15 @@ impl Expression {
             Self::Traversal(start, keys, _) => [&**start].into_iter().chain(keys.iter().flatten()).collect(),
             Self::Call(call) => call.arguments.iter().collect(),
             Self::Conditional(parts) => parts.iter().collect(),
-            Self::For(each) => {
-                [&each.collection, &each.value].into_iter().chain(&each.key).chain(&each.condition).collect()
-            }
+            Self::For(for_expr) => [&for_expr.collection, &for_expr.value]
+                .into_iter()
+                .chain(&for_expr.key)
+                .chain(&for_expr.condition)
+                .collect(),
         }
     }
 
-    /// Visits this expression and all in it.
+    /// Visits this expression and all subexpressions in pre-order.
     pub fn visit<'e>(&'e self, visit: &mut dyn FnMut(&'e Self)) {
         visit(self);
         self.parts().into_iter().for_each(|part| part.visit(visit));

@@ -1,47 +1,51 @@
-//! Makes an expression of the pieces of a string, a heredoc or a template file.
+//! Builds an expression from the tokens of a string, heredoc or template file.
 
 use crate::syntax::{Expression, ForExpression, FunctionCall};
 
 pub(super) enum TemplateToken {
-    /// At most one line.
+    /// Literal text of at most one line.
     Text(String),
     Value(Expression),
     If(Expression),
     Else,
     EndIf,
-    /// A loop that still lacks its value.
+    /// The header of a loop, without its body.
     For(Box<ForExpression>),
     EndFor,
 }
 
 /// Removes the indent that all lines of a `<<-` heredoc share. Blank lines do not count.
-pub(super) fn dedent(pieces: &mut [TemplateToken]) {
-    let (mut indent, mut lines, mut begins_line) = (usize::MAX, Vec::new(), true);
-    for piece in pieces {
+pub(super) fn dedent(tokens: &mut [TemplateToken]) {
+    let mut indent = usize::MAX;
+    let mut lines = Vec::new();
+    let mut begins_line = true;
+    for token in tokens {
         let is_first =
-            std::mem::replace(&mut begins_line, matches!(piece, TemplateToken::Text(text) if text.ends_with('\n')));
-        match piece {
+            std::mem::replace(&mut begins_line, matches!(token, TemplateToken::Text(text) if text.ends_with('\n')));
+        match token {
             _ if !is_first => {}
             TemplateToken::Text(text) if begins_line && text.trim().is_empty() => {}
             TemplateToken::Text(text) => {
-                indent = indent.min(text.chars().take_while(|letter| letter.is_whitespace()).count());
+                indent = indent.min(text.chars().take_while(|character| character.is_whitespace()).count());
                 lines.push(text);
             }
             _ => indent = 0,
         }
     }
+
     for line in lines {
         *line = line.chars().skip(indent).collect();
     }
 }
 
-/// The expression up to the end, or up to the piece that ends a directive. `None` if the directives do not match.
+/// Assembles tokens up to the end of the input or of the enclosing directive, whose closing token is also returned.
+/// Returns `None` if the directives are unbalanced.
 pub(super) fn assemble(
-    pieces: &mut impl Iterator<Item = TemplateToken>,
+    tokens: &mut impl Iterator<Item = TemplateToken>,
 ) -> Option<(Expression, Option<TemplateToken>)> {
     let mut parts = Vec::new();
     let end = loop {
-        match pieces.next() {
+        match tokens.next() {
             Some(TemplateToken::Text(text) | TemplateToken::Value(Expression::String(text))) => {
                 match parts.last_mut() {
                     Some(Expression::String(before)) => before.push_str(&text),
@@ -50,33 +54,34 @@ pub(super) fn assemble(
             }
             Some(TemplateToken::Value(value)) => parts.push(value),
             Some(TemplateToken::If(condition)) => {
-                let (then, end) = assemble(pieces)?;
+                let (then, end) = assemble(tokens)?;
                 let rest = match end {
-                    Some(TemplateToken::Else) => assemble(pieces)?,
+                    Some(TemplateToken::Else) => assemble(tokens)?,
                     end => (Expression::String(String::new()), end),
                 };
                 let (otherwise, Some(TemplateToken::EndIf)) = rest else { return None };
                 parts.push(Expression::Conditional(Box::new([condition, force_string(then), force_string(otherwise)])));
             }
-            Some(TemplateToken::For(mut each)) => {
-                let (value, Some(TemplateToken::EndFor)) = assemble(pieces)? else { return None };
-                each.value = value;
-                let arguments = vec![Expression::String(String::new()), Expression::For(each)];
+            Some(TemplateToken::For(mut for_expr)) => {
+                let (value, Some(TemplateToken::EndFor)) = assemble(tokens)? else { return None };
+                for_expr.value = value;
+                let arguments = vec![Expression::String(String::new()), Expression::For(for_expr)];
                 let join = FunctionCall { name: "join".to_owned(), arguments, expands: false, line: 0, span: 0..0 };
                 parts.push(Expression::Call(Box::new(join)));
             }
             end => break end,
         }
     };
-    let whole = match parts.as_slice() {
+
+    let expression = match parts.as_slice() {
         [] => Expression::String(String::new()),
         [Expression::String(_)] => parts.pop()?,
         _ => Expression::Template(parts),
     };
-    Some((whole, end))
+    Some((expression, end))
 }
 
-/// `"${1}"` is a number, but the result of a directive is always a text.
+/// Makes a branch evaluate to a string. `"${1}"` is a number, but a directive always yields a string.
 fn force_string(mut branch: Expression) -> Expression {
     if let Expression::Template(parts) = &mut branch {
         parts.push(Expression::String(String::new()));

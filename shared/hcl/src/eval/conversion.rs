@@ -1,4 +1,4 @@
-//! The conversions between types that the engines make on their own, and equality, which depends on them.
+//! Implicit type conversions, and the equality that depends on them.
 
 use std::collections::BTreeMap;
 
@@ -10,14 +10,14 @@ use crate::eval::value::{AbstractValue, MAX_KEY_ALTERNATIVES, ValueShape};
 /// The types of larger values are not compared.
 const MAX_COMPARED_NODES: usize = 1000;
 
-/// Adds all that a conversion can make of a value as alternatives.
+/// Widens a value: adds every possible result of the conversion as an alternative.
 pub fn widen(value: &AbstractValue, conversion: Conversion) -> AbstractValue {
     Widening { conversion, cache: BTreeMap::new() }.widen_value(value)
 }
 
 struct Widening {
     conversion: Conversion,
-    /// The new alternatives, by the addresses of shared values.
+    /// Memoized results, keyed by the address of the shared value.
     cache: BTreeMap<usize, AbstractValue>,
 }
 
@@ -27,9 +27,10 @@ impl Widening {
         if value.covers(self.conversion) {
             return value.clone();
         }
-        if let Some(done) = self.cache.get(&value.address()) {
-            return done.clone().with_origins(value.origins().clone());
+        if let Some(cached) = self.cache.get(&value.address()) {
+            return cached.clone().with_origins(value.origins().clone());
         }
+
         let result: AbstractValue = value.shapes().iter().map(|shape| self.widen_shape(shape)).collect();
         result.mark_as_covering(self.conversion);
         self.cache.insert(value.address(), result.clone());
@@ -55,6 +56,7 @@ impl Widening {
             ValueShape::Tuple(items) => ValueShape::Tuple(items.iter().map(|item| self.widen_value(item)).collect()),
             ValueShape::List(item) => ValueShape::List(self.widen_value(item)),
         };
+
         let is_set = matches!(list, ValueShape::Set { .. });
         let is_empty = matches!(&list, ValueShape::Tuple(items) if items.is_empty());
         let list = AbstractValue::from(list);
@@ -68,7 +70,7 @@ impl Widening {
     }
 }
 
-/// Whether a conditional with these results converts neither of them.
+/// Whether a conditional with these two branches converts neither of them.
 pub(super) fn have_same_type(one: &AbstractValue, other: &AbstractValue) -> bool {
     if !one.has_evident_type() || !other.has_evident_type() {
         return false;
@@ -76,6 +78,7 @@ pub(super) fn have_same_type(one: &AbstractValue, other: &AbstractValue) -> bool
     if one.node_count().saturating_mul(other.node_count()) > MAX_COMPARED_NODES.pow(2) {
         return false;
     }
+
     let is_same = |one: &ValueShape, other: &ValueShape| match (one, other) {
         (ValueShape::Bool(_), ValueShape::Bool(_))
         | (ValueShape::Number(_), ValueShape::Number(_))
@@ -93,11 +96,12 @@ pub(super) fn have_same_type(one: &AbstractValue, other: &AbstractValue) -> bool
     one.shapes().iter().all(|one| other.shapes().iter().all(|other| is_same(one, other)))
 }
 
-/// A result of a conditional, after its conversion to a type that also fits `other`: `true ? 1 : "a"` is `"1"`.
+/// Converts the chosen branch of a conditional to a type that also fits `other`: `true ? 1 : "a"` is `"1"`.
 pub(super) fn unify_branch(chosen: &AbstractValue, other: &AbstractValue) -> AbstractValue {
     if chosen.has_evident_type() && other.has_evident_type() {
         return widen(chosen, Conversion::ScalarToString);
     }
+
     let is_tuple = !other.is_failure() && other.shapes().iter().all(|shape| matches!(shape, ValueShape::Tuple(_)));
     match chosen.items() {
         // Only its items can become sets.
@@ -144,7 +148,7 @@ pub(super) fn to_bool(value: &AbstractValue) -> AbstractValue {
     })
 }
 
-/// The set of the items of a list, which already have one type.
+/// Converts a list, whose items already have one type, to a set.
 pub(super) fn to_set(list: &AbstractValue) -> AbstractValue {
     let is_single = match list.single_shape() {
         Some(ValueShape::Tuple(items)) => items.len() == 1,
@@ -154,11 +158,12 @@ pub(super) fn to_set(list: &AbstractValue) -> AbstractValue {
     ValueShape::Set { item: list.any_item(), is_single }.into()
 }
 
-/// The result of `==`, if it is the same for all alternatives. `1 == "1"` is false.
+/// Evaluates `==`, if all alternatives agree on the result. `1 == "1"` is false.
 pub(super) fn are_equal(one: &AbstractValue, other: &AbstractValue) -> Option<bool> {
     if one.shapes().len().min(other.shapes().len()) > MAX_KEY_ALTERNATIVES {
         return None;
     }
+
     let mut results = one.shapes().iter().flat_map(|one| other.shapes().iter().map(move |other| is_equal(one, other)));
     let first = results.next()??;
     if results.all(|result| result == Some(first)) { Some(first) } else { None }

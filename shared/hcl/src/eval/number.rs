@@ -1,20 +1,20 @@
-//! Decimal numbers in the form in which the engines write them.
+//! Decimal numbers, formatted as OpenTofu and Terraform print them.
 
-/// The engines round a number with about 150 digits.
+/// The longest supported number. The engines start rounding at about 150 digits.
 const MAX_DIGITS: usize = 60;
 
-/// Without an exponent and without needless zeros: `01.50e1` is `15`.
+/// A number in canonical form, without an exponent or redundant zeros: `01.50e1` is `15`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Decimal(String);
 
 impl Decimal {
-    /// `None` for any other text, for a very long number, and for a negative zero.
+    /// Parses a decimal number. Returns `None` for invalid input, a very long number, or negative zero.
     pub fn parse(text: &str) -> Option<Self> {
         let sign = if text.starts_with('-') { "-" } else { "" };
         let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
         let (decimal, exponent) = unsigned.split_once(['e', 'E']).unwrap_or((unsigned, "0"));
-        let (whole, fraction) = decimal.split_once('.').unwrap_or((decimal, ""));
-        let digits = format!("{whole}{fraction}");
+        let (integer, fraction) = decimal.split_once('.').unwrap_or((decimal, ""));
+        let digits = format!("{integer}{fraction}");
         if digits.is_empty() || digits.len() > MAX_DIGITS || !digits.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
@@ -22,14 +22,15 @@ impl Decimal {
         // The zeros on both sides leave room to move the point.
         let zeros = "0".repeat(MAX_DIGITS);
         let padded = format!("{zeros}{digits}{zeros}");
-        let point = (MAX_DIGITS + whole.len()).checked_add_signed(exponent.parse().ok()?)?;
-        let (whole, fraction) = padded.split_at_checked(point)?;
-        match (whole.trim_start_matches('0'), fraction.trim_end_matches('0')) {
+        let point = (MAX_DIGITS + integer.len()).checked_add_signed(exponent.parse().ok()?)?;
+        let (integer, fraction) = padded.split_at_checked(point)?;
+
+        match (integer.trim_start_matches('0'), fraction.trim_end_matches('0')) {
             ("", "") if sign == "-" => None,
             ("", "") => Some(Self::from(0)),
             ("", fraction) => Some(Self(format!("{sign}0.{fraction}"))),
-            (whole, "") => Some(Self(format!("{sign}{whole}"))),
-            (whole, fraction) => Some(Self(format!("{sign}{whole}.{fraction}"))),
+            (integer, "") => Some(Self(format!("{sign}{integer}"))),
+            (integer, fraction) => Some(Self(format!("{sign}{integer}.{fraction}"))),
         }
     }
 

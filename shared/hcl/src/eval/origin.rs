@@ -1,18 +1,19 @@
-//! Where a value comes from, if not from the files of the repository.
+//! Taint labels for values.
 
 use std::collections::BTreeSet;
 
+/// An input, other than the repository's own files, that can influence a value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ValueOrigin {
     /// An environment variable.
     Environment(String),
-    /// A command, with its words up to the first one that is not known to be public.
+    /// A command, with its arguments up to the first one that is not known to be public.
     Command(Vec<String>),
     /// An encrypted file, or one that is not a part of the repository.
     File(String),
-    /// Something that plangate cannot follow, with its place.
+    /// A construct that plangate cannot analyze, described with its location.
     Unclear(String),
-    /// All outputs of the dependency with this number. Published outputs are no secrets.
+    /// All outputs of the dependency with this index. Published outputs are not secret.
     Outputs(usize),
     /// The account of the workspace, which takes the place of `get_aws_account_id()`.
     Account,

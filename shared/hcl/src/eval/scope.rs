@@ -1,4 +1,4 @@
-//! The value of an expression at one place. Each result has the origins of all that can decide it.
+//! Evaluates expressions in a scope. A result carries the origins of every value that can influence it.
 
 mod calls;
 mod loops;
@@ -16,50 +16,52 @@ use crate::eval::string::Gap;
 use crate::eval::value::{AbstractValue, BlockRef, PartialObject, ValueShape};
 use crate::syntax::{Expression, FunctionCall, Operator};
 
-/// How much work an evaluation may take. Beyond a bound, less is known.
+/// Limits on the work of an evaluation. Exceeding one loses precision, and is not an error.
 pub struct EvalLimits {
-    /// The most expressions inside each other, including those that they refer to.
+    /// The maximum nesting of expressions, including the expressions that they reference.
     pub max_nesting_levels: usize,
-    /// The most passes through loops inside each other. A longer loop has one pass, with all items as alternatives.
+    /// The maximum number of iterations to unroll across nested loops. A longer loop is evaluated once, with all items
+    /// as alternatives.
     pub max_loop_iterations: usize,
     pub concatenation: Concatenation,
 }
 
-/// The beginning of a reference: `local.sizes[var.stage]` has the name `local` and the key `sizes`.
+/// The static prefix of a reference: `local.sizes[var.stage]` has the name `local` and the key `sizes`.
 pub struct ReferencePrefix<'e> {
     pub name: &'e str,
-    /// The keys up to the first one that is not written as a name or a text.
+    /// The leading keys that are identifiers or string literals.
     pub keys: &'e [&'e str],
-    /// The byte of its file at which it begins, if anything follows the name.
+    /// The byte offset of the reference in its file, unless it is a bare name.
     pub offset: Option<usize>,
 }
 
-/// The value of the name of a reference and of its first keys.
+/// The value of a reference's name and of its first `used_keys` keys.
 pub struct ResolvedPrefix {
     pub value: AbstractValue,
     pub used_keys: usize,
 }
 
-/// What differs between the users of the evaluator: their names and their own functions.
+/// Supplies the evaluator with variables, custom functions and limits.
 pub trait EvalContext: Clone {
     const LIMITS: EvalLimits;
 
-    /// The current number of expressions inside each other, which all scopes of an evaluation share.
+    /// The current nesting depth, shared by all scopes of an evaluation.
     fn depth(&self) -> &Cell<usize>;
 
+    /// Resolves a reference whose name is not bound by a loop or template.
     fn resolve(&self, reference: &ReferencePrefix<'_>) -> ResolvedPrefix;
 
-    /// The result of an own function, with all its origins. `None` leaves the call to the evaluator.
+    /// Calls a custom function, whose result must carry all its origins. `None` falls back to the built-in functions.
     fn call(_scope: &EvalScope<Self>, _call: &FunctionCall, _arguments: &[AbstractValue]) -> Option<AbstractValue> {
         None
     }
 
-    /// The origin that any other function adds to those of its arguments.
+    /// Returns the origin that a non-custom function adds to the origins of its arguments.
     fn function_origin(&self, _call: &FunctionCall) -> Option<ValueOrigin> {
         None
     }
 
-    /// An attribute of a [`ValueShape::Block`] that [`Self::resolve`] has returned.
+    /// Evaluates an attribute of a [`ValueShape::Block`] that [`Self::resolve`] returned.
     fn attribute(&self, _block: &BlockRef, _name: &str) -> AbstractValue {
         AbstractValue::unknown()
     }
@@ -67,57 +69,62 @@ pub trait EvalContext: Clone {
     /// Called when a result depends on one field of a value with these origins, or on all of it.
     fn record_use(&self, _origins: &OriginSet, _field: Option<&str>) {}
 
-    /// Called when an expression is unknown because of [`Bounds::depth`].
+    /// Called when an expression is unknown because it exceeds [`EvalLimits::max_nesting_levels`].
     fn record_depth_exceeded(&self) {}
 }
 
+/// A lexical scope in which expressions are evaluated.
 #[derive(Clone)]
 pub struct EvalScope<C> {
     pub context: C,
-    /// The names of the loops and templates around it.
+    /// The variables bound by enclosing loops and templates.
     bindings: BTreeMap<String, AbstractValue>,
     /// False in a branch that the engine does not choose.
     is_chosen: bool,
-    /// The product of the lengths of the loops around it.
-    passes: usize,
+    /// The product of the lengths of the enclosing loops.
+    iterations: usize,
     /// Set by each step that is not certain to succeed. `try` reads it.
     can_fail: Rc<Cell<bool>>,
 }
 
 impl<C: EvalContext> EvalScope<C> {
     pub fn new(context: C) -> Self {
-        Self { context, bindings: BTreeMap::new(), is_chosen: true, passes: 1, can_fail: Rc::default() }
+        Self { context, bindings: BTreeMap::new(), is_chosen: true, iterations: 1, can_fail: Rc::default() }
     }
 
-    /// The same place with further names.
-    pub fn with_bindings(&self, names: impl IntoIterator<Item = (String, AbstractValue)>) -> Self {
+    /// Returns a child scope with additional variables.
+    pub fn with_bindings(&self, bindings: impl IntoIterator<Item = (String, AbstractValue)>) -> Self {
         let mut inner = self.clone();
-        inner.bindings.extend(names);
+        inner.bindings.extend(bindings);
         inner
     }
 
-    /// The same place without the names of loops, as a template file has it.
+    /// Returns a scope without loop variables, for evaluating a template file.
     pub fn without_bindings(&self) -> Self {
         Self { bindings: BTreeMap::new(), ..self.clone() }
     }
 
+    /// Whether this scope is in a branch that the engine can take.
     pub const fn is_chosen(&self) -> bool {
         self.is_chosen
     }
 
+    /// Returns every value that the engine can compute for `expression`.
     pub fn evaluate(&self, expression: &Expression) -> AbstractValue {
         let depth = self.context.depth().get();
         if depth >= C::LIMITS.max_nesting_levels {
             self.context.record_depth_exceeded();
             return self.track_failure(AbstractValue::unknown());
         }
+
         self.context.depth().set(depth + 1);
         let value = self.evaluate_node(expression);
         self.context.depth().set(depth);
+
         self.track_failure(value)
     }
 
-    /// Notes that a result is computed from these values. Returns their origins.
+    /// Records that a result is computed from these values, and returns their origins.
     pub fn record_uses<'v>(&self, values: impl IntoIterator<Item = &'v AbstractValue>) -> OriginSet {
         let origins = values.into_iter().flat_map(AbstractValue::all_origins).collect();
         if self.is_chosen {
@@ -126,7 +133,7 @@ impl<C: EvalContext> EvalScope<C> {
         origins
     }
 
-    /// A step can fail if it takes or gives a value that is not exactly known. The parts of a collection count when a step takes them.
+    /// Sets `can_fail` unless `value` is exactly known. The items of a collection are checked only when they are used.
     fn track_failure(&self, value: AbstractValue) -> AbstractValue {
         let is_definite = match value.single_shape() {
             Some(
@@ -182,7 +189,7 @@ impl<C: EvalContext> EvalScope<C> {
         self.build_object(entries.collect())
     }
 
-    /// Of a repeated key, the last one counts. Each field also gets the origins of its key.
+    /// Builds an object in which the last duplicate key wins. Each field inherits the origins of its key.
     fn build_object(&self, entries: Vec<(AbstractValue, AbstractValue)>) -> AbstractValue {
         let mut object = PartialObject::default();
         let mut origins = OriginSet::new();
@@ -192,39 +199,44 @@ impl<C: EvalContext> EvalScope<C> {
                 object.insert(name, field);
                 continue;
             }
+
             self.can_fail.set(true);
             if key.possible_strings().is_empty() {
                 origins.extend(field.all_origins());
             }
             object.insert_optional(&key, &field);
         }
+
         AbstractValue::literal_object(object).with_origins(origins)
     }
 
     fn evaluate_conditional(&self, [condition, then, otherwise]: &[Expression; 3]) -> AbstractValue {
         let condition = self.evaluate(condition);
+
         // The keyword `null` fits any type. Any other null can have a type of its own.
         let has_null = [then, otherwise].contains(&&Expression::Null);
-        let converted = |chosen: &AbstractValue, other: &AbstractValue| {
+        let convert = |chosen: &AbstractValue, other: &AbstractValue| {
             if has_null || have_same_type(chosen, other) {
                 return chosen.clone();
             }
             self.can_fail.set(true);
             unify_branch(chosen, other)
         };
+
         let result = match condition.to_bool() {
             Some(flag) => {
                 let [chosen, other] = if flag { [then, otherwise] } else { [otherwise, then] };
                 let other = Self { is_chosen: false, can_fail: Rc::default(), ..self.clone() }.evaluate(other);
-                converted(&self.evaluate(chosen), &other).with_secrets_of(&other)
+                convert(&self.evaluate(chosen), &other).with_secrets_of(&other)
             }
             None => {
                 self.can_fail.set(true);
                 let then = self.evaluate(then);
                 let otherwise = self.evaluate(otherwise);
-                converted(&then, &otherwise).or(converted(&otherwise, &then))
+                convert(&then, &otherwise).or(convert(&otherwise, &then))
             }
         };
+
         result.with_origins(self.record_uses([&condition]))
     }
 
@@ -237,18 +249,20 @@ impl<C: EvalContext> EvalScope<C> {
             (Operator::NotEqual, [one, other]) => are_equal(one, other).map(|is_equal| !is_equal),
             _ => None,
         };
+
         result
             .map_or_else(|| AbstractValue::from_gap(Gap::NoParent), AbstractValue::from_bool)
             .with_origins(self.record_uses(operands))
     }
 
-    /// One operand with the value `decisive` is the result, whatever the others are.
+    /// Evaluates `&&` or `||`. One operand that equals `decisive` determines the result.
     fn evaluate_logical(&self, operands: &[AbstractValue], decisive: bool) -> Option<bool> {
         let flags: Vec<Option<bool>> = operands.iter().map(AbstractValue::to_bool).collect();
         let has_unknown = flags.contains(&None);
         if has_unknown {
             self.can_fail.set(true);
         }
+
         if flags.contains(&Some(decisive)) {
             Some(decisive)
         } else if has_unknown {

@@ -1,42 +1,44 @@
-//! Texts of which only parts are known.
+//! Partially known strings.
 
 use std::sync::Arc;
 
 use icu_normalizer::ComposingNormalizerBorrowed;
 
-/// The kinds of unknown values. They differ in where a path with such a part can lead.
+/// An unknown value, classified by where a path that contains it can point.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Gap {
     /// A variable without a value, or an attribute of a resource.
     Anything,
-    /// Anything without `..`: a number, a hash, or what a function makes of texts without `..`.
+    /// A value without `..`: a number, a hash, or a function of strings without `..`.
     NoParent,
-    /// What the `*` of a `fileset` finds: a part of one name.
+    /// A match of `*` in a `fileset` pattern: part of one path segment.
     GlobName,
-    /// What its `**` finds: any number of names.
+    /// A match of `**` in a `fileset` pattern: any number of path segments.
     GlobPath,
     /// The absolute path of the repository, which differs between machines.
     Repository,
 }
 
+/// A known or unknown section of a [`PartialString`].
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum StringPart {
     Gap(Gap),
     Known(String),
 }
 
-/// One position in a text.
+/// A character or a gap of a [`PartialString`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum PartialChar {
     Gap(Gap),
     Known(char),
 }
 
-/// `"envs/${var.stage}.yaml"` is `envs/`, a gap, and `.yaml`. No known part is empty or follows another one.
+/// A string with gaps: `"envs/${var.stage}.yaml"` is `envs/`, a gap, and `.yaml`. Known parts are never empty or
+/// adjacent.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PartialString(Arc<[StringPart]>);
 
-/// The engines compose letters and accents in every text (Unicode NFC).
+/// Applies Unicode NFC normalization, as the engines do to every string.
 pub fn normalize_nfc(text: String) -> String {
     if text.is_ascii() { text } else { ComposingNormalizerBorrowed::new_nfc().normalize(&text).into_owned() }
 }
@@ -51,11 +53,13 @@ impl FromIterator<StringPart> for PartialString {
                 (_, part) => joined.push(part),
             }
         }
+
         for part in &mut joined {
             if let StringPart::Known(known) = part {
                 *known = normalize_nfc(std::mem::take(known));
             }
         }
+
         Self(joined.into())
     }
 }
@@ -79,10 +83,10 @@ impl From<Gap> for PartialString {
 }
 
 impl From<PartialChar> for PartialString {
-    fn from(sign: PartialChar) -> Self {
-        match sign {
+    fn from(character: PartialChar) -> Self {
+        match character {
             PartialChar::Gap(gap) => gap.into(),
-            PartialChar::Known(letter) => letter.to_string().into(),
+            PartialChar::Known(known) => known.to_string().into(),
         }
     }
 }
@@ -99,7 +103,7 @@ impl PartialString {
         })
     }
 
-    /// The whole text, if it has no gap.
+    /// Returns the whole string, if it has no gap.
     pub fn as_exact(&self) -> Option<&str> {
         match self.parts() {
             [] => Some(""),
@@ -108,12 +112,12 @@ impl PartialString {
         }
     }
 
-    /// What is before the first gap.
+    /// Returns the text before the first gap.
     pub fn known_prefix(&self) -> &str {
         if let Some(StringPart::Known(start)) = self.0.first() { start } else { "" }
     }
 
-    /// What is behind the last gap.
+    /// Returns the text after the last gap.
     pub fn known_suffix(&self) -> &str {
         if let Some(StringPart::Known(end)) = self.0.last() { end } else { "" }
     }
@@ -130,18 +134,23 @@ impl PartialString {
         self.0.iter().any(|part| matches!(part, StringPart::Gap(gap) if gaps.contains(gap)))
     }
 
-    /// Whether it has no gap but the path of the repository.
+    /// Whether the string has no gap other than the repository's path.
     pub fn is_fixed(&self) -> bool {
         !self.has_any_gap(&[Gap::Anything, Gap::NoParent, Gap::GlobName, Gap::GlobPath])
     }
 
-    /// The gap for something that is made of parts of this text.
+    /// Returns a gap that covers any string built from parts of this one.
     pub fn to_gap(&self) -> Gap {
-        let leads_up = self.0.iter().any(|part| matches!(part, StringPart::Known(known) if known.contains("..")));
-        if leads_up || self.has_any_gap(&[Gap::Anything, Gap::Repository]) { Gap::Anything } else { Gap::NoParent }
+        let has_parent_segment =
+            self.0.iter().any(|part| matches!(part, StringPart::Known(known) if known.contains("..")));
+        if has_parent_segment || self.has_any_gap(&[Gap::Anything, Gap::Repository]) {
+            Gap::Anything
+        } else {
+            Gap::NoParent
+        }
     }
 
-    /// Its bytes. A gap counts as one.
+    /// Returns the length in bytes, counting each gap as one.
     pub fn byte_len(&self) -> usize {
         self.0.iter().map(|part| if let StringPart::Known(known) = part { known.len() } else { 1 }).sum()
     }
@@ -150,12 +159,12 @@ impl PartialString {
         self.0.iter().chain(next.into().parts()).cloned().collect()
     }
 
-    /// The text with `filler` in place of each gap.
+    /// Replaces each gap with `filler`.
     pub fn fill_gaps(&self, filler: &str) -> String {
         self.0.iter().map(|part| if let StringPart::Known(known) = part { known.as_str() } else { filler }).collect()
     }
 
-    /// The source of a template or a file in HCL. Nothing defines `unknown`, so each gap stays one.
+    /// Returns HCL source in which each gap is a reference to an undefined variable, and so stays unknown.
     pub fn to_template(&self) -> String {
         self.fill_gaps("${unknown}")
     }
@@ -169,13 +178,14 @@ impl PartialString {
                 current.push(part.clone());
                 continue;
             };
-            for (number, piece) in known.split(separator).enumerate() {
-                if number > 0 {
+            for (index, piece) in known.split(separator).enumerate() {
+                if index > 0 {
                     pieces.push(current.drain(..).collect());
                 }
                 current.push(StringPart::Known(piece.to_owned()));
             }
         }
+
         pieces.push(current.into_iter().collect());
         pieces
     }
@@ -185,7 +195,7 @@ impl PartialString {
         pieces.iter().flat_map(|piece| separator.iter().chain(piece.parts())).skip(1).cloned().collect()
     }
 
-    /// `None` unless the text is known to end with `suffix`.
+    /// Removes `suffix`, if the string is known to end with it.
     pub fn strip_suffix(&self, suffix: &str) -> Option<Self> {
         let end = self.known_suffix().strip_suffix(suffix)?;
         let mut parts = self.0.to_vec();

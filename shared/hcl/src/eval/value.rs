@@ -1,4 +1,4 @@
-//! All that an expression can be, and where it comes from.
+//! The abstract domain: the possible values of an expression, with their origins.
 
 mod json;
 mod object;
@@ -14,15 +14,15 @@ use crate::eval::string::{Gap, PartialString};
 
 /// A value with more alternatives is unknown.
 pub(super) const MAX_ALTERNATIVES: usize = 2048;
-/// The most alternatives of a key that are kept apart.
+/// The maximum number of alternatives of a key that are tracked separately.
 pub const MAX_KEY_ALTERNATIVES: usize = 64;
-/// A value with more collections inside each other is unknown.
+/// A value with more deeply nested collections is unknown.
 const MAX_NESTING_LEVELS: usize = 160;
 
-/// One alternative.
+/// One alternative of an [`AbstractValue`].
 #[derive(Clone)]
 pub enum ValueShape {
-    /// It can have any type. The gap holds for each text in it.
+    /// A value of any type. The gap applies to every string in it.
     Unknown(Gap),
     Null,
     Bool(bool),
@@ -43,6 +43,7 @@ pub enum ValueShape {
     Block(BlockRef),
 }
 
+/// A block whose attributes the evaluation context resolves lazily.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BlockRef {
     /// The outputs of the module with this number.
@@ -51,7 +52,7 @@ pub enum BlockRef {
     Resource { module: usize, address: String },
 }
 
-/// What a conversion to a type that is not known can do, at any depth. Each kind includes those before it.
+/// The possible effect of converting to an unknown type, at any depth. Each variant includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
 pub enum Conversion {
     /// `1` can become `"1"`.
@@ -62,20 +63,22 @@ pub enum Conversion {
     AnyType,
 }
 
-/// The engine's value is one of the alternatives, unless the engine fails. It cannot be printed, because it may be a secret.
+/// A set of alternatives that contains the engine's value, unless the engine fails. The type has no `Debug` or
+/// `Display`, because it may hold a secret.
 #[derive(Clone)]
 pub struct AbstractValue {
     content: Rc<SharedValue>,
-    /// They also count for each part of it.
+    /// The origins of the whole value, which also apply to each nested value.
     origins: OriginSet,
 }
 
-/// Values share their parts, so a walk through all of them can take exponential time. These summaries avoid it.
+/// The alternatives of a value, with cached summaries. Values form a DAG, so a full walk can take exponential time.
 struct SharedValue {
     shapes: Vec<ValueShape>,
-    /// Whether its collections are tuples and objects, as `[..]` and `{..}` make them. Lists and maps convert their items.
+    /// Whether its collections are tuples and objects, as `[..]` and `{..}` make them. Lists and maps convert their
+    /// items.
     is_literal: bool,
-    /// Whether that holds at any depth, and no part is null or unknown.
+    /// Whether `is_literal` holds at every depth, and no nested value is null or unknown.
     has_evident_type: bool,
     /// The conversion whose results are all among its alternatives.
     covered: Cell<Option<Conversion>>,
@@ -84,7 +87,7 @@ struct SharedValue {
     levels: usize,
 }
 
-/// What makes two alternatives the same.
+/// The key by which alternatives are deduplicated.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum ShapeKey {
     Unknown(Gap),
@@ -111,7 +114,7 @@ impl ValueShape {
         })
     }
 
-    /// The values directly in it.
+    /// Returns the directly nested values.
     fn children(&self) -> Vec<&AbstractValue> {
         match self {
             Self::Tuple(items) => items.iter().collect(),
@@ -121,7 +124,7 @@ impl ValueShape {
         }
     }
 
-    /// What it is in a template. `None` if the engine fails there.
+    /// Converts the alternative to a string, as interpolation does. Returns `None` if the engine would fail.
     pub fn to_partial_string(&self) -> Option<PartialString> {
         match self {
             Self::Unknown(gap) => Some((*gap).into()),
@@ -132,7 +135,7 @@ impl ValueShape {
         }
     }
 
-    /// The keys and values that a loop over it gets.
+    /// Returns the keys and values that a `for` expression iterates over.
     pub fn entries(&self) -> Vec<(AbstractValue, AbstractValue)> {
         match self {
             Self::Unknown(gap) => vec![(AbstractValue::from_gap(*gap), AbstractValue::from_gap(*gap))],
@@ -158,7 +161,7 @@ impl From<ValueShape> for AbstractValue {
     }
 }
 
-/// One of several values. Objects keep the origins of their fields apart; otherwise each part gets the origins of all.
+/// Builds the union of several values. Objects keep their origins per field; otherwise the union gets all origins.
 impl FromIterator<Self> for AbstractValue {
     fn from_iter<I: IntoIterator<Item = Self>>(values: I) -> Self {
         let mut values = Vec::from_iter(values);
@@ -170,27 +173,30 @@ impl FromIterator<Self> for AbstractValue {
         if !values.iter().all(Self::is_object) {
             origins.extend(values.iter().flat_map(Self::all_origins));
         }
+
         let mut seen = BTreeSet::new();
         let mut shapes = Vec::new();
         for shape in values.iter().flat_map(Self::shapes) {
-            if shape.dedup_key().is_none_or(|identity| seen.insert(identity)) {
+            if shape.dedup_key().is_none_or(|key| seen.insert(key)) {
                 shapes.push(shape.clone());
             }
             if shapes.len() > MAX_ALTERNATIVES {
                 return Self::unknown().with_origins(values.iter().flat_map(Self::all_origins)).with_origins(origins);
             }
         }
+
         Self::new(shapes, values.iter().all(Self::is_literal)).with_origins(origins)
     }
 }
 
-/// Making values.
+/// Constructors and combinators.
 impl AbstractValue {
     fn new(shapes: Vec<ValueShape>, is_literal: bool) -> Self {
-        let mut origins_of_parts = OriginSet::new();
-        let mut size = shapes.len();
+        let mut nested_origins = OriginSet::new();
+        let mut node_count = shapes.len();
         let mut levels = 0;
         let mut has_evident_type = is_literal && !shapes.is_empty();
+
         for shape in &shapes {
             has_evident_type &= match shape {
                 ValueShape::Bool(_) | ValueShape::Number(_) | ValueShape::String(_) | ValueShape::Tuple(_) => true,
@@ -198,28 +204,30 @@ impl AbstractValue {
                 _ => false,
             };
             for part in shape.children() {
-                origins_of_parts.extend(part.origins.iter().chain(&part.content.nested_origins).cloned());
-                size = size.saturating_add(part.content.node_count);
+                nested_origins.extend(part.origins.iter().chain(&part.content.nested_origins).cloned());
+                node_count = node_count.saturating_add(part.content.node_count);
                 levels = levels.max(part.content.levels + 1);
                 has_evident_type &= part.content.has_evident_type;
             }
         }
+
         if levels > MAX_NESTING_LEVELS {
-            return Self::unknown().with_origins(origins_of_parts);
+            return Self::unknown().with_origins(nested_origins);
         }
+
         let content = SharedValue {
             shapes,
             is_literal,
             has_evident_type,
             covered: Cell::new(None),
-            nested_origins: origins_of_parts,
-            node_count: size,
+            nested_origins,
+            node_count,
             levels,
         };
         Self { content: Rc::new(content), origins: OriginSet::new() }
     }
 
-    /// No alternative: the engine fails here, unless `try` catches it. An absent field is the same.
+    /// Returns the value without alternatives. It represents an evaluation error, or an absent field.
     pub fn failure() -> Self {
         Self::new(Vec::new(), true)
     }
@@ -240,6 +248,7 @@ impl AbstractValue {
         ValueShape::Bool(flag).into()
     }
 
+    /// Parses a number. An unsupported one is unknown.
     pub fn from_digits(digits: &str) -> Self {
         Decimal::parse(digits).map_or(ValueShape::Unknown(Gap::NoParent), ValueShape::Number).into()
     }
@@ -248,12 +257,12 @@ impl AbstractValue {
         ValueShape::String(text.into()).into()
     }
 
-    /// As `[..]` makes it.
+    /// Builds a tuple, like the literal `[..]`.
     pub fn tuple(items: impl IntoIterator<Item = Self>) -> Self {
         Self::new(vec![ValueShape::Tuple(items.into_iter().collect())], true)
     }
 
-    /// As `{..}` makes it.
+    /// Builds an object, like the literal `{..}`.
     pub fn object(fields: impl IntoIterator<Item = (String, Self)>) -> Self {
         Self::literal_object(fields.into_iter().collect())
     }
@@ -266,14 +275,17 @@ impl AbstractValue {
         ValueShape::Object(Rc::new(object)).into()
     }
 
+    /// Builds a list of unknown length, in which `item` covers every element.
     pub fn list(item: Self) -> Self {
         ValueShape::List(item).into()
     }
 
+    /// Builds a set of unknown size, in which `item` covers every element.
     pub fn set(item: Self) -> Self {
         ValueShape::Set { item, is_single: false }.into()
     }
 
+    /// Returns the union of both values.
     pub fn or(self, other: Self) -> Self {
         Self::from_iter([self, other])
     }
@@ -294,7 +306,7 @@ impl AbstractValue {
     }
 }
 
-/// Reading values.
+/// Accessors.
 impl AbstractValue {
     pub fn shapes(&self) -> &[ValueShape] {
         &self.content.shapes
@@ -308,7 +320,7 @@ impl AbstractValue {
         &self.origins
     }
 
-    /// Its own origins and those of all its parts.
+    /// Returns the origins of the value and of all nested values.
     pub fn all_origins(&self) -> OriginSet {
         &self.origins | &self.content.nested_origins
     }
@@ -317,7 +329,7 @@ impl AbstractValue {
         self.shapes().is_empty()
     }
 
-    /// Whether it can be something else than absent or null.
+    /// Whether the value can be anything other than absent or null.
     pub fn can_be_present(&self) -> bool {
         self.shapes().iter().any(|shape| !matches!(shape, ValueShape::Null))
     }
@@ -338,7 +350,7 @@ impl AbstractValue {
         self.content.has_evident_type
     }
 
-    /// The number of its parts at any depth. A shared part counts each time.
+    /// Counts the alternatives at every depth. A shared value counts once per occurrence.
     pub(super) fn node_count(&self) -> usize {
         self.content.node_count
     }
@@ -351,12 +363,12 @@ impl AbstractValue {
         self.content.covered.set(Some(conversion));
     }
 
-    /// The same for all copies of a value.
+    /// Returns a memory address that all clones of the value share.
     pub(super) fn address(&self) -> usize {
         Rc::as_ptr(&self.content).addr()
     }
 
-    /// All that it can be in a template, each text once.
+    /// Returns the distinct strings that interpolating the value can produce.
     pub fn possible_strings(&self) -> Vec<PartialString> {
         let mut seen = BTreeSet::new();
         self.shapes()
@@ -366,16 +378,16 @@ impl AbstractValue {
             .collect()
     }
 
-    /// What it is in a template, as one text with gaps.
+    /// Converts the value to one string, which is a single gap if the alternatives differ.
     pub fn to_partial_string(&self) -> PartialString {
-        let mut texts = self.shapes().iter().map(ValueShape::to_partial_string);
-        match texts.next().flatten() {
-            Some(first) if texts.all(|other| other.as_ref() == Some(&first)) => first,
+        let mut strings = self.shapes().iter().map(ValueShape::to_partial_string);
+        match strings.next().flatten() {
+            Some(first) if strings.all(|other| other.as_ref() == Some(&first)) => first,
             _ => Gap::Anything.into(),
         }
     }
 
-    /// The same, if it has no gap.
+    /// Converts the value to a string, if that is fully known.
     pub fn to_exact_string(&self) -> Option<String> {
         self.to_partial_string().as_exact().map(str::to_owned)
     }
@@ -384,18 +396,18 @@ impl AbstractValue {
         self.to_exact_string()?.parse().ok()
     }
 
-    /// The items, if their number and order are known.
+    /// Returns the items, if their count and order are known.
     pub fn items(&self) -> Option<Vec<Self>> {
         let ValueShape::Tuple(items) = self.single_shape()? else { return None };
         Some(items.iter().map(|item| item.clone().with_origins(self.origins.clone())).collect())
     }
 
-    /// A list of known texts.
+    /// Converts a list to strings, if all of them are fully known.
     pub fn to_exact_strings(&self) -> Option<Vec<String>> {
         self.items()?.iter().map(Self::to_exact_string).collect()
     }
 
-    /// The keys and values of all alternatives. A value has the origins of its key, so the key gets them from there.
+    /// Returns the keys and values of all alternatives. Each key takes its origins from its value, which stores them.
     pub fn entries(&self) -> Vec<(Self, Self)> {
         let mut entries = Vec::new();
         for (key, value) in self.shapes().iter().flat_map(ValueShape::entries) {
@@ -405,10 +417,12 @@ impl AbstractValue {
         entries
     }
 
+    /// Returns the union of all keys.
     pub fn any_key(&self) -> Self {
         self.entries().into_iter().map(|(key, _)| key).collect::<Self>().with_origins(self.origins.clone())
     }
 
+    /// Returns the union of all items.
     pub fn any_item(&self) -> Self {
         self.map_shapes(|shape| match shape {
             ValueShape::Unknown(gap) => Self::from_gap(*gap),
@@ -417,24 +431,26 @@ impl AbstractValue {
         })
     }
 
-    /// The texts at any depth, with keys.
+    /// Collects the strings at every depth, including object keys.
     pub fn nested_strings(&self) -> BTreeSet<PartialString> {
         let mut found = BTreeSet::new();
         let mut seen = BTreeSet::new();
-        let mut open = vec![self];
-        while let Some(value) = open.pop() {
+        let mut worklist = vec![self];
+        while let Some(value) = worklist.pop() {
             if !seen.insert(value.address()) {
                 continue;
             }
+
             for shape in value.shapes() {
                 match shape {
                     ValueShape::Object(object) => found.extend(object.entries().map(|(key, _)| key)),
                     ValueShape::Block(_) => found.extend([PartialString::from(Gap::Anything)]),
                     other => found.extend(other.to_partial_string()),
                 }
-                open.extend(shape.children());
+                worklist.extend(shape.children());
             }
         }
+
         found
     }
 }

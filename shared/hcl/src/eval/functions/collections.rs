@@ -1,15 +1,16 @@
-//! Functions of collections. Most results have the items that can occur, but not their number or order.
+//! Collection functions. Most results keep the possible items, but not their count or order.
 
 use crate::eval::conversion::{Conversion, to_set, to_string, widen};
 use crate::eval::value::{AbstractValue, PartialObject, ValueShape};
 
-/// `flatten` follows this many lists inside each other.
+/// The nesting depth beyond which the result of `flatten` is unknown.
 const MAX_FLATTENED_LEVELS: usize = 8;
 
 pub(super) fn call(name: &str, arguments: &[AbstractValue]) -> Option<AbstractValue> {
     let any_argument = || arguments.iter().cloned().collect::<AbstractValue>();
     // The items of a list or a set get one type.
     let any_unified_item = || unify_items(&any_argument().any_item());
+
     Some(match (name, arguments) {
         ("tostring", [value]) => to_string(value),
         ("coalesce", _) => coalesce(arguments),
@@ -42,23 +43,24 @@ fn implicit_conversion(value: &AbstractValue) -> Conversion {
     if value.has_evident_type() { Conversion::ScalarToString } else { Conversion::ListToSet }
 }
 
-/// After a conversion that gives its parts one type.
+/// Applies the implicit conversion that gives all items of a collection one type.
 fn unify_items(value: &AbstractValue) -> AbstractValue {
     widen(value, implicit_conversion(value))
 }
 
-/// A conversion keeps null.
+/// Adds null as an alternative if `original` can be null, because a conversion passes null through.
 fn preserve_null(converted: AbstractValue, original: &AbstractValue) -> AbstractValue {
     if original.can_be_null() { converted.or(AbstractValue::null()) } else { converted }
 }
 
-/// The first argument that is neither null nor an empty text.
+/// Returns the first argument that is neither null nor an empty string.
 fn coalesce(arguments: &[AbstractValue]) -> AbstractValue {
     let is_skipped = |shape: &ValueShape| match shape {
         ValueShape::Null => true,
         ValueShape::String(text) => text.as_exact() == Some(""),
         _ => false,
     };
+
     let mut candidates = Vec::new();
     for argument in arguments {
         let candidate = argument
@@ -68,6 +70,7 @@ fn coalesce(arguments: &[AbstractValue]) -> AbstractValue {
             break;
         }
     }
+
     candidates.into_iter().collect()
 }
 
@@ -81,6 +84,7 @@ fn flatten(value: &AbstractValue, levels: usize) -> AbstractValue {
     if levels == 0 {
         return AbstractValue::unknown();
     }
+
     let any_of =
         |shapes: Vec<&ValueShape>| shapes.into_iter().cloned().map(AbstractValue::from).collect::<AbstractValue>();
     any_of(others).or(flatten(&any_of(lists).any_item(), levels - 1))

@@ -6,7 +6,7 @@ use crate::eval::number::Decimal;
 use crate::eval::string::{Gap, PartialString};
 use crate::eval::value::{AbstractValue, PartialObject};
 
-/// Words that some readers of YAML take for booleans or null.
+/// Words that some YAML parsers read as booleans or null.
 const YAML_KEYWORDS: [&str; 12] = ["y", "n", "yes", "no", "on", "off", "true", "false", "null", "~", "<<", ""];
 
 pub(super) fn call(name: &str, arguments: &[AbstractValue]) -> Option<AbstractValue> {
@@ -19,9 +19,9 @@ pub(super) fn call(name: &str, arguments: &[AbstractValue]) -> Option<AbstractVa
     }
 }
 
-/// Readers of YAML differ in numbers, dates and words such as `no`, so only other texts count as known.
-fn from_yaml(read: &Json) -> AbstractValue {
-    match read {
+/// Converts parsed YAML. Parsers disagree on numbers, dates and words such as `no`, so only other strings are known.
+fn from_yaml(document: &Json) -> AbstractValue {
+    match document {
         Json::Array(items) => AbstractValue::tuple(items.iter().map(from_yaml)),
         Json::Object(fields) => {
             let mut object = PartialObject::default();
@@ -30,6 +30,7 @@ fn from_yaml(read: &Json) -> AbstractValue {
                 let any_key = AbstractValue::from_string(PartialString::from(key.as_str()).to_gap());
                 object.insert_optional(&any_key, &from_yaml(field));
             }
+
             let named = AbstractValue::object(named.into_iter().map(|(key, field)| (key.clone(), from_yaml(field))));
             AbstractValue::literal_object(object).merge(&named)
         }
@@ -45,7 +46,7 @@ fn can_be_number(text: &str) -> bool {
     digits.starts_with(|first: char| first.is_ascii_digit()) || unsigned == ".inf" || unsigned == ".nan"
 }
 
-/// For the engines, the key `no` is `false`, and `010` is `8`.
+/// Whether every parser reads a YAML key as written. For the engines, `no` is `false`, and `010` is `8`.
 fn is_certain_key(key: &str) -> bool {
     if can_be_number(key) {
         return Decimal::parse(key).is_some_and(|number| number.as_str() == key);

@@ -1,20 +1,21 @@
-//! Functions of texts, and the concatenation in templates.
+//! String functions, and concatenation in templates.
 
 use super::unknown_result;
 use crate::eval::number::Decimal;
 use crate::eval::string::{Gap, PartialString, StringPart};
 use crate::eval::value::{AbstractValue, MAX_ALTERNATIVES, ValueShape};
 
-/// How texts are put together.
+/// The precision and size limit of string concatenation.
 #[derive(Clone, Copy)]
 pub struct Concatenation {
-    /// A longer text becomes a gap.
+    /// The length beyond which a string becomes a gap.
     pub max_bytes: usize,
     /// Whether `"a${var.unknown ? 1 : 2}"` is `a1` or `a2`. Otherwise it is `a` and a gap.
     pub keeps_alternatives: bool,
 }
 
 impl Concatenation {
+    /// Wraps a string in a value, or replaces it with a gap if it exceeds the limit.
     pub fn limit(self, text: PartialString) -> AbstractValue {
         if text.byte_len() > self.max_bytes {
             AbstractValue::from_string(text.to_gap())
@@ -23,54 +24,56 @@ impl Concatenation {
         }
     }
 
-    /// All parts as one text, without their origins.
+    /// Concatenates the parts. The result does not carry their origins.
     pub fn concat<'v>(self, parts: impl IntoIterator<Item = &'v AbstractValue>) -> AbstractValue {
-        let mut whole = AbstractValue::from_string("");
+        let mut result = AbstractValue::from_string("");
         for part in parts {
-            let starts = whole.possible_strings();
-            let mut ends = part.possible_strings();
-            if !self.keeps_alternatives && ends.len() > 1 {
-                ends = vec![Gap::Anything.into()];
+            let prefixes = result.possible_strings();
+            let mut suffixes = part.possible_strings();
+            if !self.keeps_alternatives && suffixes.len() > 1 {
+                suffixes = vec![Gap::Anything.into()];
             }
-            if starts.len() * ends.len() > MAX_ALTERNATIVES {
-                whole = AbstractValue::from_string(Gap::Anything);
+            if prefixes.len() * suffixes.len() > MAX_ALTERNATIVES {
+                result = AbstractValue::from_string(Gap::Anything);
                 continue;
             }
-            let texts = starts.iter().flat_map(|start| ends.iter().map(|end| start.concat(end.clone())));
-            whole = texts.map(|text| self.limit(text)).collect();
+
+            let strings = prefixes.iter().flat_map(|start| suffixes.iter().map(|end| start.concat(end.clone())));
+            result = strings.map(|text| self.limit(text)).collect();
         }
-        whole
+        result
     }
 }
 
 pub(super) fn call(name: &str, arguments: &[AbstractValue], concatenation: Concatenation) -> Option<AbstractValue> {
-    let for_each_text = |texts: &AbstractValue, result: &dyn Fn(&PartialString) -> Option<AbstractValue>| {
-        let results: Vec<Option<AbstractValue>> = texts.possible_strings().iter().map(result).collect();
+    let map_strings = |strings: &AbstractValue, result: &dyn Fn(&PartialString) -> Option<AbstractValue>| {
+        let results: Vec<Option<AbstractValue>> = strings.possible_strings().iter().map(result).collect();
         let unknown = if results.iter().any(Option::is_none) { Some(unknown_result(arguments)) } else { None };
         Some(results.into_iter().flatten().chain(unknown).collect())
     };
+
     match (name, arguments) {
         ("format", [formats, values @ ..]) => {
-            for_each_text(formats, &|format| Some(concatenation.concat(&expand_format(format, values)?)))
+            map_strings(formats, &|format| Some(concatenation.concat(&expand_format(format, values)?)))
         }
         ("join", [separator, _]) if separator.possible_strings().is_empty() => Some(AbstractValue::failure()),
         ("join", [separator, list]) => {
             let items = list.items()?;
             Some(concatenation.concat(items.iter().flat_map(|item| [separator, item]).skip(1)))
         }
-        ("split", [separator, texts]) => {
+        ("split", [separator, strings]) => {
             let separator = separator.to_exact_string().filter(|separator| !separator.is_empty())?;
             let split =
                 |text: &str| ValueShape::Tuple(text.split(&separator).map(AbstractValue::from_string).collect());
-            for_each_text(texts, &|text| Some(split(text.as_exact()?).into()))
+            map_strings(strings, &|text| Some(split(text.as_exact()?).into()))
         }
-        ("basename", [paths]) => for_each_text(paths, &|path| Some(AbstractValue::from_string(basename(path)))),
+        ("basename", [paths]) => map_strings(paths, &|path| Some(AbstractValue::from_string(basename(path)))),
         (
             "dirname" | "lower" | "upper" | "trimspace" | "chomp" | "trimprefix" | "trimsuffix" | "replace",
-            [texts, others @ ..],
+            [strings, others @ ..],
         ) => {
             let others: Option<Vec<String>> = others.iter().map(AbstractValue::to_exact_string).collect();
-            for_each_text(texts, &|text| {
+            map_strings(strings, &|text| {
                 let edited = transform(name, text, others.as_deref()?, concatenation.max_bytes)?;
                 Some(concatenation.limit(edited))
             })
@@ -85,6 +88,7 @@ fn transform(name: &str, text: &PartialString, arguments: &[String], max_bytes: 
     {
         return Some(start);
     }
+
     let text = text.as_exact()?;
     Some(match (name, arguments) {
         ("trimsuffix", [_]) => text.into(),
@@ -105,14 +109,14 @@ fn transform(name: &str, text: &PartialString, arguments: &[String], max_bytes: 
     })
 }
 
-/// The engines change each letter into one letter, so `ß` does not become `SS`. Beyond the common Latin, Greek and Cyrillic letters,
-/// the result depends on the version of Unicode.
-fn convert_case<Letters: Iterator<Item = char>>(text: &str, change: fn(char) -> Letters) -> Option<String> {
+/// Converts case one character to one, as the engines do, so `ß` does not become `SS`. Returns `None` beyond the common
+/// Latin, Greek and Cyrillic letters, where the result depends on the Unicode version.
+fn convert_case<Chars: Iterator<Item = char>>(text: &str, change: fn(char) -> Chars) -> Option<String> {
     let mut result = String::new();
-    for letter in text.chars() {
-        let is_common = matches!(letter, '\0'..='\u{17f}' | '\u{386}'..='\u{45f}');
-        match Vec::from_iter(change(letter)).as_slice() {
-            [changed] if is_common || *changed == letter => result.push(*changed),
+    for character in text.chars() {
+        let is_common = matches!(character, '\0'..='\u{17f}' | '\u{386}'..='\u{45f}');
+        match Vec::from_iter(change(character)).as_slice() {
+            [changed] if is_common || *changed == character => result.push(*changed),
             _ => return None,
         }
     }
@@ -128,18 +132,20 @@ fn basename(path: &PartialString) -> PartialString {
     }
 }
 
-/// All before the last slash, in its shortest form: `a/../b/c` gives `b`.
+/// Returns the normalized path before the last slash: `a/../b/c` gives `b`.
 fn dirname(path: &str) -> String {
     let is_absolute = path.starts_with('/');
-    let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
+    let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
+
     let mut names = Vec::new();
-    for name in folder.split('/') {
+    for name in directory.split('/') {
         match name {
             "" | "." => {}
             ".." if is_absolute || names.last().is_some_and(|last| *last != "..") => drop(names.pop()),
             name => names.push(name),
         }
     }
+
     match names.join("/") {
         names if is_absolute => format!("/{names}"),
         names if names.is_empty() => ".".to_owned(),
@@ -147,11 +153,12 @@ fn dirname(path: &str) -> String {
     }
 }
 
-/// The parts of the result of `format`. `None` for other verbs than `%s`, `%d`, `%v` and `%%`.
+/// Expands a `format` call into parts to concatenate. Supports only the verbs `%s`, `%d`, `%v` and `%%`.
 fn expand_format(format: &PartialString, values: &[AbstractValue]) -> Option<Vec<AbstractValue>> {
     if !format.is_fixed() {
         return None;
     }
+
     let mut values = values.iter();
     let mut parts = Vec::new();
     for part in format.parts() {
@@ -159,9 +166,10 @@ fn expand_format(format: &PartialString, values: &[AbstractValue]) -> Option<Vec
             parts.push(AbstractValue::from_string(Gap::Repository));
             continue;
         };
+
         let mut rest = known.as_str();
-        while let Some((before, behind)) = rest.split_once('%') {
-            let (verb, after) = behind.split_at_checked(1)?;
+        while let Some((before, specifier)) = rest.split_once('%') {
+            let (verb, after) = specifier.split_at_checked(1)?;
             parts.push(AbstractValue::from_string(before));
             parts.push(match verb {
                 "%" => AbstractValue::from_string("%"),
@@ -174,6 +182,7 @@ fn expand_format(format: &PartialString, values: &[AbstractValue]) -> Option<Vec
         }
         parts.push(AbstractValue::from_string(rest));
     }
+
     if values.next().is_some() { None } else { Some(parts) }
 }
 
@@ -188,7 +197,7 @@ fn format_integer(shape: &ValueShape) -> AbstractValue {
 fn format_default(shape: &ValueShape) -> AbstractValue {
     match shape {
         ValueShape::Null => AbstractValue::from_string("null"),
-        // Others can get an exponent.
+        // Other numbers may be printed with an exponent.
         ValueShape::Number(number) if number.is_integer() && number.as_str().len() <= 6 => shape.clone().into(),
         ValueShape::Bool(_) | ValueShape::String(_) | ValueShape::Unknown(_) => shape.clone().into(),
         other => unknown_result(&[other.clone().into()]),

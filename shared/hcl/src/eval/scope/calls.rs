@@ -1,5 +1,5 @@
-//! Calls of functions. `try`, `lookup`, `merge` and `concat` pass on parts of their arguments, and each part keeps its own origins.
-//! The result of any other function has the origins of all arguments.
+//! Calls of functions. `try`, `lookup`, `merge` and `concat` pass on parts of their arguments, and each part keeps its
+//! own origins. The result of any other function has the origins of all arguments.
 
 use std::rc::Rc;
 
@@ -9,7 +9,7 @@ use crate::eval::functions::{self, unknown_result};
 use crate::eval::value::{AbstractValue, ValueShape};
 use crate::syntax::{Expression, FunctionCall};
 
-/// Local values can double a list again and again. Of a longer one, the order of the items is not kept.
+/// The length beyond which `concat` forgets the order of items. Chained locals can grow a list exponentially.
 const MAX_CONCATENATED_ITEMS: usize = 10_000;
 
 impl<C: EvalContext> EvalScope<C> {
@@ -17,6 +17,7 @@ impl<C: EvalContext> EvalScope<C> {
         if call.name == "try" && !call.expands {
             return self.evaluate_try(&call.arguments);
         }
+
         let mut arguments = self.evaluate_all(&call.arguments);
         if call.expands
             && let Some(list) = arguments.pop()
@@ -26,6 +27,7 @@ impl<C: EvalContext> EvalScope<C> {
                 None => return self.call_with_unknown_arity(call, arguments, list),
             }
         }
+
         self.call_function(call, &arguments)
     }
 
@@ -33,14 +35,16 @@ impl<C: EvalContext> EvalScope<C> {
         if let Some(result) = C::call(self, call, arguments).or_else(|| self.call_selector(&call.name, arguments)) {
             return result;
         }
-        let outcome = functions::call(&call.name, arguments, C::LIMITS.concatenation);
-        if outcome.can_fail {
+
+        let result = functions::call(&call.name, arguments, C::LIMITS.concatenation);
+        if result.can_fail {
             self.can_fail.set(true);
         }
-        outcome.value.with_origins(self.record_uses(arguments)).with_origins(self.context.function_origin(call))
+
+        result.value.with_origins(self.record_uses(arguments)).with_origins(self.context.function_origin(call))
     }
 
-    /// `name(arguments, list...)`, where the length of `list` is not known.
+    /// Evaluates `name(arguments, list...)`, where the length of `list` is unknown.
     fn call_with_unknown_arity(
         &self,
         call: &FunctionCall,
@@ -49,6 +53,7 @@ impl<C: EvalContext> EvalScope<C> {
     ) -> AbstractValue {
         self.can_fail.set(true);
         let origins = self.record_uses(arguments.iter().chain([&list]));
+
         let result = match call.name.as_str() {
             "merge" => {
                 // Null adds no field, so each field of an item is optional.
@@ -64,10 +69,11 @@ impl<C: EvalContext> EvalScope<C> {
                 unknown_result(&arguments)
             }
         };
+
         result.with_origins(origins).with_origins(self.context.function_origin(call))
     }
 
-    /// `try`: all arguments up to the first one that is certain to succeed.
+    /// Evaluates `try` as the union of its arguments, up to the first one that is certain to succeed.
     fn evaluate_try(&self, arguments: &[Expression]) -> AbstractValue {
         let mut result = AbstractValue::failure();
         let mut has_succeeded = false;
@@ -81,12 +87,14 @@ impl<C: EvalContext> EvalScope<C> {
                 has_succeeded = !attempt.can_fail.get();
             }
         }
+
         if !has_succeeded {
             self.can_fail.set(true);
         }
         result
     }
 
+    /// Calls a function that selects parts of its arguments, so that each part keeps its own origins.
     fn call_selector(&self, name: &str, arguments: &[AbstractValue]) -> Option<AbstractValue> {
         match (name, arguments) {
             ("merge", _) => Some(self.merge(arguments)),
@@ -101,8 +109,9 @@ impl<C: EvalContext> EvalScope<C> {
         if !arguments.iter().all(AbstractValue::is_object) {
             self.can_fail.set(true);
         }
+
         let Some((first, others)) = arguments.split_first() else { return AbstractValue::object([]) };
-        // The first argument is merged with nothing, which makes an object of null.
+        // Merging with an absent value turns null into an empty object.
         let first = first.merge(&AbstractValue::failure());
         others.iter().fold(first, |all, next| all.merge(next))
     }
@@ -112,12 +121,14 @@ impl<C: EvalContext> EvalScope<C> {
         if !is_object {
             self.can_fail.set(true);
         }
+
         // A map converts the default to the type of its items.
         let default = if is_object { default.clone() } else { widen(default, Conversion::AnyType) };
         let Some(name) = key.to_exact_string() else {
             return self.index(map, key).or(default.clone()).with_origins(self.record_uses([&default]));
         };
-        // An absent field is no failure here.
+
+        // A missing field is not an error here.
         let found = Self { can_fail: Rc::default(), ..self.clone() }.index(map, key);
         if map.is_certain_to_have(&name) {
             return found.with_secrets_of(&default);
@@ -136,6 +147,7 @@ impl<C: EvalContext> EvalScope<C> {
         if arguments.iter().any(AbstractValue::is_literal) {
             return Some(AbstractValue::tuple(lists.concat()));
         }
+
         // The items of lists get one type, unlike those of tuples.
         self.can_fail.set(true);
         let items = lists.iter().flatten().map(|item| widen(item, Conversion::ListToSet));

@@ -6,11 +6,11 @@ use crate::eval::number::Decimal;
 use crate::eval::value::{AbstractValue, MAX_KEY_ALTERNATIVES, ValueShape};
 use crate::syntax::Expression;
 
-/// Each further splat doubles the work.
+/// The maximum number of splats in one traversal. Each one doubles the work.
 const MAX_SPLATS: usize = 3;
 
 impl<C: EvalContext> EvalScope<C> {
-    /// A key that is `None` is a splat.
+    /// Applies `keys` to `start`. A `None` key is a splat.
     pub(super) fn evaluate_traversal(
         &self,
         start: &Expression,
@@ -30,6 +30,7 @@ impl<C: EvalContext> EvalScope<C> {
             },
             other => self.evaluate(other),
         };
+
         while let Some((key, rest)) = keys.split_first() {
             let Some(key) = key else { return self.evaluate_splat(&value, rest) };
             value = self.index(&self.track_failure(value), &self.evaluate(key));
@@ -38,28 +39,29 @@ impl<C: EvalContext> EvalScope<C> {
         value
     }
 
-    /// `whole[key]`
-    pub fn index(&self, whole: &AbstractValue, key: &AbstractValue) -> AbstractValue {
+    /// Evaluates `collection[key]`.
+    pub fn index(&self, collection: &AbstractValue, key: &AbstractValue) -> AbstractValue {
         let keys = key.possible_strings();
         let names: Option<Vec<&str>> = keys.iter().map(|key| key.as_exact()).collect();
         let part: AbstractValue = match names {
             Some(names) if names.len() <= MAX_KEY_ALTERNATIVES => {
-                names.into_iter().map(|name| self.select(whole, name)).collect()
+                names.into_iter().map(|name| self.select(collection, name)).collect()
             }
-            _ => whole.any_item(),
+            _ => collection.any_item(),
         };
+
         match key.to_exact_string() {
             Some(_) => part.with_origins(key.all_origins()),
             None => {
                 self.can_fail.set(true);
-                part.with_origins(self.record_uses([whole, key]))
+                part.with_origins(self.record_uses([collection, key]))
             }
         }
     }
 
-    /// A field or an item.
-    fn select(&self, whole: &AbstractValue, key: &str) -> AbstractValue {
-        let part = whole.map_shapes(|shape| match shape {
+    /// Selects a field or an item by an exact key.
+    fn select(&self, collection: &AbstractValue, key: &str) -> AbstractValue {
+        let part = collection.map_shapes(|shape| match shape {
             ValueShape::Unknown(gap) => AbstractValue::from_gap(*gap),
             ValueShape::Object(object) => {
                 if !object.is_certain_to_have(key) {
@@ -73,8 +75,8 @@ impl<C: EvalContext> EvalScope<C> {
                     let item = number.as_str().parse().ok().and_then(|position: usize| items.get(position));
                     item.cloned().unwrap_or_else(AbstractValue::failure)
                 }
-                // The engines read further forms of numbers.
-                None if key.contains(|letter: char| letter.is_ascii_digit()) => {
+                // The engines read additional forms of numbers.
+                None if key.contains(|character: char| character.is_ascii_digit()) => {
                     self.can_fail.set(true);
                     items.iter().cloned().collect()
                 }
@@ -87,35 +89,38 @@ impl<C: EvalContext> EvalScope<C> {
             | ValueShape::String(_)
             | ValueShape::Set { .. } => AbstractValue::failure(),
         });
-        if !whole.shapes().iter().any(|shape| matches!(shape, ValueShape::Unknown(_))) {
+        if !collection.shapes().iter().any(|shape| matches!(shape, ValueShape::Unknown(_))) {
             return part;
         }
+
         // Of all outputs of a dependency, only this one is needed.
         if self.is_chosen {
-            self.context.record_use(whole.origins(), Some(key));
+            self.context.record_use(collection.origins(), Some(key));
         }
         part.without_outputs()
     }
 
-    /// `whole[*]` with the keys behind it. The syntax tree has the same form for `whole.*`, which takes only the names behind it:
-    /// `a[*].b[0]` has the first item of each `b`, and `a.*.b[0]` is the first `b`.
-    fn evaluate_splat(&self, whole: &AbstractValue, keys: &[Option<Expression>]) -> AbstractValue {
+    /// Evaluates `collection[*]` and the keys after it. The legacy splat `.*` has the same syntax tree, but applies
+    /// only to attribute names: `a[*].b[0]` has the first item of each `b`, and `a.*.b[0]` is the first `b`.
+    fn evaluate_splat(&self, collection: &AbstractValue, keys: &[Option<Expression>]) -> AbstractValue {
         self.can_fail.set(true);
+
         let is_name = |key: &Expression| {
             key.as_str().is_some_and(|name| !name.starts_with(|first: char| !first.is_alphabetic() && first != '_'))
         };
         let splats = 1 + keys.iter().filter(|key| key.is_none()).count();
         if splats > MAX_SPLATS || !keys.iter().flatten().all(is_name) {
             let keys: Vec<AbstractValue> = keys.iter().flatten().map(|key| self.evaluate(key)).collect();
-            return unknown_result(std::slice::from_ref(whole))
-                .with_origins(self.record_uses(keys.iter().chain([whole])));
+            return unknown_result(std::slice::from_ref(collection))
+                .with_origins(self.record_uses(keys.iter().chain([collection])));
         }
+
         let names: Vec<Option<&str>> = keys.iter().map(|key| key.as_ref()?.as_str()).collect();
-        self.for_each_item(whole, &names).with_origins(self.record_uses([whole]))
+        self.for_each_item(collection, &names).with_origins(self.record_uses([collection]))
     }
 
-    fn for_each_item(&self, whole: &AbstractValue, names: &[Option<&str>]) -> AbstractValue {
-        whole.map_shapes(|shape| match shape {
+    fn for_each_item(&self, collection: &AbstractValue, names: &[Option<&str>]) -> AbstractValue {
+        collection.map_shapes(|shape| match shape {
             ValueShape::Null => ValueShape::Tuple([].into()).into(),
             ValueShape::Tuple(items) => {
                 ValueShape::Tuple(items.iter().map(|item| self.follow(item, names)).collect()).into()

@@ -7,53 +7,55 @@ use crate::eval::value::{AbstractValue, PartialObject, ValueShape};
 use crate::syntax::Expression;
 
 impl<C: EvalContext> EvalScope<C> {
-    /// `value` as the variable with this `type` has it, with the defaults of optional attributes.
-    pub fn convert_to_type(&self, value: &AbstractValue, kind: Option<&Expression>) -> AbstractValue {
-        match kind {
+    /// Converts `value` to a variable's type constraint, and fills in the defaults of optional attributes.
+    pub fn convert_to_type(&self, value: &AbstractValue, constraint: Option<&Expression>) -> AbstractValue {
+        match constraint {
             Some(Expression::Variable(name)) if name == "string" => to_string(value),
             Some(Expression::Variable(name)) if name == "number" => to_number(value),
             Some(Expression::Variable(name)) if name == "bool" => to_bool(value),
             Some(Expression::Variable(name)) if name != "any" => widen(value, Conversion::ListToSet),
-            Some(Expression::Call(kind)) => {
-                let converted =
-                    value.map_shapes(|shape| self.convert_collection(shape, &kind.name, kind.arguments.first()));
+            Some(Expression::Call(constraint)) => {
+                let converted = value
+                    .map_shapes(|shape| self.convert_collection(shape, &constraint.name, constraint.arguments.first()));
                 if value.can_be_null() { converted.or(AbstractValue::null()) } else { converted }
             }
-            // The items of `list(any)` get one type, and a number from the environment arrives as a text.
+            // The items of `list(any)` get one type, and a number from the environment arrives as a string.
             _ => widen(value, Conversion::ScalarToString),
         }
     }
 
-    /// One alternative as `name(inner)`, such as `list(string)`.
+    /// Converts one alternative to the type `name(inner)`, such as `list(string)`.
     fn convert_collection(&self, shape: &ValueShape, name: &str, inner: Option<&Expression>) -> AbstractValue {
         let value = AbstractValue::from(shape.clone());
-        let typed = |item: &AbstractValue| self.convert_to_type(item, inner);
+        let convert_item = |item: &AbstractValue| self.convert_to_type(item, inner);
+
         match (name, inner, shape) {
             (_, _, ValueShape::Null) => value,
-            // The engine parses a text from the command line.
+            // The engine parses a string from the command line.
             (_, _, ValueShape::String(_)) => unknown_result(&[value]),
             ("object", Some(Expression::Object(attributes)), _) => self.convert_object(&value, attributes),
-            ("map", ..) => AbstractValue::map(value.to_object().map_values(typed)),
-            ("list", _, ValueShape::Tuple(items)) => ValueShape::Tuple(items.iter().map(typed).collect()).into(),
+            ("map", ..) => AbstractValue::map(value.to_object().map_values(convert_item)),
+            ("list", _, ValueShape::Tuple(items)) => ValueShape::Tuple(items.iter().map(convert_item).collect()).into(),
             ("set", _, ValueShape::Tuple(items)) => {
-                to_set(&ValueShape::Tuple(items.iter().map(typed).collect()).into())
+                to_set(&ValueShape::Tuple(items.iter().map(convert_item).collect()).into())
             }
-            ("tuple", Some(Expression::Array(kinds)), ValueShape::Tuple(items)) => {
-                AbstractValue::tuple(items.iter().zip(kinds).map(|(item, kind)| self.convert_to_type(item, Some(kind))))
-            }
-            ("list", ..) => AbstractValue::list(typed(&value.any_item())),
-            ("set", ..) => AbstractValue::set(typed(&value.any_item())),
+            ("tuple", Some(Expression::Array(constraints)), ValueShape::Tuple(items)) => AbstractValue::tuple(
+                items.iter().zip(constraints).map(|(item, constraint)| self.convert_to_type(item, Some(constraint))),
+            ),
+            ("list", ..) => AbstractValue::list(convert_item(&value.any_item())),
+            ("set", ..) => AbstractValue::set(convert_item(&value.any_item())),
             _ => AbstractValue::list(widen(&value.any_item(), Conversion::AnyType)),
         }
     }
 
     fn convert_object(&self, value: &AbstractValue, attributes: &[(Expression, Expression)]) -> AbstractValue {
         let mut object = PartialObject::default();
-        for (key, kind) in attributes {
+        for (key, constraint) in attributes {
             let key = self.evaluate(key);
             let Some(name) = key.to_exact_string() else { return unknown_result(std::slice::from_ref(value)) };
+
             let given = self.index(value, &key);
-            let field = match kind {
+            let field = match constraint {
                 Expression::Call(optional) if optional.name == "optional" => {
                     let default =
                         optional.arguments.get(1).map_or_else(AbstractValue::null, |default| self.evaluate(default));
@@ -61,20 +63,22 @@ impl<C: EvalContext> EvalScope<C> {
                     let field = if can_be_absent { given.or(AbstractValue::null()) } else { given };
                     self.convert_to_type(&field.with_default(default), optional.arguments.first())
                 }
-                kind => self.convert_to_type(&given, Some(kind)),
+                constraint => self.convert_to_type(&given, Some(constraint)),
             };
             object.insert(name, field);
         }
+
         AbstractValue::literal_object(object)
     }
 }
 
 impl AbstractValue {
-    /// The value with `default` in place of null.
+    /// Replaces null with `default`.
     pub fn with_default(self, default: Self) -> Self {
         if !self.can_be_null() {
             return self;
         }
+
         let given = self
             .map_shapes(|shape| if matches!(shape, ValueShape::Null) { Self::failure() } else { shape.clone().into() });
         given.or(default)

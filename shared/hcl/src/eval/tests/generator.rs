@@ -1,4 +1,4 @@
-//! Seeded expressions. Most parts have the type that their place needs, and a few have any other.
+//! Generates expressions from a seeded grammar. Most operands are well typed, and a few deliberately are not.
 
 /// The engine knows these values, and the evaluator does not.
 pub(super) const LOCALS: &str = r#"locals {
@@ -34,7 +34,7 @@ pub(super) const VARIABLES: [(&str, &str, &str); 12] = [
     ("objects", "list(object({ a = optional(list(string), []) }))", "[{}, { a = [1] }]"),
 ];
 
-/// All that the evaluator has a rule for.
+/// The functions that the evaluator has a rule for.
 #[rustfmt::skip]
 pub(super) const FUNCTIONS: [&str; 46] = [
     "base64decode", "basename", "can", "chomp", "coalesce", "coalescelist", "compact", "concat", "contains", "dirname", "distinct",
@@ -43,17 +43,17 @@ pub(super) const FUNCTIONS: [&str; 46] = [
     "tostring", "trimprefix", "trimspace", "trimsuffix", "try", "upper", "values", "yamldecode", "zipmap", "textdecodebase64",
 ];
 
-/// In a form, `«T»` is any text, `«N»` a number, `«B»` a boolean, `«L»` a list, `«O»` an object, `«A»` any of them, and `«K»` a key.
-/// `«t»`, `«l»` and so on are without further forms. `«I»` is the item of a loop.
-struct Kind {
+/// In a form, `«T»` is any text, `«N»` a number, `«B»` a boolean, `«L»` a list, `«O»` an object, `«A»` any of them, and
+/// `«K»` a key. `«t»`, `«l»` and so on are without additional forms. `«I»` is the item of a loop.
+struct TypeGrammar {
     letter: char,
     leaves: &'static [&'static str],
     forms: &'static [&'static str],
 }
 
 #[rustfmt::skip]
-const KINDS: [Kind; 5] = [
-    Kind {
+const GRAMMARS: [TypeGrammar; 5] = [
+    TypeGrammar {
         letter: 'T',
         leaves: &[
             r#""""#, r#""a""#, r#""b""#, r#""A b""#, r#""/""#, r#""a/b/""#, r#""/a//b""#, r#""../a/./b.tf""#, r#""a/../../b/c""#,
@@ -75,7 +75,7 @@ const KINDS: [Kind; 5] = [
             "lookup(«O», «K»)",
         ],
     },
-    Kind {
+    TypeGrammar {
         letter: 'N',
         leaves: &[
             "0", "0", "1", "1", "2", "-1", "007", "1.50", "1e3", "12e-3", "1000000", "123456789012345678901234567890", "local.number",
@@ -83,7 +83,7 @@ const KINDS: [Kind; 5] = [
         ],
         forms: &["(«N» + «N»)", "(«N» * 2 - 1)", "(-«N»)", "length(«L»)"],
     },
-    Kind {
+    TypeGrammar {
         letter: 'B',
         leaves: &["true", "false", "true", "false", r#""true""#, "local.flag", "var.flag"],
         forms: &[
@@ -91,7 +91,7 @@ const KINDS: [Kind; 5] = [
             "(«B» && «B»)", "(«B» || «B»)", "(«B» || «B» && «T» == «t»)", "(«N» < «N» == «B»)", "can(«A»)", "contains(«L», «T»)",
         ],
     },
-    Kind {
+    TypeGrammar {
         letter: 'L',
         leaves: &[
             "[]", r#"["a"]"#, r#"["b", "a", "b"]"#, "[2, 1]", r#"[1, "a", true]"#, r#"[["b", "a"], []]"#, "local.list", "local.set",
@@ -107,7 +107,7 @@ const KINDS: [Kind; 5] = [
             "coalescelist(«L», «L»)", "setunion(«L», «L»)", "setintersection(«L», «L»)", "setsubtract(«L», «L»)",
         ],
     },
-    Kind {
+    TypeGrammar {
         letter: 'O',
         leaves: &["{}", r#"{ a = "x" }"#, r#"{ a = 1, b = "1" }"#, "{ a = null }", "local.map", "var.map", "var.object"],
         forms: &[
@@ -122,77 +122,77 @@ const KINDS: [Kind; 5] = [
     },
 ];
 
-/// They fit each kind, which is `«S»`.
+/// Forms that fit every type. `«S»` stands for that type.
 const COMMON_FORMS: [&str; 5] =
     ["(«B» ? «S» : «S»)", "(«B» ? «S» : «S»)", "(«B» ? «S» : «A»)", "try(«S», «S»)", "try((«A»).a, (null).a, «S»)"];
 
-pub(super) struct Generator {
+pub(super) struct ExpressionGenerator {
     state: u64,
 }
 
-impl Generator {
+impl ExpressionGenerator {
     pub(super) const fn new(seed: u64) -> Self {
         Self { state: seed }
     }
 
     pub(super) fn expression(&mut self) -> String {
         let kind = self.pick(&['T', 'T', 'T', 'T', 'T', 'N', 'B', 'L', 'L', 'O']);
-        let depth = 1 + self.below(3);
+        let depth = 1 + self.random_below(3);
         self.form(kind, depth)
     }
 
-    /// Each odd text in each form that takes a text. Chance alone would miss many of these pairs.
+    /// Each odd text in each form that takes a string. Chance alone would miss many of these pairs.
     pub(super) fn pairs(&mut self) -> Vec<String> {
         let mut expressions = Vec::new();
-        for form in KINDS.iter().flat_map(|kind| kind.forms).filter(|form| form.contains("«T»")) {
-            for text in KINDS[0].leaves {
-                expressions.push(self.filled(&form.replacen("«T»", text, 1), 'T', 1));
+        for form in GRAMMARS.iter().flat_map(|kind| kind.forms).filter(|form| form.contains("«T»")) {
+            for text in GRAMMARS[0].leaves {
+                expressions.push(self.expand_form(&form.replacen("«T»", text, 1), 'T', 1));
             }
         }
         expressions
     }
 
     /// A linear congruential generator, so that a seed means the same everywhere.
-    fn below(&mut self, end: usize) -> usize {
+    fn random_below(&mut self, end: usize) -> usize {
         self.state = self.state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         usize::try_from(self.state >> 33).unwrap() % end
     }
 
     fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
-        choices[self.below(choices.len())]
+        choices[self.random_below(choices.len())]
     }
 
     fn form(&mut self, letter: char, depth: usize) -> String {
-        let kind = KINDS.iter().find(|kind| kind.letter == letter).unwrap();
+        let kind = GRAMMARS.iter().find(|kind| kind.letter == letter).unwrap();
         if depth == 0 {
             return self.pick(kind.leaves).to_owned();
         }
-        let forms = if self.below(6) == 0 { &COMMON_FORMS } else { kind.forms };
+        let forms = if self.random_below(6) == 0 { &COMMON_FORMS } else { kind.forms };
         let form = self.pick(forms);
-        self.filled(form, letter, depth)
+        self.expand_form(form, letter, depth)
     }
 
-    fn filled(&mut self, form: &str, letter: char, depth: usize) -> String {
+    fn expand_form(&mut self, form: &str, letter: char, depth: usize) -> String {
         let mut pieces = form.split(['«', '»']);
         let mut text = pieces.next().unwrap().to_owned();
-        while let (Some(place), Some(behind)) = (pieces.next(), pieces.next()) {
-            let place = if place == "S" { letter } else { place.chars().next().unwrap() };
-            text += &self.part(place, depth - 1);
-            text += behind;
+        while let (Some(placeholder), Some(suffix)) = (pieces.next(), pieces.next()) {
+            let placeholder = if placeholder == "S" { letter } else { placeholder.chars().next().unwrap() };
+            text += &self.part(placeholder, depth - 1);
+            text += suffix;
         }
         text
     }
 
-    fn part(&mut self, place: char, depth: usize) -> String {
-        let depth = if self.below(3) == 0 { 0 } else { depth };
-        match place {
+    fn part(&mut self, placeholder: char, depth: usize) -> String {
+        let depth = if self.random_below(3) == 0 { 0 } else { depth };
+        match placeholder {
             'I' => self.pick(&["v", "v", "upper(v)", "(v == 1)"]).to_owned(),
             'K' => self
                 .pick(&[r#""a""#, r#""a""#, r#""b""#, r#""c""#, "local.a", r#"(local.flag ? "b" : "a")"#])
                 .to_owned(),
             't' => self.form('T', 0),
-            _ if self.below(60) == 0 => self.pick(&["null", "var.none", "local.none"]).to_owned(),
-            _ if place == 'A' || self.below(25) == 0 => {
+            _ if self.random_below(60) == 0 => self.pick(&["null", "var.none", "local.none"]).to_owned(),
+            _ if placeholder == 'A' || self.random_below(25) == 0 => {
                 let letter = self.pick(&['T', 'T', 'N', 'N', 'B', 'L', 'O']);
                 self.form(letter, depth)
             }

@@ -1,4 +1,4 @@
-//! Values from and to JSON.
+//! Converts values from and to JSON.
 
 use serde_json::Value as Json;
 
@@ -21,7 +21,7 @@ impl From<&Json> for AbstractValue {
 }
 
 impl AbstractValue {
-    /// The whole value, if it is known with all its types.
+    /// Converts the value to JSON, if it is fully known, including its types.
     pub fn to_json(&self) -> Option<Json> {
         self.to_json_with(&|scalar| match scalar.single_shape()? {
             ValueShape::Bool(flag) => Some(Json::Bool(*flag)),
@@ -30,7 +30,7 @@ impl AbstractValue {
         })
     }
 
-    /// The same with numbers and booleans as texts, for a reader that converts them.
+    /// Like [`Self::to_json`], but writes numbers and booleans as strings.
     pub fn to_stringified_json(&self) -> Option<Json> {
         self.to_json_with(&|scalar| scalar.to_exact_string().map(Json::String))
     }

@@ -1,4 +1,4 @@
-//! Objects of which not all fields are known, and their merges.
+//! Partially known objects, and how they merge.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,10 +6,11 @@ use super::{AbstractValue, MAX_KEY_ALTERNATIVES, ValueShape};
 use crate::eval::origin::{OriginSet, ValueOrigin};
 use crate::eval::string::{Gap, PartialString, normalize_nfc};
 
-/// With unknown variables, `merge({ a = 1 }, var.b ? { b = 2 } : {}, { "c${var.c}" = 3 })` has one field of each kind.
+/// An object with certain, optional and unnamed fields. With unknown variables,
+/// `merge({ a = 1 }, var.b ? { b = 2 } : {}, { "c${var.c}" = 3 })` has one of each.
 #[derive(Clone, Default)]
 pub struct PartialObject {
-    /// A value here includes all that can have replaced it.
+    /// The fields that always exist. Each includes the values that may have overwritten it.
     certain: BTreeMap<String, AbstractValue>,
     optional: BTreeMap<String, AbstractValue>,
     /// Any number of fields whose names have gaps.
@@ -29,7 +30,7 @@ fn add_alternative<K: Ord>(fields: &mut BTreeMap<K, AbstractValue>, key: K, valu
 }
 
 impl PartialObject {
-    /// Whether exactly its names are known.
+    /// Whether the set of field names is exactly known.
     pub fn is_closed(&self) -> bool {
         self.optional.is_empty() && self.unnamed.is_empty()
     }
@@ -38,7 +39,7 @@ impl PartialObject {
         self.certain.contains_key(name)
     }
 
-    /// The value of a field if it is present.
+    /// Returns the value that a field has if it is present.
     pub fn field(&self, name: &str) -> AbstractValue {
         match self.certain.get(name) {
             Some(field) => field.clone(),
@@ -76,10 +77,11 @@ impl PartialObject {
     /// Adds a field that can be absent, under each name that `key` can be.
     pub fn insert_optional(&mut self, key: &AbstractValue, value: &AbstractValue) {
         let mut keys = BTreeSet::from_iter(key.possible_strings());
-        // A loop gives the same value to all of its keys. Many of them would each be compared with each.
+        // A loop gives all its keys the same value. Tracking many keys separately would take quadratic time.
         if keys.len() > MAX_KEY_ALTERNATIVES {
             keys = keys.iter().map(|key| key.to_gap().into()).collect();
         }
+
         for key in keys {
             self.add(key, value.clone());
         }
@@ -100,7 +102,7 @@ impl PartialObject {
 }
 
 impl AbstractValue {
-    /// All alternatives as one object, whose fields have the origins of the whole. Null has no fields.
+    /// Collapses all alternatives into one object, whose fields inherit the value's origins. Null has no fields.
     pub fn to_object(&self) -> PartialObject {
         let mut all = PartialObject::default();
         let mut named: BTreeMap<&String, Vec<Self>> = BTreeMap::new();
@@ -123,22 +125,24 @@ impl AbstractValue {
                 }
             }
         }
+
         for (name, alternatives) in named {
             let is_certain = counts.get(name) == Some(&self.shapes().len());
             let fields = if is_certain { &mut all.certain } else { &mut all.optional };
             fields.insert(name.clone(), alternatives.into_iter().collect());
         }
+
         all.map_values(|field| field.clone().with_origins(self.origins.clone()))
     }
 
     /// Whether each alternative is an object with this field.
     pub fn is_certain_to_have(&self, name: &str) -> bool {
-        let has_it =
+        let has_field =
             |shape: &ValueShape| matches!(shape, ValueShape::Object(object) if object.is_certain_to_have(name));
-        !self.is_failure() && self.shapes().iter().all(has_it)
+        !self.is_failure() && self.shapes().iter().all(has_field)
     }
 
-    /// A field, for a reader to whom an absent field is no error. So one that is only present in some cases is not known.
+    /// Returns an optional field. A field that exists in only some alternatives is unknown.
     pub fn get(&self, name: &str) -> Self {
         let field = self.map_shapes(|shape| match shape {
             ValueShape::Object(object) => object.field(name),
@@ -146,58 +150,62 @@ impl AbstractValue {
             ValueShape::Block(_) => Self::unknown(),
             _ => Self::failure(),
         });
+
         if field.is_failure() || self.is_certain_to_have(name) { field } else { field.or(Self::unknown()) }
     }
 
-    /// The fields with known names that it can have, as [`Self::get`] gives them.
+    /// Returns every possible field with a known name, as [`Self::get`] does.
     pub fn fields(&self) -> BTreeMap<String, Self> {
         self.to_object().names().map(|name| (name.clone(), self.get(name))).collect()
     }
 
-    /// Whether it is set, and the names of its fields are not exactly known.
+    /// Whether the value can be present with field names that are not exactly known.
     pub fn has_unknown_fields(&self) -> bool {
         self.can_be_present() && !matches!(self.single_shape(), Some(ValueShape::Object(object)) if object.is_closed())
     }
 
-    /// The object with any further fields, which have these origins.
+    /// Adds any number of unknown fields with these origins.
     pub fn with_other_fields(&self, origins: OriginSet) -> Self {
         let mut object = self.to_object();
         add_alternative(&mut object.unnamed, Gap::Anything.into(), Self::unknown().with_origins(origins));
         self.wrap_object(object)
     }
 
-    /// An object if this value is one, otherwise an object or a map.
+    /// Wraps `object` as a literal object if this value is one, and otherwise as an object or map.
     fn wrap_object(&self, object: PartialObject) -> Self {
         if self.is_object() && self.is_literal() { Self::literal_object(object) } else { Self::map(object) }
     }
 
-    /// The fields of both. `both` makes a field that both have, of its name, its earlier and its later value.
-    pub fn merge_with(&self, later: &Self, both: &dyn Fn(&str, &Self, &Self) -> Self) -> Self {
-        let combined = |name: &str, field: &Self| {
+    /// Merges two objects. `resolve_conflict` gets the name, earlier value and later value of each field that both
+    /// have.
+    pub fn merge_with(&self, later: &Self, resolve_conflict: &dyn Fn(&str, &Self, &Self) -> Self) -> Self {
+        let combine = |name: &str, field: &Self| {
             let earlier = self.get(name);
-            if earlier.can_be_present() { both(name, &earlier, field) } else { field.clone() }
+            if earlier.can_be_present() { resolve_conflict(name, &earlier, field) } else { field.clone() }
         };
+
         let mut merged = self.to_object();
         let added = later.to_object();
         for (key, field) in &added.unnamed {
             merged.add(key.clone(), field.clone());
         }
         for (name, field) in &added.optional {
-            merged.add(name.as_str().into(), combined(name, field));
+            merged.add(name.as_str().into(), combine(name, field));
         }
         for (name, field) in &added.certain {
-            merged.insert(name.clone(), combined(name, field));
+            merged.insert(name.clone(), combine(name, field));
         }
+
         if later.is_object() && later.is_literal() { later.wrap_object(merged) } else { self.wrap_object(merged) }
     }
 
-    /// As `merge` makes it.
+    /// Merges two objects like HCL's `merge`: the later field wins.
     pub fn merge(&self, later: &Self) -> Self {
         self.merge_with(later, &|_, _, later| later.clone())
     }
 
-    /// Adds the origins of a value that the engine is not expected to choose, so that an error here lets no secret through. Of two
-    /// objects, each field gets those of the field with its name.
+    /// Adds the origins of a branch that the engine is not expected to take, so that a wrong prediction cannot leak a
+    /// secret. Two objects are tainted field by field.
     pub fn with_secrets_of(self, other: &Self) -> Self {
         let secrets = |value: &Self| -> OriginSet {
             value.all_origins().into_iter().filter(ValueOrigin::can_be_secret).collect()
@@ -205,20 +213,23 @@ impl AbstractValue {
         if secrets(other).is_empty() || !self.is_object() || !other.is_object() {
             return self.with_origins(secrets(other));
         }
+
         let mut object = self.to_object();
         for (name, field) in object.certain.iter_mut().chain(&mut object.optional) {
             *field = field.clone().with_secrets_of(&other.get(name));
         }
+
         let is_own = |name: &str| object.certain.contains_key(name) || object.optional.contains_key(name);
-        let mut of_further_fields = OriginSet::new();
+        let mut extra_origins = OriginSet::new();
         for (key, field) in other.to_object().entries() {
             if !key.as_exact().is_some_and(is_own) {
-                of_further_fields.extend(secrets(field));
+                extra_origins.extend(secrets(field));
             }
         }
+
         let mut result = self.wrap_object(object);
-        if !of_further_fields.is_empty() {
-            result = result.with_other_fields(of_further_fields);
+        if !extra_origins.is_empty() {
+            result = result.with_other_fields(extra_origins);
         }
         result.with_origins(self.origins)
     }
