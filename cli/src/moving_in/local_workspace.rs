@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unit, Unlocated, Value};
+use plangate_bundle::{DEFAULT_WORKSPACE, Limits, RootModule, Source, Unlocated, Value};
 use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_terragrunt::TerragruntUnit;
 
 use super::location::location;
 use crate::error::CliError;
@@ -61,7 +62,7 @@ impl LocalWorkspace {
         let source = source.with_values(values).with_variable_files(var_files).with_workspace_values(variables);
         let source = source.with_env(assignment.env.clone());
         let workspace = engine_workspace.as_deref().unwrap_or(DEFAULT_WORKSPACE);
-        let unit = Unit::read(&source, &limits)?;
+        let unit = TerragruntUnit::read(&source, &limits)?;
         let root = match &unit {
             Some(unit) => unit.root_module(workspace, terragrunt.as_deref(), &limits)?,
             None => RootModule::read(&source, workspace, &backend_config, &limits)?,
@@ -71,7 +72,7 @@ impl LocalWorkspace {
             assignment,
             engine_workspace,
             root,
-            unit_sources: unit.as_ref().map(Unit::sources),
+            unit_sources: unit.as_ref().map(TerragruntUnit::output_sources),
         })
     }
 

@@ -5,7 +5,8 @@ use std::path::PathBuf;
 
 use plangate_base::outputs::Outputs;
 use plangate_base::types::Kind;
-use plangate_bundle::{BundleError, Dialect, Limits, Source, Terragrunt, Unit, generate_stack, stack_of};
+use plangate_bundle::{BundleError, Dialect, Limits, Source};
+use plangate_terragrunt::{TerragruntCli, TerragruntUnit, find_stack, generate_stack};
 use plangate_wire::Reason;
 
 use crate::api::Api;
@@ -28,13 +29,14 @@ pub(crate) fn rendered(source: Source, purpose: Option<Purpose<'_>>, console: &C
     let limits = Limits::default();
     let workspace = purpose.map(|(_, workspace, _)| workspace);
     let source = source.with_account(workspace.and_then(|workspace| workspace.account.clone()));
-    let Some(unit) = Unit::read(&source, &limits)? else { return Ok(source) };
+    let Some(unit) = TerragruntUnit::read(&source, &limits)? else { return Ok(source) };
     environment::note_unset(&unit.unset_public_env(), console);
     let program = local_terragrunt();
     let stand_in =
         std::env::current_exe().map_err(|error| CliError::Machine(format!("cannot find this program: {error}")))?;
     let engine = workspace.and_then(|workspace| workspace.engine).map(Dialect::from);
-    let terragrunt = Terragrunt { program: &program, stand_in: &stand_in, engine, may_ask: reaches_a_person(console) };
+    let terragrunt =
+        TerragruntCli { binary: &program, fake_engine: &stand_in, engine, is_interactive: reaches_a_person(console) };
     let outputs = |name: &str| match purpose {
         Some((api, ..)) => outputs_of(api, name).map_err(|error| error.to_string()),
         None => Err("this command does not use the API, so use `plangate propose`".to_owned()),
@@ -66,7 +68,7 @@ pub(crate) fn generate_stacks(folders: &[PathBuf], console: &Console) -> Result<
     // A unit can be behind a link, or not exist yet.
     let real = |folder: &PathBuf| std::fs::canonicalize(folder).or_else(|_| std::path::absolute(folder)).ok();
     let folders = Vec::from_iter(folders.iter().filter_map(real));
-    let stacks = BTreeSet::from_iter(folders.iter().filter_map(|folder| stack_of(folder)));
+    let stacks = BTreeSet::from_iter(folders.iter().filter_map(|folder| find_stack(folder)));
     for stack in stacks {
         console.step("generating the stack with Terragrunt");
         generate_stack(&local_terragrunt(), stack, reaches_a_person(console))?;

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use plangate_bundle::{Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders, examine};
+use plangate_bundle::{Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders};
 use plangate_records::config::repository::{Assignment, Rule, plain};
+use plangate_terragrunt::{examine, read_usage};
 use serde::Serialize;
 
 use super::order;
@@ -107,7 +108,7 @@ fn explain(top: &Path, file: &SettingsFile) -> Result<Explanation, CliError> {
     };
     for folder in &folders {
         let source = source_of(folder)?;
-        let usage = reader.read(&source).unwrap_or_default();
+        let usage = read_usage(&mut reader, &source).unwrap_or_default();
         roles.add(&source, &usage, &limits);
         dependencies.insert(shown(folder), usage.dependencies);
         match file.settings.rule(folder) {

@@ -11,6 +11,7 @@ use plangate_bundle::{
 use plangate_records::config::DocumentKind;
 use plangate_records::config::pull_requests::PullRequestRules;
 use plangate_records::config::repository::{Assignment, RepositorySettings, plain};
+use plangate_terragrunt::read_usage;
 use plangate_wire::Document;
 
 use super::change::Changeset;
@@ -243,7 +244,7 @@ fn mark_affected(workspaces: &mut [RepositoryWorkspace], top: &Path, change: &Ch
         // They can decide which files are read. The bundle names what is refused.
         let public = EnvironmentValues::of(&source, &[], None, &limits).unwrap_or_default();
         let source = source.with_weaker_values(public.values);
-        let is_touched = match reader.read(&source) {
+        let is_touched = match read_usage(&mut reader, &source) {
             Ok(usage) => {
                 workspace.dependencies.clone_from(&usage.dependencies);
                 change.paths.iter().any(|path| usage.includes(path))

@@ -439,17 +439,17 @@ impl BundleError {
     }
 
     /// The refusal of a Terragrunt unit.
-    pub(crate) fn unit(detail: impl Into<String>) -> Self {
+    pub fn unit(detail: impl Into<String>) -> Self {
         Self::Unit { detail: detail.into() }
     }
 
     /// An archive or a list that cannot be read.
-    pub(crate) fn damaged(error: impl std::fmt::Display) -> Self {
+    pub fn damaged(error: impl std::fmt::Display) -> Self {
         Self::Damaged { detail: error.to_string() }
     }
 
     /// An input/output failure with the place and the act.
-    pub(crate) fn io(action: &'static str, path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
+    pub fn io(action: &'static str, path: impl Into<PathBuf>) -> impl FnOnce(io::Error) -> Self {
         let path = path.into();
         move |source| Self::Io { action, path, source }
     }

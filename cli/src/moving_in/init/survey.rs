@@ -7,6 +7,7 @@ use plangate_base::ids::WorkspaceId;
 use plangate_bundle::{DEFAULT_WORKSPACE, Limits, Source, UsageReader, configuration_folders};
 use plangate_records::config::repository::Assignment;
 use plangate_records::config::workspace::Engine;
+use plangate_terragrunt::read_usage;
 
 use crate::error::CliError;
 use crate::moving_in::atlantis::{Atlantis, Project};
@@ -59,7 +60,7 @@ impl Survey {
         let mut roles = Roles::new(inputs.top);
         for folder in &folders {
             let source = Source::of_repository(inputs.top, folder, &limits)?;
-            roles.add(&source, &reader.read(&source).unwrap_or_default(), &limits);
+            roles.add(&source, &read_usage(&mut reader, &source).unwrap_or_default(), &limits);
         }
         let mut survey = Self {
             atlantis: Atlantis::read(inputs.top, &folders)?,

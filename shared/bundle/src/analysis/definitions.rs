@@ -85,7 +85,7 @@ pub(crate) fn configuration_files(folder: &Path) -> Vec<String> {
 }
 
 /// The same for all that is in it.
-pub(crate) fn file_names(folder: &Path) -> Vec<String> {
+pub fn file_names(folder: &Path) -> Vec<String> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
     names.sort();

@@ -11,7 +11,7 @@ static WITHHELD: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
 
 /// It cannot be printed, because it may be a secret.
 #[derive(Clone, PartialEq, Eq)]
-pub(crate) enum EnvValue {
+pub enum EnvValue {
     Unset,
     /// From `env` in `plangate.yaml`, and so a part of the repository.
     Assigned(String),
@@ -23,12 +23,12 @@ pub(crate) enum EnvValue {
 }
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Environment {
-    pub(crate) assigned: BTreeMap<String, String>,
+pub struct Environment {
+    pub assigned: BTreeMap<String, String>,
 }
 
 impl Environment {
-    pub(crate) fn get(&self, name: &str) -> EnvValue {
+    pub fn get(&self, name: &str) -> EnvValue {
         if let Some(value) = self.assigned.get(name) {
             return EnvValue::Assigned(value.clone());
         }
@@ -40,7 +40,7 @@ impl Environment {
     }
 
     /// The withheld variables that a shell script reads as `$NAME` or `${NAME`, without those that a shell sets itself.
-    pub(crate) fn withheld_in(&self, script: &str) -> Vec<String> {
+    pub fn withheld_in(&self, script: &str) -> Vec<String> {
         let mut names = BTreeSet::new();
         for rest in script.split('$').skip(1) {
             let rest = rest.strip_prefix('{').unwrap_or(rest);
@@ -51,7 +51,7 @@ impl Environment {
     }
 
     /// The names of all variables that are not unset.
-    pub(crate) fn names(&self) -> BTreeSet<String> {
+    pub fn names(&self) -> BTreeSet<String> {
         let inherited = env::vars_os().filter_map(|(name, _)| name.into_string().ok());
         inherited.chain(WITHHELD.iter().cloned()).chain(self.assigned.keys().cloned()).collect()
     }

@@ -253,7 +253,7 @@ fn names_of(values: &[Value]) -> BTreeSet<String> {
 }
 
 /// The variables of the planned folder of an empty `tree`. If the engine is unknown, what one of them keeps secret is secret.
-pub(super) fn declared_variables(
+pub(crate) fn declared_variables(
     mut tree: Tree,
     engine: Option<Dialect>,
     limits: &Limits,

@@ -13,7 +13,6 @@ use crate::building::obstacles::{Obstacle, Remedy, obstacles, provider_of, with_
 use crate::building::placeholders::require_read_files;
 use crate::building::repository::{Gathered, gather, missing_module};
 use crate::building::scan::{Rules, scan};
-use crate::building::terragrunt::unit::Unit;
 use crate::configuration::check::walk;
 use crate::configuration::values;
 use crate::content::tree::Layout;
@@ -21,16 +20,35 @@ use crate::{BundleError, CapturedModules, Dialect, LOCK_FILE_NAME, Limits, Sourc
 
 const NO_LOCK_FILE: &str = "there is no lock file: `propose` makes one, and a person decides on each new provider version. Commit one to avoid that";
 
-/// The obstacles of a folder and its local modules, those that block first.
+/// The results of evaluating a Terragrunt unit that are needed to examine its module.
+pub struct UnitSummary<'a> {
+    /// The obstacles in the unit's own files.
+    pub obstacles: Vec<Obstacle>,
+    /// The configuration files that the unit adds to its module, each with its display name.
+    pub added_files: Vec<(String, Body)>,
+    /// The module's directory, if it is in the repository.
+    pub module: Option<String>,
+    /// The inputs whose values are known.
+    pub known_inputs: Value,
+    /// The variables that the unit sets, if they are known.
+    pub assigned_variables: Option<BTreeSet<String>>,
+    /// Explains why the input for a variable, given by its name and block, must stay out of the bundle.
+    pub secret_reason: &'a dyn Fn(&str, &Block) -> Option<String>,
+}
+
+/// The obstacles of a folder and its local modules, those that block first. For a folder that can be a Terragrunt
+/// unit, call `plangate_terragrunt::examine`.
 #[must_use]
-pub fn examine(source: &Source, limits: &Limits) -> Vec<Obstacle> {
-    let mut found = match Unit::read(source, limits) {
-        Ok(None) => examine_folder(source, limits),
-        Ok(Some(unit)) => examine_unit(&unit, source, limits),
-        Err(error) => vec![Obstacle::of_error(place(source), &error)],
-    };
+pub fn examine_plain(source: &Source, limits: &Limits) -> Vec<Obstacle> {
+    let mut found = examine_folder(source, limits);
     found.sort_by_key(|obstacle| !obstacle.blocks);
     found
+}
+
+/// Converts an error to an obstacle that blocks the folder of `source`.
+#[must_use]
+pub fn to_obstacle(source: &Source, error: &BundleError) -> Obstacle {
+    Obstacle::of_error(place(source), error)
 }
 
 fn place(source: &Source) -> &str {
@@ -43,7 +61,7 @@ fn examine_folder(source: &Source, limits: &Limits) -> Vec<Obstacle> {
         Err(error) => {
             // The refusal must not hide what comes after it.
             let analysis = analyse(source, &given_values(source, limits), limits);
-            let mut found = vec![Obstacle::of_error(place(source), &error)];
+            let mut found = vec![to_obstacle(source, &error)];
             found.extend(obstacles(&[analysis]));
             return found;
         }
@@ -52,10 +70,10 @@ fn examine_folder(source: &Source, limits: &Limits) -> Vec<Obstacle> {
     found.extend(gathered.remarks.iter().map(|remark| Obstacle::note("files", place(source), remark)));
     match notes_of_bundle(source, &gathered, limits) {
         Ok(notes) => found.extend(notes),
-        Err(error) => found.insert(0, Obstacle::of_error(place(source), &error)),
+        Err(error) => found.insert(0, to_obstacle(source, &error)),
     }
     if let Some(path) = gathered.excluded {
-        found.insert(0, Obstacle::of_error(place(source), &BundleError::ConfigurationExcluded { path }));
+        found.insert(0, to_obstacle(source, &BundleError::ConfigurationExcluded { path }));
     }
     found
 }
@@ -79,20 +97,13 @@ fn notes_of_bundle(source: &Source, gathered: &Gathered, limits: &Limits) -> Res
     Ok(notes)
 }
 
-/// What the files of a unit and of its local module show.
-fn examine_unit(unit: &Unit, source: &Source, limits: &Limits) -> Vec<Obstacle> {
-    let refusal = |error: BundleError| Obstacle::of_error(place(source), &error);
-    // What a missing or locked file decides is unknown, so the unit's other obstacles could be wrong.
-    let mut found = match unit.require_checked_out() {
-        Ok(()) => unit.obstacles(),
-        Err(error) => vec![refusal(error)],
-    };
-    let further = unit.further_files(limits).unwrap_or_else(|error| {
-        found.push(refusal(error));
-        Vec::new()
-    });
+/// Returns the obstacles of a unit, followed by those of its local module.
+#[must_use]
+pub fn examine_unit(unit: UnitSummary<'_>, source: &Source, limits: &Limits) -> Vec<Obstacle> {
+    let mut found = unit.obstacles;
+    let further = unit.added_files;
     let has_lock_file = |folder: &Source| folder.planned().join(LOCK_FILE_NAME).is_file();
-    let Some(folder) = unit.module() else {
+    let Some(folder) = unit.module else {
         found.extend(with_further_files(&[], &further));
         if !has_lock_file(source) {
             found.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
@@ -108,24 +119,24 @@ fn examine_unit(unit: &Unit, source: &Source, limits: &Limits) -> Vec<Obstacle> 
             "the folder of `source` does not exist",
         ));
     }
-    let inputs = values::expressions(&[Value::of_json(&unit.known_inputs())], &BTreeMap::new());
+    let inputs = values::expressions(&[unit.known_inputs], &BTreeMap::new());
     let mut analysis = analyse(&module, &inputs, limits);
     let checked = match analysis.error.take() {
         Some(error) => Err(error),
         None => require_files_of_unit(source, &module, &analysis, &inputs, limits),
     };
     if found.iter().all(|obstacle| obstacle.code != "bundle-not-checked-out") {
-        found.extend(checked.err().map(refusal));
+        found.extend(checked.err().map(|error| to_obstacle(source, &error)));
     }
     let blocks = root_blocks(&analysis, &further);
-    found.extend(secret_inputs(unit, source, &blocks));
+    found.extend(secret_inputs(unit.secret_reason, source, &blocks));
     found.extend(with_further_files(std::slice::from_ref(&analysis), &further));
     let in_modules = analysis.modules.iter().flat_map(|module| module.definition.blocks.values().flatten());
     let mut providers = in_modules.map(|(_, block)| block).chain(blocks.iter().copied()).filter_map(provider_of);
     if providers.any(|name| name != "terraform") && !has_lock_file(source) && !has_lock_file(&module) {
         found.push(Obstacle::note("no-lock-file", place(source), NO_LOCK_FILE));
     }
-    if let Some(mut given) = unit.given_variables(limits) {
+    if let Some(mut given) = unit.assigned_variables {
         given.extend(given_values(&module, limits).into_keys());
         found.extend(unset_variables(source, &blocks, &given));
     }
@@ -163,13 +174,14 @@ fn require_files_of_unit(
 }
 
 /// Names the inputs that no bundle may have, by their causes.
-fn secret_inputs(unit: &Unit, source: &Source, blocks: &[&Block]) -> Vec<Obstacle> {
+fn secret_inputs(
+    secret_reason: &dyn Fn(&str, &Block) -> Option<String>,
+    source: &Source,
+    blocks: &[&Block],
+) -> Vec<Obstacle> {
     let mut by_cause: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
-    for (name, block) in variables(blocks).filter(|(name, _)| unit.can_give(name)) {
-        let is_marked = |mark: &str| block.body.value(mark) == Some(&Expression::Bool(true));
-        let is_secret = is_marked("ephemeral") || is_marked("sensitive") && !unit.passes_output_to(name);
-        let cause = if is_secret { Some("is for a sensitive variable".to_owned()) } else { unit.doubt_about(name) };
-        if let Some(cause) = cause {
+    for (name, block) in variables(blocks) {
+        if let Some(cause) = secret_reason(name, block) {
             by_cause.entry(cause).or_default().insert(name);
         }
     }

@@ -13,11 +13,11 @@ use crate::encoding::to_utf8;
 use crate::{BundleError, Limits};
 
 /// The name of the file.
-pub(crate) const IGNORE_FILE_NAME: &str = ".terraformignore";
+pub const IGNORE_FILE_NAME: &str = ".terraformignore";
 
 /// The patterns of one file, with the folder that they belong to.
 #[derive(Debug, Clone)]
-pub(crate) struct IgnoreFile {
+pub struct IgnoreFile {
     folder: String,
     rules: Vec<Rule>,
 }
@@ -31,7 +31,7 @@ struct Rule {
 
 impl IgnoreFile {
     /// The files at the top of a repository and in its folder `planned`.
-    pub(crate) fn all(top: &Path, planned: &str, limits: &Limits) -> Result<Vec<Self>, BundleError> {
+    pub fn all(top: &Path, planned: &str, limits: &Limits) -> Result<Vec<Self>, BundleError> {
         let mut files = Vec::new();
         for folder in BTreeSet::from(["", planned]) {
             let path = top.join(folder).join(IGNORE_FILE_NAME);
@@ -75,7 +75,7 @@ impl IgnoreFile {
     }
 
     /// Whether the file at `path` is left out.
-    pub(crate) fn ignores(&self, path: &str) -> bool {
+    pub fn ignores(&self, path: &str) -> bool {
         let Some(path) = path.strip_prefix(&self.folder) else { return false };
         self.rules.iter().rev().find(|rule| rule.pattern.is_match(path)).is_some_and(|rule| !rule.keeps)
     }

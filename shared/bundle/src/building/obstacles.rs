@@ -27,7 +27,7 @@ pub struct Obstacle {
 
 /// What removes an obstacle.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Remedy {
+pub enum Remedy {
     /// Settings of plangate, of the workspace or of the pipeline.
     Setting,
     /// A change of the configuration.
@@ -36,12 +36,12 @@ pub(crate) enum Remedy {
 
 impl Obstacle {
     /// Something to set up. The folder can be proposed without it.
-    pub(crate) fn note(code: &'static str, place: &str, message: impl Into<String>) -> Self {
+    pub fn note(code: &'static str, place: &str, message: impl Into<String>) -> Self {
         Self { code, blocks: false, place: place.to_owned(), message: message.into(), remedy: Remedy::Setting }
     }
 
     /// Something that keeps the folder from running.
-    pub(crate) fn refusal(code: &'static str, remedy: Remedy, place: &str, message: impl Into<String>) -> Self {
+    pub fn refusal(code: &'static str, remedy: Remedy, place: &str, message: impl Into<String>) -> Self {
         Self { code, blocks: true, place: place.to_owned(), message: message.into(), remedy }
     }
 

@@ -45,7 +45,7 @@ impl Outline {
 }
 
 /// The configuration files in the folder of `source`, each with its path.
-pub(super) fn bodies(source: &Source, limits: &Limits) -> Result<Vec<(String, Body)>, BundleError> {
+pub fn bodies(source: &Source, limits: &Limits) -> Result<Vec<(String, Body)>, BundleError> {
     let tree = source.tree();
     let mut found = Vec::new();
     for name in configuration_files(&source.planned()) {

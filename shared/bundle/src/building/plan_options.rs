@@ -14,13 +14,13 @@ const HARMLESS: [&str; 9] = [
 ];
 
 /// Whether an argument of `plan` has no effect on the plan.
-pub(super) fn is_harmless(argument: &str) -> bool {
+pub fn is_harmless(argument: &str) -> bool {
     let option = argument.trim_start_matches('-');
     option == "refresh=true" || HARMLESS.contains(&option.split('=').next().unwrap_or(option))
 }
 
 /// An option, without its dashes, for a message. Any other argument can be a part of a secret.
-pub(super) fn shown(option: &str) -> String {
+pub fn shown(option: &str) -> String {
     let known = ["target", "exclude", "refresh", "refresh-only", "replace", "destroy", "state"];
     if known.contains(&option) { format!("`-{option}`") } else { "an argument".to_owned() }
 }

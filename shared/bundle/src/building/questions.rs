@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 
 /// Makes git and ssh fail where they would ask. Programs that answer for the proposer still do: credential helpers, an SSH agent,
 /// `GIT_ASKPASS`, and `SSH_ASKPASS` if ssh is told to use nothing else.
-pub(crate) fn forbid(engine: &mut Command) {
+pub fn forbid(engine: &mut Command) {
     engine.env("GIT_TERMINAL_PROMPT", "0");
     if var_os("GCM_INTERACTIVE").is_none() {
         // Git Credential Manager would open a window.

@@ -46,7 +46,7 @@ impl RootModule {
     }
 
     /// The same, if one of the `generated` files can have the backend.
-    pub(super) fn with_generated(
+    pub fn with_generated(
         source: &Source,
         engine_workspace: &str,
         backend_config: &[Value],
@@ -113,7 +113,7 @@ fn required_versions_of(module: &Definition) -> Vec<String> {
 }
 
 /// The engine that the `.tofu` files or the lock file in the folder of `source` are written for.
-pub(super) fn engine(source: &Source) -> Option<EngineName> {
+pub fn engine(source: &Source) -> Option<EngineName> {
     if configuration_files(&source.planned()).iter().any(|name| is_tofu_file(name)) {
         return Some(EngineName::Opentofu);
     }

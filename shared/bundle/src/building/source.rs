@@ -47,14 +47,14 @@ pub struct Source {
     checkout: Arc<OnceLock<Checkout>>,
     settings: Arc<RepositorySettings>,
     environment: Environment,
-    pub(super) account: Account,
+    account: Account,
     /// Present if Terragrunt has rendered the folder.
     rendered: Option<Arc<Rendered>>,
 }
 
 /// The AWS account in which the workspace acts.
 #[derive(Debug, Clone)]
-pub(super) enum Account {
+pub enum Account {
     /// The folder is only read. A proposal will know it.
     Later,
     Known(String),
@@ -64,15 +64,15 @@ pub(super) enum Account {
 
 /// What belongs to the files that Terragrunt has rendered.
 #[derive(Debug)]
-pub(crate) struct Rendered {
+pub struct Rendered {
     /// The files stand there until this is dropped.
-    pub(super) _scratch: TempDir,
-    pub(super) notes: UnitNotes,
+    pub _scratch: TempDir,
+    pub notes: UnitNotes,
     /// The file in the checkout for each file that has one, by its path.
-    pub(super) originals: BTreeMap<String, PathBuf>,
+    pub originals: BTreeMap<String, PathBuf>,
     /// The files that Terragrunt has read.
-    pub(super) read: BTreeSet<PathBuf>,
-    pub(super) remarks: Vec<String>,
+    pub read: BTreeSet<PathBuf>,
+    pub remarks: Vec<String>,
 }
 
 impl Source {
@@ -142,7 +142,7 @@ impl Source {
         Self { settings: Arc::new(settings.clone()), ..self }
     }
 
-    pub(crate) fn settings(&self) -> &RepositorySettings {
+    pub fn settings(&self) -> &RepositorySettings {
         &self.settings
     }
 
@@ -152,7 +152,7 @@ impl Source {
         Self { environment: Environment { assigned }, ..self }
     }
 
-    pub(super) const fn environment(&self) -> &Environment {
+    pub const fn environment(&self) -> &Environment {
         &self.environment
     }
 
@@ -177,13 +177,23 @@ impl Source {
         Self { account: account.map_or(Account::Unknown, Account::Known), ..self }
     }
 
+    /// Returns the AWS account in which the workspace acts.
+    pub const fn account(&self) -> &Account {
+        &self.account
+    }
+
+    /// Returns the path of `name` in the folder to plan, relative to the top.
+    pub fn in_folder(&self, name: &str) -> String {
+        self.tree().in_planned(name)
+    }
+
     /// Another folder of the same repository.
-    pub(crate) fn with_folder(self, folder: String) -> Self {
+    pub fn with_folder(self, folder: String) -> Self {
         Self { folder, ..self }
     }
 
     /// The folder below `top` into which this unit was rendered.
-    pub(super) fn with_rendering(self, top: PathBuf, folder: String, rendered: Rendered) -> Self {
+    pub fn with_rendering(self, top: PathBuf, folder: String, rendered: Rendered) -> Self {
         let originals = rendered
             .originals
             .iter()
@@ -282,7 +292,7 @@ impl Source {
 
     /// Whether the file at the real path `file` can be a secret: it is outside, git ignores it, or it looks like credentials and git
     /// does not track it.
-    pub(crate) fn is_private(&self, file: &Path) -> bool {
+    pub fn is_private(&self, file: &Path) -> bool {
         let Some(path) = file.strip_prefix(&self.top).ok().and_then(Path::to_str) else { return true };
         let checkout = self.checkout();
         fate(path) != Disposition::Keep
@@ -291,7 +301,7 @@ impl Source {
     }
 
     /// The same folder, below the real path of its top.
-    pub(crate) fn with_real_top(self) -> Result<Self, BundleError> {
+    pub fn with_real_top(self) -> Result<Self, BundleError> {
         Ok(Self { top: fs::canonicalize(&self.top).map_err(BundleError::io("read", &self.top))?, ..self })
     }
 
@@ -357,7 +367,7 @@ impl Source {
     }
 
     /// The files and folders that the bundle has besides, relative to the top.
-    pub(crate) fn included(&self) -> impl Iterator<Item = &str> {
+    pub fn included(&self) -> impl Iterator<Item = &str> {
         self.include.iter().map(String::as_str)
     }
 

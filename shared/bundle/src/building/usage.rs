@@ -13,7 +13,6 @@ use crate::analysis::pattern::Pattern;
 use crate::analysis::reads::{Access, Analysis};
 use crate::building::checkout::declared_submodules;
 use crate::building::ignore::{IGNORE_FILE_NAME, IgnoreFile};
-use crate::building::terragrunt::unit::Unit;
 use crate::configuration::check::join;
 use crate::configuration::config::is_tofu_file;
 use crate::configuration::values::{expressions, is_found};
@@ -79,6 +78,24 @@ impl Usage {
     }
 }
 
+/// The paths that a Terragrunt unit's own files use, relative to the repository root.
+pub struct UnitUsage {
+    /// The module's directory, if it is in the repository.
+    pub module: Option<String>,
+    /// The inputs whose values are known. They can decide which files the module reads.
+    pub known_inputs: Value,
+    /// Whether a known stack block generates the unit from files in git.
+    pub is_generated: bool,
+    /// The directories from which a stack generates the unit.
+    pub stack_sources: BTreeSet<String>,
+    /// The directories whose `terragrunt.hcl` the unit includes.
+    pub included_units: BTreeSet<String>,
+    /// The directories of the units that it depends on.
+    pub dependencies: BTreeSet<String>,
+    /// The files and directories that Terragrunt reads.
+    pub used_paths: BTreeSet<String>,
+}
+
 /// Reads what folders of one repository use. It reads each module once, however many folders call it.
 #[derive(Debug)]
 pub struct UsageReader<'l> {
@@ -108,33 +125,38 @@ impl<'l> UsageReader<'l> {
     }
 
     /// What the folder of `source` uses: local modules, files that expressions name, included files and variable files.
+    /// `read_unit` adds the usage of a Terragrunt unit; `plangate_terragrunt::read_usage` supplies it.
     ///
     /// # Errors
     ///
     /// A folder or an ignore file cannot be read. A module with a syntax error counts as empty: its change touches the folder, whose
     /// bundle then names the error.
-    pub fn read(&mut self, source: &Source) -> Result<Usage, BundleError> {
+    pub fn read_with(
+        &mut self,
+        source: &Source,
+        read_unit: impl FnOnce(&Source, &Limits) -> Result<Option<UnitUsage>, BundleError>,
+    ) -> Result<Usage, BundleError> {
         let source = source.clone().beside(&self.repository);
         let mut usage = self.read_folder(&source)?;
-        let Some(unit) = Unit::read(&source, self.limits)? else {
+        let Some(unit) = read_unit(&source, self.limits)? else {
             usage.has_ignored_folder = any_ignored(&source, usage.modules.iter().chain([&usage.folder]));
             return Ok(usage);
         };
-        if let Some(folder) = unit.module() {
-            let inputs = vec![Value::of_json(&unit.known_inputs())];
+        if let Some(folder) = unit.module {
+            let inputs = vec![unit.known_inputs];
             let module = self.read_folder(&source.clone().with_folder(folder.clone()).with_values(inputs))?;
             usage.modules.extend(module.modules.into_iter().chain((folder != usage.folder).then(|| folder.clone())));
             usage.files.extend(module.files.into_iter().chain([folder]));
             usage.patterns.extend(module.patterns);
         }
         let mut folders = Vec::from_iter(usage.modules.iter().chain([&usage.folder]));
-        if unit.is_generated() {
+        if unit.is_generated {
             folders.retain(|folder| **folder != usage.folder && !is_above(&usage.folder, folder));
         }
         usage.has_ignored_folder = any_ignored(&source, folders.into_iter());
-        usage.stack_sources.extend(unit.stack_sources());
-        usage.included_units.extend(unit.included_folders());
-        (usage.dependencies, usage.of_unit) = (unit.dependencies(), unit.used_paths());
+        usage.stack_sources.extend(unit.stack_sources);
+        usage.included_units.extend(unit.included_units);
+        (usage.dependencies, usage.of_unit) = (unit.dependencies, unit.used_paths);
         for path in usage.of_unit.clone().iter().filter(|path| !path.is_empty()) {
             usage.of_unit.extend(self.links_in(path)?.iter().cloned());
         }

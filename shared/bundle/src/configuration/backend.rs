@@ -52,7 +52,7 @@ pub(crate) fn naming_settings(kind: &str) -> Option<[&'static [&'static str]; 2]
 
 impl Backend {
     /// A backend without settings.
-    pub(crate) fn new(kind: &str) -> Self {
+    pub fn new(kind: &str) -> Self {
         Self { kind: kind.to_owned(), config: BTreeMap::new(), unknown: BTreeSet::new() }
     }
 
@@ -65,7 +65,7 @@ impl Backend {
     }
 
     /// Gives a setting another value, or an unknown one.
-    pub(crate) fn set(&mut self, name: &str, value: Option<Value>) {
+    pub fn set(&mut self, name: &str, value: Option<Value>) {
         self.config.remove(name);
         self.unknown.remove(name);
         match value {
@@ -76,7 +76,7 @@ impl Backend {
     }
 
     /// The same backend with the settings of a later block.
-    pub(crate) fn overridden_by(mut self, later: Self) -> Self {
+    pub fn overridden_by(mut self, later: Self) -> Self {
         later.config.into_iter().for_each(|(name, value)| self.set(&name, Some(value)));
         later.unknown.iter().for_each(|name| self.set(name, None));
         self

@@ -537,7 +537,7 @@ pub(crate) fn join(dir: &str, source: &str) -> Option<String> {
 }
 
 /// The folder `to` as seen from `from`.
-pub(crate) fn relative(from: &str, to: &str) -> String {
+pub fn relative(from: &str, to: &str) -> String {
     let path = RelativePath::new(from).relative(to).into_string();
     if path.is_empty() { ".".to_owned() } else { path }
 }

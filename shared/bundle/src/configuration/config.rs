@@ -119,7 +119,7 @@ fn split_name(name: &str) -> Option<(&str, bool)> {
 }
 
 /// Whether one of the engines reads a file with this name as configuration.
-pub(crate) fn is_configuration_file(name: &str) -> bool {
+pub fn is_configuration_file(name: &str) -> bool {
     split_name(name).is_some()
 }
 
@@ -175,8 +175,8 @@ pub(crate) struct Facts {
 
 /// The settings of a `variable` block. One that is `None` can come from an override file.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Variable {
-    pub(crate) ephemeral: Option<bool>,
+pub struct Variable {
+    pub ephemeral: Option<bool>,
     pub(crate) sensitive: Option<bool>,
     /// Whether its values are texts, numbers or booleans.
     pub(crate) is_text: Option<bool>,
@@ -193,7 +193,7 @@ impl Variable {
     }
 
     /// Whether its value must not be shown.
-    pub(crate) fn is_secret(&self) -> bool {
+    pub fn is_secret(&self) -> bool {
         self.ephemeral == Some(true) || self.sensitive == Some(true)
     }
 
@@ -289,7 +289,7 @@ pub(crate) fn constraints(body: &Body) -> impl Iterator<Item = ((String, bool), 
 }
 
 /// Parses HCL; the parser itself bounds nesting.
-pub(crate) fn parse_hcl(path: &str, bytes: &[u8], limits: &Limits) -> Result<Body, BundleError> {
+pub fn parse_hcl(path: &str, bytes: &[u8], limits: &Limits) -> Result<Body, BundleError> {
     if bytes.len() as u64 > limits.configuration_file_bytes {
         return Err(BundleError::TooLarge { what: format!("file `{path}`"), limit: limits.configuration_file_bytes });
     }

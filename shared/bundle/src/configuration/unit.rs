@@ -15,33 +15,33 @@ use crate::content::tree::Tree;
 use crate::{BundleError, Limits};
 
 /// The variable file with the inputs that rendering has given values. Engines read it before those of a proposal.
-pub(crate) const INPUTS_FILE: &str = "~inputs.auto.tfvars.json";
+pub const INPUTS_FILE: &str = "~inputs.auto.tfvars.json";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct UnitNotes {
+pub struct UnitNotes {
     /// The inputs that get outputs in the runner, each as the text that Terragrunt gives to an engine.
-    pub(crate) inputs: BTreeMap<String, Vec<Piece>>,
+    pub inputs: BTreeMap<String, Vec<Piece>>,
     /// The dependencies of those inputs, by their names.
-    pub(crate) dependencies: BTreeMap<String, Dependency>,
+    pub dependencies: BTreeMap<String, Dependency>,
     /// The outputs that rendering has computed with.
-    pub(crate) rendered_with: Vec<RenderedWith>,
+    pub rendered_with: Vec<RenderedWith>,
     /// The dependencies whose mocks it has computed with.
-    pub(crate) mocked: BTreeSet<String>,
+    pub mocked: BTreeSet<String>,
     /// The inputs that are left out, each with the cause and what to do.
-    pub(crate) secrets: BTreeMap<String, String>,
-    pub(crate) prevent_destroy: bool,
+    pub secrets: BTreeMap<String, String>,
+    pub prevent_destroy: bool,
     /// What `-parallelism` the unit gives to `plan`. Only such a unit has the field, because older runners refuse it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub(crate) plan_parallelism: Option<NonZeroU16>,
+    pub plan_parallelism: Option<NonZeroU16>,
     /// The same for `apply`.
     #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub(crate) apply_parallelism: Option<NonZeroU16>,
+    pub apply_parallelism: Option<NonZeroU16>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
-pub(crate) enum Piece {
+pub enum Piece {
     Text(String),
     Output {
         dependency: String,
@@ -55,18 +55,18 @@ pub(crate) enum Piece {
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Dependency {
+pub struct Dependency {
     /// As `plangate.yaml` names it. `None` if Terragrunt would not read its outputs.
-    pub(crate) workspace: Option<String>,
+    pub workspace: Option<String>,
     /// Those that Terragrunt allows for `plan`.
-    pub(crate) mocks: Map<String, Value>,
-    pub(crate) merge: Merge,
+    pub mocks: Map<String, Value>,
+    pub merge: Merge,
 }
 
 /// What mocks add to outputs that exist.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum Merge {
+pub enum Merge {
     #[default]
     Nothing,
     Outputs,
@@ -75,7 +75,7 @@ pub(crate) enum Merge {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct RenderedWith {
+pub struct RenderedWith {
     pub(crate) workspace: String,
     /// `None` for all.
     pub(crate) names: Option<BTreeSet<String>>,
@@ -91,7 +91,7 @@ impl UnitNotes {
 }
 
 impl RenderedWith {
-    pub(crate) fn new(workspace: String, names: Option<BTreeSet<String>>, outputs: &Outputs) -> Self {
+    pub fn new(workspace: String, names: Option<BTreeSet<String>>, outputs: &Outputs) -> Self {
         let used = outputs.values.iter().filter(|(name, _)| is_among(name, names.as_ref()));
         let digest = Digest::of(json!(BTreeMap::from_iter(used)).to_string().as_bytes());
         Self { workspace, names, digest }
@@ -99,19 +99,19 @@ impl RenderedWith {
 }
 
 /// Whether an output is one of `names`. `None` means all.
-pub(crate) fn is_among(name: &str, names: Option<&BTreeSet<String>>) -> bool {
+pub fn is_among(name: &str, names: Option<&BTreeSet<String>>) -> bool {
     names.is_none_or(|names| names.contains(name))
 }
 
 /// The refusal of the first withheld output among `names`.
-pub(crate) fn withheld(workspace: &str, outputs: &Outputs, names: Option<&BTreeSet<String>>) -> Option<String> {
+pub fn withheld(workspace: &str, outputs: &Outputs, names: Option<&BTreeSet<String>>) -> Option<String> {
     let (name, cause) = outputs.withheld.iter().find(|(name, _)| is_among(name, names))?;
     Some(format!("the unit uses the output `{name}` of `{workspace}`, which is withheld because {cause}"))
 }
 
 impl Dependency {
     /// The outputs that Terragrunt gives to a plan. No mock takes the place of a withheld one.
-    pub(crate) fn with_mocks(&self, published: &Outputs) -> BTreeMap<String, Output> {
+    pub fn with_mocks(&self, published: &Outputs) -> BTreeMap<String, Output> {
         let is_empty = published.values.is_empty() && published.withheld.is_empty();
         let mut all = published.values.clone();
         let mocks = self.mocks.iter().filter(|(name, _)| !published.withheld.contains_key(*name));
@@ -153,7 +153,7 @@ fn kind(value: &Value) -> Value {
 }
 
 /// The value that an engine makes of `TF_VAR_name=text`: the text itself, unless the variable has a type that is no text.
-pub(crate) fn input_value(name: &str, text: &str, variable: &Variable) -> Result<Value, BundleError> {
+pub fn input_value(name: &str, text: &str, variable: &Variable) -> Result<Value, BundleError> {
     if variable.is_text != Some(false) {
         return Ok(text.into());
     }

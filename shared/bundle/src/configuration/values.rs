@@ -41,7 +41,7 @@ pub enum Value {
 
 impl Value {
     /// Values as the file that has them.
-    pub(crate) fn of_json(values: &BTreeMap<String, Json>) -> Self {
+    pub fn of_json(values: &BTreeMap<String, Json>) -> Self {
         Self::File { name: "values.json".to_owned(), content: serde_json::to_vec(values).unwrap_or_default() }
     }
 }
@@ -182,7 +182,7 @@ pub(crate) fn secrets_found(
 }
 
 /// Whether the engine finds a variable file with this name by itself.
-pub(crate) fn is_found(name: &str) -> bool {
+pub fn is_found(name: &str) -> bool {
     let stem = name.strip_suffix(".json").unwrap_or(name);
     stem == "terraform.tfvars" || stem.ends_with(".auto.tfvars")
 }
@@ -205,12 +205,12 @@ pub(crate) fn found_files(tree: &Tree, limits: &Limits) -> Result<Vec<(String, V
 }
 
 /// The variables that a variable file sets.
-pub(crate) fn names_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<Vec<String>, BundleError> {
+pub fn names_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<Vec<String>, BundleError> {
     require_content(path, content)?;
     if is_json(path) { names_in_json(path, content) } else { Ok(names_in(&parse_hcl(path, content, limits)?)) }
 }
 
-pub(crate) fn is_json(path: &str) -> bool {
+pub fn is_json(path: &str) -> bool {
     Path::new(path).extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json"))
 }
 
@@ -235,11 +235,7 @@ pub(crate) fn constant_in(text: &str) -> Option<Json> {
 }
 
 /// The values in a variable file.
-pub(crate) fn constants_in_file(
-    path: &str,
-    content: &[u8],
-    limits: &Limits,
-) -> Result<BTreeMap<String, Json>, BundleError> {
+pub fn constants_in_file(path: &str, content: &[u8], limits: &Limits) -> Result<BTreeMap<String, Json>, BundleError> {
     require_content(path, content)?;
     let content = to_utf8(content.to_vec(), limits.configuration_file_bytes);
     let unparseable = |line: usize, what: &str| BundleError::ConfigurationUnparseable {

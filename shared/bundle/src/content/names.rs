@@ -18,22 +18,17 @@ const TESTS: [&str; 4] = [".tftest.hcl", ".tftest.json", ".tofutest.hcl", ".tofu
 const COPIES: [&str; 8] = [".gz", ".tgz", ".zip", ".zst", ".xz", ".bz2", ".bak", ".backup"];
 
 /// The configuration of a Terragrunt unit.
-pub(crate) const UNIT_FILE: &str = "terragrunt.hcl";
+pub const UNIT_FILE: &str = "terragrunt.hcl";
 
 /// The files that make a folder a unit or a stack of Terragrunt.
-pub(crate) const TERRAGRUNT_FILES: [&str; 3] = [UNIT_FILE, "terragrunt.hcl.json", STACK_FILE];
+pub const TERRAGRUNT_FILES: [&str; 3] = [UNIT_FILE, "terragrunt.hcl.json", STACK_FILE];
 /// The file that makes a folder a Terragrunt stack.
 pub const STACK_FILE: &str = "terragrunt.stack.hcl";
-/// Where `terragrunt stack generate` writes the units of a stack, and what it writes beside each.
+/// Where `terragrunt stack generate` writes the units of a stack.
 pub const STACK_FOLDER: &str = ".terragrunt-stack";
-pub(crate) const VALUES_FILE: &str = "terragrunt.values.hcl";
-/// It changes the blocks of a nested stack, which plangate does not follow.
-pub(crate) const STACK_AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.stack.hcl";
-/// Terragrunt merges it over the unit in its folder.
-pub(crate) const AUTOINCLUDE_FILE: &str = "terragrunt.autoinclude.hcl";
 
 /// Whether a folder has the data of a tool, and nothing that people wrote.
-pub(crate) fn is_tool_data(name: &str) -> bool {
+pub fn is_tool_data(name: &str) -> bool {
     matches!(name, ".git" | ".terraform" | ".terragrunt-cache")
 }
 

@@ -28,7 +28,7 @@ pub(crate) fn require_content(path: &str, content: &[u8]) -> Result<(), BundleEr
 }
 
 /// The same for the file at `disk`. Anything else than a readable file passes: its reader reports that.
-pub(crate) fn require_content_of(path: &str, disk: &Path) -> Result<(), BundleError> {
+pub fn require_content_of(path: &str, disk: &Path) -> Result<(), BundleError> {
     if !disk.is_file() {
         return Ok(());
     }

@@ -247,7 +247,7 @@ pub(crate) fn is_above(path: &str, planned: &str) -> bool {
 }
 
 /// The folders on the way to `path`, from the top, and then `path`.
-pub(crate) fn ancestors(path: &str) -> impl Iterator<Item = &str> {
+pub fn ancestors(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/').filter_map(|(end, _)| path.get(..end)).chain([path])
 }
 

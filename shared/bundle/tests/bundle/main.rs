@@ -14,10 +14,9 @@ mod round_trip;
 mod sole_references;
 mod syntax;
 mod unit_inputs;
-mod units;
 mod usage;
 mod variants;
-mod verdicts;
+mod versions;
 
 use std::fs;
 use std::path::Path;

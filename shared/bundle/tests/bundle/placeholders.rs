@@ -1,8 +1,6 @@
 //! Pointers of Git LFS and files locked by git-crypt.
 
-use std::path::Path;
-
-use plangate_bundle::{Limits, Source, Terragrunt, Unit, Value, examine};
+use plangate_bundle::{Limits, Source, Value, examine_plain};
 
 use super::{build, folder};
 
@@ -49,7 +47,7 @@ fn configuration_and_value_files_are_refused_as_placeholders_and_need_no_edit() 
         for (content, remedy) in KINDS {
             let top = folder(&[("main.tf", ""), ("named.tfvars", ""), ("for-script.bin", ""), (name, content)]);
             let source = Source::alone(top.path()).with_variable_files(vec!["named.tfvars".to_owned()]);
-            let found = examine(&source.including(["for-script.bin".to_owned()]), &Limits::default());
+            let found = examine_plain(&source.including(["for-script.bin".to_owned()]), &Limits::default());
             assert_eq!(found.len(), 1, "{name}: {found:?}");
             assert_eq!(
                 (found[0].code, found[0].blocks, found[0].needs_edit()),
@@ -64,43 +62,6 @@ fn configuration_and_value_files_are_refused_as_placeholders_and_need_no_edit() 
 fn a_locked_variable_file_of_a_proposal_is_not_taken_for_utf_16() {
     let file = Value::File { name: "a.tfvars".to_owned(), content: b"\0GITCRYPT\0even".to_vec() };
     let top = folder(&[("main.tf", "")]);
-    let found = examine(&Source::alone(top.path()).with_values(vec![file]), &Limits::default());
+    let found = examine_plain(&Source::alone(top.path()).with_values(vec![file]), &Limits::default());
     assert!(found[0].message.starts_with("`a.tfvars` is locked by git-crypt"), "{found:?}");
-}
-
-#[test]
-fn a_unit_is_refused_for_what_terragrunt_or_its_module_reads() {
-    let arguments = "extra_arguments \"a\" {\n commands = [\"plan\"]\n arguments = [\"-var-file=a.tfvars\"]\n}";
-    for (path, in_terraform, rest, is_read_by_terragrunt) in [
-        ("values.yaml", "", "inputs = yamldecode(file(\"../values.yaml\"))", true),
-        ("unit/a.tfvars", arguments, "", true),
-        ("unit/terraform.tfvars", "", "", true),
-        ("unit/app.zip", "", "inputs = { name = \"${get_terragrunt_dir()}/app.zip\" }", true),
-        ("unit/app.zip", "", "inputs = { name = \"app.zip\" }", false),
-        ("module/logo.png", "", "", false),
-    ] {
-        for (content, remedy) in KINDS {
-            let top = folder(&[
-                (
-                    "unit/terragrunt.hcl",
-                    &format!("terraform {{\n source = \"../module\"\n{in_terraform}\n}}\n{rest}\n"),
-                ),
-                ("module/main.tf", &resource("input = try(filemd5(\"logo.png\"), var.name)")),
-                ("unit/unread.png", content),
-            ]);
-            let limits = Limits::default();
-            let source = Source::of_repository(top.path(), "unit", &limits).unwrap();
-            assert!(examine(&source, &limits).iter().all(|obstacle| !obstacle.blocks), "{path}");
-            super::write(top.path(), path, content);
-            let found = examine(&source, &limits);
-            assert!(found[0].message.contains(path) && found[0].message.contains(remedy), "{path}: {found:?}");
-            if is_read_by_terragrunt {
-                let unit = Unit::read(&source, &limits).unwrap().unwrap();
-                let program = Path::new("never-started");
-                let terragrunt = Terragrunt { program, stand_in: program, engine: None, may_ask: false };
-                let refusal = unit.render(terragrunt, &|_| Err(String::new()), false, &limits).unwrap_err();
-                assert_eq!(refusal.reason(), "bundle-not-checked-out", "{path}");
-            }
-        }
-    }
 }

@@ -5,7 +5,7 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::Command;
 
-use plangate_bundle::{Bundle, CapturedModules, Dialect, Limits, Source, UsageReader, Value, examine};
+use plangate_bundle::{Bundle, CapturedModules, Dialect, Limits, Source, UsageReader, Value, examine_plain};
 
 use super::modules::{call, capture_with, engine, repository};
 use super::{folder, unpack, write};
@@ -29,7 +29,7 @@ fn reading(top: &Path, expression: &str) -> Result<Bundle, String> {
 }
 
 fn touches(top: &Path, path: &str) -> bool {
-    UsageReader::new(top, &Limits::default()).unwrap().read(&source(top)).unwrap().includes(path)
+    UsageReader::new(top, &Limits::default()).unwrap().read_with(&source(top), |_, _| Ok(None)).unwrap().includes(path)
 }
 
 const DECLARATIONS: &str = r#"
@@ -323,7 +323,7 @@ fn each_obstacle_is_named() {
         ("terraform { required_version = \"~> 1.9.0\" }", "old-engine"),
         ("terraform { required_version = \"~> 1.9, >= 0.13, < 2\" }", ""),
     ] {
-        let found = examine(&Source::alone(folder(&[("main.tf", text)]).path()), &Limits::default());
+        let found = examine_plain(&Source::alone(folder(&[("main.tf", text)]).path()), &Limits::default());
         assert_eq!(Vec::from_iter(found.iter().map(|obstacle| obstacle.code)).join(" "), expected);
     }
 }
@@ -345,7 +345,7 @@ fn profiles_and_roles_are_named_and_need_an_edit_only_where_they_cannot_be_mappe
         ("assume_role_with_web_identity {}", "`aws_roles` cannot map this role", true),
     ] {
         let text = format!("{variables}\nprovider \"aws\" {{\n region = \"r\"\n{arguments}\n}}");
-        let found = examine(&Source::alone(folder(&[("main.tf", &text)]).path()), &Limits::default());
+        let found = examine_plain(&Source::alone(folder(&[("main.tf", &text)]).path()), &Limits::default());
         assert!(found[0].message.starts_with(said) && !found[0].blocks, "{found:?}");
         assert_eq!(found.iter().any(|obstacle| obstacle.needs_edit()), needs_edit, "{arguments}");
     }
@@ -390,7 +390,7 @@ fn an_excluded_file_that_the_engine_loads_is_named_and_refused_if_git_tracks_it(
         let bundle = reading(top.path(), "1").unwrap();
         assert!(bundle.remarks().concat().contains(&format!("the plan lacks `{path}`")));
         assert_eq!(bundle.refusal_by_new_workspaces().is_some(), is_refused);
-        assert_eq!(examine(&source(top.path()), &Limits::default())[0].blocks, is_refused);
+        assert_eq!(examine_plain(&source(top.path()), &Limits::default())[0].blocks, is_refused);
     }
 }
 

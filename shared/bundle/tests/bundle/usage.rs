@@ -37,7 +37,9 @@ fn users(top: &Path, path: &str) -> String {
         if name == "production" {
             source = source.with_variable_files(vec!["../../values/production.tfvars".to_owned()]);
         }
-        users.extend(reader.read(&source).unwrap().includes(path).then(|| name.chars().next().unwrap()));
+        users.extend(
+            reader.read_with(&source, |_, _| Ok(None)).unwrap().includes(path).then(|| name.chars().next().unwrap()),
+        );
     }
     users
 }
@@ -94,7 +96,7 @@ fn a_module_is_read_once_for_all_folders() {
     let mut reader = UsageReader::new(top.path(), &limits).unwrap();
     let mut read = |name: &str| {
         let source = Source::of_repository(top.path(), &format!("environments/{name}"), &limits).unwrap();
-        reader.read(&source).unwrap()
+        reader.read_with(&source, |_, _| Ok(None)).unwrap()
     };
     assert!(read("production").includes("modules/name/main.tf"));
     // Read again, it would call nothing.

@@ -1,0 +1,71 @@
+//! Diagnostics for values from the proposer's environment that differ from the workspace or from a manual run.
+
+use plangate_bundle::unit_support::EnvValue;
+use plangate_hcl::eval::{OriginSet, ValueOrigin};
+
+use crate::origin::{ACCOUNT_FUNCTION, explain_difference};
+use crate::unit::TerragruntUnit;
+
+impl TerragruntUnit {
+    /// Returns an error if `source` would differ in a manual run. Inputs and generated files are checked with their
+    /// other origins.
+    pub(crate) fn source_error(&self) -> Option<String> {
+        let origins = self.configuration.get("terraform").get("source").all_origins();
+        explain_difference(&origins).map(|difference| format!("the `source` {difference}"))
+    }
+
+    /// Returns an error if the unit depends on environment variables that the CI job withholds.
+    pub(crate) fn withheld_env_error(&self) -> Option<String> {
+        if self.trace.needed_from_job.is_empty() {
+            return None;
+        }
+
+        let names = Vec::from_iter(self.trace.needed_from_job.iter().map(String::as_str)).join("`, `");
+        Some(format!(
+            "the unit depends on `{names}`, which the CI job has and does not pass on. If that is no secret, add it to `public_env` \
+             in `plangate.yaml` of the target branch. Otherwise unset it in the job"
+        ))
+    }
+
+    /// Names the functions for which Terragrunt asks AWS with the proposer's credentials.
+    pub(crate) fn identity_note(&self) -> Option<String> {
+        let mut origins = self.configuration.all_origins();
+        origins.retain(|origin| matches!(origin, ValueOrigin::Identity(_)));
+        explain_difference(&origins).map(|difference| format!("a value {difference}"))
+    }
+
+    /// Names the environment variables that the unit reads, and that the CI job does not pass on.
+    pub(crate) fn withheld_env_note(&self) -> Option<String> {
+        let mut names = Vec::from_iter(self.trace.environment.iter().map(String::as_str));
+        names.retain(|name| self.source.environment().get(name) == EnvValue::Withheld);
+        names.retain(|name| !self.trace.needed_from_job.contains(*name));
+        if names.is_empty() {
+            return None;
+        }
+
+        Some(format!(
+            "the unit reads `{}`, which the CI job passes on only if `public_env` lists it",
+            names.join("`, `")
+        ))
+    }
+
+    pub(crate) fn account_note(&self) -> Option<String> {
+        let mut origins: OriginSet = self.configuration.get("inputs").all_origins();
+        origins.extend(self.configuration.get("generate").all_origins());
+        if !origins.contains(&ValueOrigin::Account) {
+            return None;
+        }
+
+        Some(format!("`{ACCOUNT_FUNCTION}()` gives the account of the workspace, not that of your credentials"))
+    }
+
+    /// Returns the variables in `public_env` that the unit reads and that are not set.
+    #[must_use]
+    pub fn unset_public_env(&self) -> Vec<String> {
+        let runs_programs = !self.trace.commands.is_empty() || self.runs_hooks();
+        let mut names = Vec::from_iter(self.source.settings().public_env().map(str::to_owned));
+        names.retain(|name| self.trace.environment.contains(name) || runs_programs && !name.starts_with("TF_"));
+        names.retain(|name| self.source.environment().get(name) == EnvValue::Unset);
+        names
+    }
+}
