@@ -43,7 +43,7 @@ CHATS = ["MAC#x", "ACT#x", "WORD#x", "NOTICE#x"]
 SESSIONS = ["SIGNIN#x", "SESSION#x", "USED#x"]
 PULL_REQUESTS = ["EVENT#x", "PULL#x", "REPORT#x"]
 ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
-         "slack": [*RUNS, *LINE, "DEC#x", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
+         "slack": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
          "purge": ["PURGED#x", "CHAIN#run/x", "CHAIN#strangers"], "test-reviewer": ["CHAIN#strangers"],
          "configure": RUNS + LINE + DOCUMENTS, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"],
          "console": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", *SESSIONS[1:]]}
@@ -281,7 +281,7 @@ def test_what_a_function_does_not_look_through_stays_closed(gate, name):
     assert refused(gate.client(f"plangate-{name}", "logs").filter_log_events, logGroupName=gate.outputs["LogGroup"])
     s3 = gate.client(f"plangate-{name}", "s3")
     assert refused(s3.get_object, Bucket=gate.bucket, Key=f"projections/{OURS}/{RUN}.json") == (
-        name not in ("api", "project", "guard", "review", "authorize", "notify", "page", "console", "pull-requests"))
+        name not in ("api", "project", "guard", "review", "authorize", "notify", "page", "console", "pull-requests", "sweep"))
 
 
 @pytest.mark.parametrize("name", CONTROL)

@@ -152,7 +152,8 @@ def test_the_secret_of_a_resource_that_is_left_out_stays_hidden(workspace: Calla
 
 def test_only_a_client_that_shows_the_addresses_approves_or_repeats_a_signed_partial_run(world: Any, workspace: Callable[..., Any], tmp_path: Any) -> None:
     shop = workspace(grants=GRANTS, spec={"secrets": []})
-    shop.configure(NETWORK)
+    # OpenTofu sometimes evaluates the output after a partial apply, and then fails because the zones do not exist yet.
+    shop.configure(NETWORK.partition("output ")[0])
     signers = Signers(shop, tmp_path, ["alice", "bob"])
     run = shop.propose("--target", "terraform_data.vpc").wait("awaiting_approval")
     assert not run.record["projection"]["format_1"]["whole"]

@@ -40,6 +40,7 @@ NOT_SEEN = {
     ("console", "StartRenewals", "states:StartExecution"): "test_ways_out.py",
     ("sweep", "ReadRights", "dynamodb:Query"): "of a run that somebody has approved and that waits for more: test_ways_out.py",
     ("sweep", "ListApprovers", "dynamodb:Query"): "the same",
+    ("sweep", "CompareWithStopsAndUpstream", "s3:GetObject"): "when it checks the conditions of a waiting run again, as `authorize` does",
     ("sweep", "AnyTokenOfAFailedStart", "states:SendTaskFailure"): "test_capacity.py",
     ("sweep", "StartRuns", "states:StartExecution"): "of a run that was recorded and never started: test_deaths.py",
     ("sweep", "StopRunsAndSeeThem", "states:*"): "of a run that has ended while its execution goes on, of either machine: tests/chaos/test_faults.py",
