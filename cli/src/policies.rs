@@ -5,4 +5,3 @@ pub(crate) mod guard;
 pub(crate) mod policy;
 pub(crate) mod project;
 pub(crate) mod reviewer;
-mod why_hidden;

@@ -183,7 +183,7 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
     };
     api.require_whole_change()?;
     let change = projection.view()?;
-    let overview = Overview::with_findings(&change, view.run.findings());
+    let overview = Overview::from_run(&change, &view.run);
     // On standard error, because standard output is for the result.
     let text = change::text(
         &overview,

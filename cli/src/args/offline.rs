@@ -17,7 +17,7 @@ pub(crate) struct Project {
     /// An apply order, as the break-glass script has one; what its policy withholds and the workspace's secrets are hidden too
     #[arg(long, value_name = "FILE", conflicts_with = "policy")]
     pub(crate) order: Option<PathBuf>,
-    /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
+    /// The directory with the plan's configuration, to redact computed secrets and resolve references [default: the directory of the plan JSON]
     #[arg(long, value_name = "FOLDER")]
     pub(crate) configuration: Option<PathBuf>,
     /// The format that `--json` prints. Format 2 contains everything that an apply does
@@ -36,7 +36,7 @@ pub(crate) struct Guard {
     /// The file with the policy, or a `.rego` file with custom rules alone
     #[arg(long, value_name = "FILE")]
     pub(crate) policy: PathBuf,
-    /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
+    /// The directory with the plan's configuration, to redact computed secrets and resolve references [default: the directory of the plan JSON]
     #[arg(long, value_name = "FOLDER")]
     pub(crate) configuration: Option<PathBuf>,
     /// The plan document, as the engine's `show -json` prints it; `-` is standard input

@@ -11,7 +11,7 @@ use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResul
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
-use plangate_projection::{Projection, ProjectionView, Proof};
+use plangate_projection::{FORMAT, Projection, ProjectionView, Proof};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_rules::{Explanation, Sandbox};
 use serde::Serialize;
@@ -38,14 +38,15 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         return Err(invalid(&args.policy, problem));
     }
     let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
-    let document = file.document();
-    if let Err(error) = &document {
+    let redactions = policy.withhold().map_err(|error| invalid(&args.policy, error))?;
+    let analyzed = file.analyze(&redactions);
+    if let Err(error) = &analyzed {
         console.note(&format!("{} {}", console.err_paint.tone(Tone::Bad, "error:"), file.explain(error)));
     }
-    let redactions = policy.withhold().map_err(|error| invalid(&args.policy, error))?;
-    let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &redactions));
+    let projection =
+        analyzed.as_ref().ok().map(|(document, search)| Projection::new(search, FORMAT, document, &redactions));
     let engine = ExplainingEngine::default();
-    let (document, projection) = (document.as_ref(), projection.as_ref());
+    let (document, projection) = (analyzed.as_ref().map(|(document, _)| document), projection.as_ref());
     // Only the control plane knows the last applied run. An unknown role is a finding whatever that was.
     let targets = document.map(|document| providers::targets(document, &redactions, None)).unwrap_or_default();
     let provider_findings = providers::findings(&targets, &targets, RecordFormat::NEWEST);

@@ -2,12 +2,13 @@
 
 use std::path::Path;
 
+use plangate_base::parallel;
 use plangate_guardrails::providers;
-use plangate_overview::Overview;
+use plangate_overview::{Overview, redaction_notes};
 use plangate_page::Page;
-use plangate_projection::Projection;
+use plangate_projection::{FORMAT, Projection};
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_secrets::{Explainer, RedactionPolicy};
 
 use crate::args::offline::Project;
 use crate::error::CliError;
@@ -18,8 +19,10 @@ use crate::files::text_file::{invalid, read_file};
 use crate::format;
 use crate::output::console::Console;
 use crate::output::style::Tone;
-use crate::policies::why_hidden;
 use crate::runs::{change, projection};
+
+/// The most redacted changes that are explained.
+const MAX_NOTES: usize = 50;
 
 /// Projects a plan document.
 ///
@@ -27,38 +30,50 @@ use crate::runs::{change, projection};
 /// The file is not a plan document, or the policy is invalid.
 pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliError> {
     let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
-    let document = file.document().map_err(|error| file.explain(&error))?;
     let redactions = match (&args.policy, &args.order) {
         (Some(path), _) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         (None, Some(path)) => redactions_of_order(path)?,
         (None, None) => RedactionPolicy::default(),
     };
+    let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
+    let format = if console.json && !args.plan_json { args.format } else { FORMAT };
+    let projected = Projection::new(&search, format, &document, &redactions).without_search();
     if args.plan_json {
-        let projected = Projection::from_plan(&document, &redactions);
         change::print_plan_json(console, &projection::view(projected.bytes())?)?;
         return Ok(Exit::Success);
     }
     if console.json {
-        console.out_exact(Projection::with_rules(RulesVersion::NEWEST, args.format, &document, &redactions).bytes())?;
+        console.out_exact(projected.bytes())?;
         return Ok(Exit::Success);
     }
-    let (projected, explainer) = Projection::explained(&document, &redactions);
-    let mut overview = Overview::of(&projection::view(projected.bytes())?);
+
+    // A large plan needs less than twice its size in memory only if each part is freed as early as possible.
+    let targets = providers::targets_without(&search, &document, None);
+    drop(search);
+    let (view, digest) = parallel::join(projected.bytes().len() / 1024, || projected.view(), || projected.digest());
+    let view = view.map_err(|error| CliError::Projection(error.to_string()))?;
+    let notes = redaction_notes(&view, &Explainer::new(&document, &redactions, projected.addresses()), MAX_NOTES);
+    drop(document);
+    drop(file);
+
+    let mut overview = Overview::of(&view).with_redaction_notes(&notes);
+    overview.notes.extend(overview.unreadable_changes().filter(|_| notes.is_empty()));
     overview.notes.extend(overview.unreviewable_warning().map(|warning| warning.to_note()));
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));
     overview.notes.extend(overview.instance_refresh().map(|note| format!("{note}.")));
-    overview.notes.extend(providers::targets(&document, &redactions, None).iter().map(format::provider));
+    overview.notes.extend(targets.iter().map(format::provider));
     if let Some(file) = &args.change.html {
-        overview.notes.extend(overview.unreadable_changes());
+        overview.notes.extend(overview.unreadable_changes().filter(|_| !notes.is_empty()));
         let name = args.file.file_name().unwrap_or_default().to_string_lossy();
         let heading = if name == "-" { "plan" } else { &*name };
-        let page = Page { heading, run: None, overview: &overview, projection: projected.digest() };
+        let page = Page { heading, run: None, overview: &overview, projection: digest };
         change::write_page(console, file, &page)?;
         return Ok(Exit::Success);
     }
     change::print(console, &overview, &args.change, "")?;
-    console.out(&why_hidden::text(&overview, &explainer))?;
-    console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projected.digest())));
+    console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {digest}")));
+    // The process ends now, and freeing these piece by piece would take a tenth of its time.
+    std::mem::forget((view, overview));
     Ok(Exit::Success)
 }
 

@@ -51,7 +51,7 @@ pub(crate) fn print_planned(
 ) -> Result<(), CliError> {
     let (run, now) = (&view.run, clock::now()?);
     let change = projection.view()?;
-    let overview = Overview::with_findings(&change, run.findings());
+    let overview = Overview::from_run(&change, run);
     print(console, &overview, &ChangeArguments::everything(), "\n")?;
     let findings = facts::findings(view, Some(&change));
     let question = facts::question(view, &overview, &findings, now, (console.paint, console.width()));

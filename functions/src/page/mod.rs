@@ -112,7 +112,7 @@ async fn page(sources: &Sources<'_>, run: &Run) -> Result<Option<String>, Error>
     let findings = explain(run.findings(), &judged);
     let waiting = waiting(sources.store, run, sources.now).await?;
     let part = RunPart { run, findings: &findings, at: sources.now, waiting };
-    let overview = Overview::with_findings(&change, run.findings());
+    let overview = Overview::from_run(&change, run);
     Ok(Some(
         Page { heading: run.workspace_name(), run: Some(part), overview: &overview, projection: stored.digest }.html(),
     ))

@@ -8,6 +8,9 @@ use crate::time::Timestamp;
 /// bidirectional overrides, invisible and tag characters, line separators.
 #[must_use]
 pub fn inert(text: &str) -> String {
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return text.to_owned();
+    }
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         if is_active(c) {

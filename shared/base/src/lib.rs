@@ -1,6 +1,6 @@
 //! The basic types that every other crate speaks in: ids, digests, times, patterns, and the strict reading of untrusted JSON.
 //!
-//! With `plan`, `guardrails`, `records` and `overview` it makes up the core, which is pure: no I/O, no async code, no clock,
+//! With `plan`, `hcl`, `secrets`, `projection`, `guardrails`, `records` and `overview` it makes up the core, which is pure: no I/O, no async code, no clock,
 //! no randomness and no AWS.
 
 #[macro_use]
@@ -11,6 +11,7 @@ pub mod display;
 pub mod ids;
 pub mod ordering;
 pub mod outputs;
+pub mod parallel;
 pub mod part_address;
 pub mod pattern;
 pub mod purpose;

@@ -60,6 +60,7 @@ pub enum Feature {
     Console,
     Uploads,
     CleanMerges,
+    RedactionNotes,
 }
 
 impl Feature {
@@ -92,6 +93,7 @@ impl Feature {
             Self::Console => (RecordFormat::V4, "a decision in the console"),
             Self::Uploads => (RecordFormat::V4, "a merge without a plan-only run"),
             Self::CleanMerges => (RecordFormat::V5, "approvals for each merge, or the history and checks of a branch"),
+            Self::RedactionNotes => (RecordFormat::V5, "the reasons why values are redacted"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

@@ -31,7 +31,7 @@ fn marker(run: &Run) -> String {
 /// The comment about one run. `change` is the verified projection, if there is one.
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
-    let overview = change.map(|change| Overview::with_findings(change, view.run.findings()));
+    let overview = change.map(|change| Overview::from_run(change, &view.run));
     let findings = findings(view, change);
     let head = head(view, &findings, overview.as_ref());
     let Some(overview) = overview else { return bounded(&head, "") };

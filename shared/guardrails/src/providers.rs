@@ -31,7 +31,7 @@ pub fn targets(
 }
 
 /// The same for a caller that has the secrets of the plan.
-pub(super) fn targets_without(
+pub fn targets_without(
     secrets: &SecretSearch,
     document: &PlanDocument<'_>,
     account: Option<&str>,

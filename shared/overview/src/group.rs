@@ -4,11 +4,13 @@
 //! same lines, or differ only in lines that are shown for each of them, such as names. A value that most of the others
 //! share, and this one does not, keeps a resource out of the group.
 
+use foldhash::fast::RandomState;
+
 use std::collections::HashMap;
 use std::hash::Hash;
 
 use crate::compare::UNKNOWN;
-use crate::model::{Content, Group, Line, Mark};
+use crate::model::{Content, Group, Line};
 use crate::resource::{Heading, Resource};
 
 /// The fewest resources that form a group although they differ in some lines.
@@ -20,19 +22,19 @@ const DIFFERENT: usize = 3;
 pub(super) fn group(resources: impl Iterator<Item = Resource>) -> Vec<Group> {
     let numbered = resources.enumerate().collect();
     let mut groups: Vec<(usize, Group)> = Vec::new();
-    for alike in split(numbered, |(_, one)| one.heading.clone()) {
+    for alike in regroup(numbered, |all| number_keys(all.iter().map(|(_, one): &(usize, Resource)| &one.heading))) {
         let mut others = Vec::new();
-        for same in split(alike, |(_, one)| (one.lines.clone(), one.unchanged)) {
+        for same in regroup(alike, |all| number_keys(all.iter().map(|(_, one)| (&one.lines, one.unchanged)))) {
             if same.len() > 1 {
                 groups.extend(merge(same, &[]));
             } else {
                 others.extend(same);
             }
         }
-        let shape = |(_, one): &(usize, Resource)| {
-            one.lines.iter().map(|line| (line.mark, line.path.clone())).collect::<Vec<(Mark, String)>>()
+        let shapes = |all: &[(usize, Resource)]| {
+            number_keys(all.iter().map(|(_, one)| Vec::from_iter(one.lines.iter().map(|line| (line.mark, &line.path)))))
         };
-        for similar in split(others, shape) {
+        for similar in regroup(others, shapes) {
             groups.extend(of_similar(similar));
         }
     }
@@ -49,10 +51,23 @@ pub(super) fn alone(resource: Resource) -> Group {
 
 /// Splits `items` by a key. The parts and their items keep their order.
 pub(super) fn split<T, K: Eq + Hash>(items: Vec<T>, key: impl Fn(&T) -> K) -> Vec<Vec<T>> {
-    let mut places = HashMap::new();
+    regroup(items, |items| number_keys(items.iter().map(key)))
+}
+
+/// Numbers the distinct keys in the order in which they first occur.
+fn number_keys<K: Eq + Hash>(keys: impl Iterator<Item = K>) -> Vec<usize> {
+    let mut numbers = HashMap::<_, _, RandomState>::default();
+    keys.map(|key| {
+        let next = numbers.len();
+        *numbers.entry(key).or_insert(next)
+    })
+    .collect()
+}
+
+/// Splits `items` by their `numbers`. Unlike the keys of [`split`], those behind the numbers can borrow from the items.
+fn regroup<T>(items: Vec<T>, numbers: impl FnOnce(&[T]) -> Vec<usize>) -> Vec<Vec<T>> {
     let mut parts: Vec<Vec<T>> = Vec::new();
-    for item in items {
-        let place = *places.entry(key(&item)).or_insert(parts.len());
+    for (place, item) in numbers(&items).into_iter().zip(items) {
         match parts.get_mut(place) {
             Some(part) => part.push(item),
             None => parts.push(vec![item]),
@@ -97,8 +112,8 @@ fn of_similar(resources: Vec<(usize, Resource)>) -> Vec<(usize, Group)> {
 /// about the change.
 fn forget_values_that_end(resources: &mut [(usize, Resource)], at: usize) {
     let ends = |line: &Line| matches!(&line.content, Content::Change(_, after) if after == UNKNOWN);
-    let same = most_common(resources, at).is_none_or(|(_, count)| count == resources.len());
-    if same || resources.len() < SIMILAR || !resources.iter().all(|(_, one)| one.lines.get(at).is_some_and(ends)) {
+    let is_same = || most_common(resources, at).is_none_or(|(_, count)| count == resources.len());
+    if resources.len() < SIMILAR || !resources.iter().all(|(_, one)| one.lines.get(at).is_some_and(ends)) || is_same() {
         return;
     }
     for line in resources.iter_mut().filter_map(|(_, one)| one.lines.get_mut(at)) {
@@ -108,7 +123,7 @@ fn forget_values_that_end(resources: &mut [(usize, Resource)], at: usize) {
 
 /// The most common line at a position, and how many resources have it.
 fn most_common(resources: &[(usize, Resource)], at: usize) -> Option<(Line, usize)> {
-    let mut counts: HashMap<&Line, usize> = HashMap::new();
+    let mut counts: HashMap<&Line, usize, RandomState> = HashMap::default();
     for line in resources.iter().filter_map(|(_, one)| one.lines.get(at)) {
         *counts.entry(line).or_default() += 1;
     }

@@ -239,6 +239,8 @@ pub struct Overview {
     pub variables: Vec<Line>,
     /// The hidden values that change.
     pub unreadable: Vec<Unreadable>,
+    /// The lines that say why they are redacted, and how to avoid that.
+    pub redactions: Vec<String>,
     /// The values that are unknown until apply. Their texts are not inert yet.
     pub unknown: UnknownValues,
     /// The groups of instances that are replaced, although no resource of the plan is.

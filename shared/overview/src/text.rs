@@ -49,7 +49,7 @@ impl Overview {
         }
         let body = writer.out;
         let summary = &self.summary;
-        let first = if body.lines().count() > LONG { format!("{summary}\n\n") } else { String::new() };
+        let first = if body.lines().nth(LONG).is_some() { format!("{summary}\n\n") } else { String::new() };
         format!("{first}{body}{summary}\n")
     }
 }
@@ -121,6 +121,9 @@ impl Writer<'_> {
                 self.lines(&group.lines, 7);
             }
             self.out.push('\n');
+        }
+        if !overview.redactions.is_empty() {
+            let _ = writeln!(self.out, "{}:\n  {}\n", overview.redactions_heading(), overview.redactions.join("\n  "));
         }
         if !overview.deferred.is_empty() {
             let _ = writeln!(self.out, "Left to a later run:");

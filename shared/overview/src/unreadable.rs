@@ -1,7 +1,8 @@
 //! The changes of hidden values. An approver has to know that something changes which nobody can read.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
+use foldhash::fast::RandomState;
 use plangate_base::display::inert;
 use plangate_guardrails::is_about_access;
 use plangate_plan::value::Value;
@@ -24,6 +25,8 @@ impl Unreadable {
 /// Those of a projection, first those about access.
 pub(super) fn of(view: &ProjectionView<'_>) -> Vec<Unreadable> {
     let mut found = Vec::new();
+    // Resources of one type repeat their paths.
+    let mut about_access = HashMap::<_, _, RandomState>::default();
     let mut add = |address: &str, kind: &str, attributes: &[Attribute<Value<'_>>]| {
         let hidden = attributes.iter().filter(|attribute| hides_change(attribute));
         let paths: BTreeSet<&String> = hidden.map(|attribute| &attribute.path).collect();
@@ -33,7 +36,9 @@ pub(super) fn of(view: &ProjectionView<'_>) -> Vec<Unreadable> {
             found.push(Unreadable {
                 address: Some(address.to_owned()),
                 path: path.clone(),
-                is_access: is_about_access(kind, path),
+                is_access: *about_access
+                    .entry([kind, " ", path].concat())
+                    .or_insert_with(|| is_about_access(kind, path)),
             });
         }
     };
@@ -80,9 +85,7 @@ impl Overview {
     /// `2 changes cannot be read: a.b (c), output d`, if there are any.
     #[must_use]
     pub fn unreadable_changes(&self) -> Option<String> {
-        let count = self.unreadable.len();
-        let changes = if count == 1 { "change" } else { "changes" };
-        (count > 0).then(|| format!("{count} {changes} cannot be read: {}", places(&self.unreadable)))
+        (!self.unreadable.is_empty()).then(|| format!("{}: {}", self.redactions_heading(), places(&self.unreadable)))
     }
 
     /// The policies and network rules among them, for the first lines.

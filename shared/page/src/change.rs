@@ -91,6 +91,7 @@ fn sections(overview: &Overview) -> Vec<Section<'_>> {
     let count = overview.drift.len();
     let drift = Content::Groups(overview.drift.iter().collect());
     add("outside", count, format!("{count} changed outside of the configuration"), drift);
+    add("redacted", overview.redactions.len(), overview.redactions_heading(), Content::Texts(&overview.redactions));
     let count = overview.deferred.len();
     add("later", count, format!("{count} left to a later run"), Content::Texts(&overview.deferred));
     let count = overview.variables.len();

@@ -96,6 +96,7 @@ fn hostile() -> Overview {
         outputs: lines.clone(),
         drift: vec![group(Effect::Update, 1)],
         deferred: vec![text()],
+        redactions: vec![text()],
         variables: lines.clone(),
         unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
         refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],

@@ -20,6 +20,9 @@ pub enum PathStep<'a> {
 pub fn push(path: &mut String, step: PathStep<'_>) {
     match step {
         PathStep::Position(position) => {
+            if let Some(digit) = u32::try_from(position).ok().and_then(|position| char::from_digit(position, 10)) {
+                return path.extend(['[', digit, ']']);
+            }
             // Writing to a string cannot fail.
             let _ = write!(path, "[{position}]");
         }

@@ -8,8 +8,8 @@ mod placement;
 mod settled;
 mod unset;
 
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use crate::actions::Actions;
 use crate::address::{AddressParts, block_of_address};
@@ -50,14 +50,14 @@ pub fn prove(document: &PlanDocument<'_>, mut term_of: impl FnMut(&str, &str) ->
 /// Finds references in the plan document alone. They prove nothing.
 pub struct Unproven<'m, 'd> {
     document: &'m PlanDocument<'d>,
-    instances: OnceCell<Instances<'m, 'd>>,
-    arguments: OnceCell<BTreeMap<String, &'d str>>,
+    instances: OnceLock<Instances<'m, 'd>>,
+    arguments: OnceLock<BTreeMap<String, &'d str>>,
 }
 
 impl<'m, 'd> Unproven<'m, 'd> {
     #[must_use]
     pub const fn of(document: &'m PlanDocument<'d>) -> Self {
-        Self { document, instances: OnceCell::new(), arguments: OnceCell::new() }
+        Self { document, instances: OnceLock::new(), arguments: OnceLock::new() }
     }
 
     /// Whether the configuration computes the unknown value at `path` in any other way than as a reference alone. Without the files of the

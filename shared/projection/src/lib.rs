@@ -47,6 +47,7 @@ mod write;
 use std::collections::BTreeMap;
 
 use plangate_base::digest::Digest;
+use plangate_base::parallel;
 use plangate_base::types::Counts;
 use plangate_plan::document::{PlanDocument, Row};
 use plangate_secrets::{
@@ -186,16 +187,24 @@ impl Projection {
         let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
         let has_relations = is_whole && search.rules() >= RulesVersion::V4;
         let origins = Origins::of(document, search, &addresses);
-        let mut users = if has_relations { users::of(document, assembler) } else { BTreeMap::new() };
-        write::resources(&mut bytes, changed, |out, (position, row)| {
-            let change = row.change();
-            let mut resource = assembler.resource(row, &change);
-            if has_relations {
-                origins.add(row, &mut resource.attributes);
-                resource.details.users = users.remove(&position);
+        let users = if has_relations { users::of(document, assembler) } else { BTreeMap::new() };
+
+        let mut resources = parallel::map_halves(&Vec::from_iter(changed), |rows| {
+            let mut out = Vec::new();
+            for (position, row) in rows {
+                let change = row.change();
+                let mut resource = assembler.resource(row, &change);
+                if has_relations {
+                    origins.add(row, &mut resource.attributes);
+                    resource.details.users = users.get(position).cloned();
+                }
+                write::resource(&mut out, &if is_whole { resource } else { resource.into_format_1() });
+                out.push(b',');
             }
-            write::resource(out, &if is_whole { resource } else { resource.into_format_1() });
+            out
         });
+        resources.pop();
+        let mut bytes = write::with_resources(&bytes, resources);
         write::close(&mut bytes, &plan);
         let secrets = if search.rules() == RulesVersion::NEWEST { Some(search.clone()) } else { None };
         Self { bytes, counts, addresses, secrets }
@@ -211,6 +220,20 @@ impl Projection {
     #[must_use]
     pub fn bytes(&self) -> &[u8] {
         &self.bytes
+    }
+
+    /// Parses the bytes. Unlike [`ProjectionView::parse`], it need not check that they are canonical.
+    ///
+    /// # Errors
+    /// A value is nested too deeply to be read back.
+    pub fn view(&self) -> Result<ProjectionView<'_>, ViewError> {
+        ProjectionView::read(&self.bytes)
+    }
+
+    /// Frees the search, which is large if the plan has many secrets.
+    #[must_use]
+    pub fn without_search(self) -> Self {
+        Self { secrets: None, ..self }
     }
 
     /// The canonical bytes, without a copy.

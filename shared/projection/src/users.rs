@@ -4,9 +4,12 @@ use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
 
 use aho_corasick::AhoCorasick;
+use plangate_base::parallel;
 use plangate_plan::actions::Actions;
 use plangate_plan::document::{PlanDocument, Row};
+use plangate_plan::json::plain_length;
 use plangate_plan::value::Value;
+use plangate_secrets::{MIN_PATTERN_BYTES, PatternSet};
 
 use crate::assemble::Assembler;
 use crate::attributes::ChangeProjector;
@@ -26,18 +29,23 @@ pub(super) fn of(document: &PlanDocument<'_>, assembler: Assembler<'_>) -> BTree
     let rows = &document.planned().rows;
     let stays = |row: &Row<'_>| matches!(row.actions, Actions::NoOp | Actions::Update);
     let mut users = BTreeMap::new();
-    if !rows.iter().any(stays) {
+    let destroyed = Vec::from_iter(rows.iter().enumerate().filter(|(_, row)| row.actions.destroys()));
+    let candidates = find_candidates(&destroyed, rows.iter().filter(|row| stays(row)).collect());
+    if candidates.is_empty() {
         return users;
     }
+
     let mut names = Names::default();
-    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.actions.destroys()) {
-        let (change, redacted) = (row.change(), assembler.redactions.paths_for(&row.kind));
-        names.add(position, &row.kind, &ChangeProjector::new(assembler.search, &redacted).attributes(&change));
+    for (position, row) in destroyed {
+        let withheld = assembler.redactions.paths_for(&row.kind);
+        names.add(position, &row.kind, &ChangeProjector::new(assembler.search, &withheld).attributes(&row.change()));
     }
     let Some(search) = names.into_search() else { return users };
-    for row in rows.iter().filter(|row| stays(row) && row.sources().any(|json| search.automaton.is_match(json))) {
-        let (change, redacted) = (row.change(), assembler.redactions.paths_for(&row.kind));
-        let attributes = ChangeProjector::new(assembler.search, &redacted).attributes(&change);
+
+    for row in candidates.into_iter().filter(|row| row.sources().any(|json| search.automaton.is_match(json))) {
+        let change = row.change();
+        let withheld = assembler.redactions.paths_for(&row.kind);
+        let attributes = ChangeProjector::new(assembler.search, &withheld).attributes(&change);
         for used in search.used_in(&attributes, |attribute| attribute.after.as_ref()) {
             // A leftover of an interrupted replacement can have the name of the object in use.
             if rows.get(used).is_some_and(|destroyed| destroyed.address != row.address) {
@@ -50,6 +58,28 @@ pub(super) fn of(document: &PlanDocument<'_>, assembler: Assembler<'_>) -> BTree
         }
     }
     users
+}
+
+/// Keeps the `remaining` resources whose JSON may have the id or the ARN of a `destroyed` one. Only those need to be redacted.
+fn find_candidates<'r, 'd>(destroyed: &[(usize, &Row<'_>)], remaining: Vec<&'r Row<'d>>) -> Vec<&'r Row<'d>> {
+    let identities = parallel::map(destroyed, |(_, row)| row.excerpt(|name| name == "id" || name == "arn").before);
+    let names = Vec::from_iter(identities.iter().flatten().flat_map(Value::texts));
+    if names.is_empty() {
+        return Vec::new();
+    }
+    if names.iter().any(|name| name.len() < MIN_PATTERN_BYTES || plain_length(name.as_bytes()) < name.len()) {
+        return remaining;
+    }
+
+    let patterns = PatternSet::new(names.iter().collect(), MIN_PATTERN_BYTES);
+    let may_have_name = |json: &str| {
+        let mut ends = patterns.find_iter(json.as_bytes()).flatten().map(|found| json.as_bytes().get(found.end));
+        // These escapes can stand for any part of a name.
+        json.contains("\\u") || json.contains("\\/") || ends.any(|next| !next.is_some_and(u8::is_ascii_alphanumeric))
+    };
+    parallel::map_halves(&remaining, |rows| {
+        rows.iter().copied().filter(|row| row.sources().last().is_some_and(may_have_name)).collect()
+    })
 }
 
 /// One way to name an object.

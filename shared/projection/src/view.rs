@@ -59,6 +59,16 @@ impl<'a> ProjectionView<'a> {
     /// If the bytes are not exactly what [`crate::Projection`] writes. Examples: another format, an unknown
     /// or missing field, wrong counts, bytes that are not canonical.
     pub fn parse(bytes: &'a [u8]) -> Result<Self, ViewError> {
+        let view = Self::read(bytes)?;
+        let written = view.to_bytes(write::resource);
+        if written == bytes {
+            return Ok(view);
+        }
+        let offset = written.iter().zip(bytes).take_while(|(one, other)| one == other).count();
+        Err(ViewError { problem: "bytes that are not canonical", offset })
+    }
+
+    pub(crate) fn read(bytes: &'a [u8]) -> Result<Self, ViewError> {
         let mut reader = Reader::new(bytes)?;
         let mut counts = None;
         let mut view = Self { format: 0, ..Self::without_changes(PlanOptions::default()) };
@@ -80,12 +90,7 @@ impl<'a> ProjectionView<'a> {
         if view.counts != count(view.resources.iter().map(|resource| &resource.actions)) {
             return Err(ViewError { problem: "counts that do not add up", offset: 0 });
         }
-        let written = view.to_bytes(write::resource);
-        if written == bytes {
-            return Ok(view);
-        }
-        let offset = written.iter().zip(bytes).take_while(|(one, other)| one == other).count();
-        Err(ViewError { problem: "bytes that are not canonical", offset })
+        Ok(view)
     }
 
     fn to_bytes(&self, resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>)) -> Vec<u8> {
@@ -279,7 +284,7 @@ fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<VariableValue<'a, Va
 }
 
 fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Value<'a>>>> {
-    let mut attributes: Vec<Attribute<Value<'a>>> = Vec::new();
+    let mut attributes: Vec<Attribute<Value<'a>>> = Vec::with_capacity(16);
     reader.object(|r, path| {
         let entry = read_attribute(r, path)?;
         if let Some(proof) = origins::proof_of_key(&entry.path) {
@@ -309,6 +314,7 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
             Some(Box::new(Outline { before, after }));
         Ok(())
     })?;
+    attributes.shrink_to_fit();
     Ok(attributes)
 }
 

@@ -80,6 +80,13 @@ pub(super) fn resources<T>(out: &mut Vec<u8>, resources: impl Iterator<Item = T>
     out.push(b']');
 }
 
+/// Puts the `start` of a document before its written `resources`, without a second copy of these.
+pub(super) fn with_resources(start: &[u8], mut resources: Vec<u8>) -> Vec<u8> {
+    resources.splice(..0, [start, br#","resources":["#].concat());
+    resources.push(b']');
+    resources
+}
+
 /// Ends the document.
 pub(super) fn close<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, plan: &PlanWide<'_, V>) {
     if !plan.variables.is_empty() {

@@ -30,6 +30,7 @@ use plangate_guardrails::Eligible;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion};
+use plangate_secrets::RedactionNote;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -545,6 +546,9 @@ pub struct Run {
     /// The decision.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub decision: Option<DecisionRecord>,
+    /// Why changed values are redacted, for the first ten of them.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub redactions: Vec<RedactionNote>,
     /// Whether the runner of this run looks for a request to interrupt its apply. Those before release 0.4 do not.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub interruptible: bool,

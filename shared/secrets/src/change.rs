@@ -72,6 +72,12 @@ impl ChangeRedactor<'_> {
             let text = side?.text().filter(|_| self.search.rules() >= RulesVersion::V4)?;
             Some(Value::String(self.search.decode_user_data(path, text)?.into()))
         });
+        // A single line with a secret is redacted as a whole.
+        let is_one_line = |text: &str| !text.contains('\n') && !text.trim_start().starts_with(['{', '[']);
+        let newer = after.as_ref().or(node.after).or(before.as_ref()).or(node.before)?;
+        if newer.text().is_some_and(|text| is_one_line(text) && self.search.is_in_by_own_rules(text)) {
+            return None;
+        }
         let outline = Outline::from_texts(before.as_ref().or(node.before), after.as_ref().or(node.after), self.search)?;
 
         // If only the encoding differs, equal sides would read as no change.

@@ -21,11 +21,23 @@ use crate::sources::SecretSources;
 /// A longer source is left out, so that a run's record stays small.
 const MAX_SOURCE_BYTES: usize = 200;
 
+/// The reason why a changed value is redacted, with its place.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub struct RedactionNote {
+    /// The attribute or output, such as `aws_db_instance.main (password)`.
+    pub place: String,
+    /// Why it is redacted.
+    pub reason: RedactionReason,
+}
+
 /// The reason why a value is redacted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub struct RedactionReason {
+    /// Why the secret is one.
     pub cause: SecretCause,
     /// Where the secret comes from, if the value has a copy of it. It is empty if that place cannot be shown.
     #[serde(skip_serializing_if = "Option::is_none", default)]

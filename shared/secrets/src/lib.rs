@@ -55,12 +55,13 @@ mod taint;
 mod variables;
 
 pub use addresses::DisplayedAddresses;
-pub use explanation::{Explainer, RedactionReason};
+pub use explanation::{Explainer, RedactionNote, RedactionReason};
 pub use find::{FoundSecrets, SecretInputs, find_secrets};
 pub use plain_credentials::{PlainCredential, plain_credentials};
 pub use policy::{RedactionPolicy, is_withheld};
 pub use recorded::HiddenPlaces;
 pub use rules::RulesVersion;
+pub use search::patterns::{BLOCK_BYTES as MIN_PATTERN_BYTES, PatternList, PatternSet};
 pub use search::user_data::decode_user_data;
 pub use search::{SecretSearch, SensitiveText};
 pub use set::SecretCause;

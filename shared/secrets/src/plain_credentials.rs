@@ -28,7 +28,7 @@ pub fn plain_credentials(document: &PlanDocument<'_>, redactions: &RedactionPoli
     let sources = SecretSources::from_plan(document, redactions);
     let marked = LazyCell::new(|| sources.collect_marked().compile().1);
     let all = LazyCell::new(|| sources.collect());
-    let scanner = CredentialScanner::new(sources.rules);
+    let scanner = CredentialScanner::new(sources.rules, true);
 
     let mut found = Vec::new();
     let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {

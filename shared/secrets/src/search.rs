@@ -14,8 +14,8 @@ use plangate_plan::value::Value;
 
 use crate::rules::RulesVersion;
 use encodings::{
-    base64_patterns, decode_base64_runs, has_special_byte, hex_patterns, is_simple, spellings, strip_whitespace,
-    truncate, unescape, unwrap_lines, url_password,
+    MIN_BASE64_CHARS, SPECIAL, base64_patterns, classify, decode_base64_runs, hex_patterns, is_simple, spellings,
+    strip_whitespace, truncate, unescape, unwrap_lines, url_password,
 };
 use layers::Layer;
 use memo::Memo;
@@ -216,6 +216,7 @@ impl SecretSearch {
         match self.rules {
             _ if text.len() < BLOCK_BYTES || index.is_empty() => false,
             RulesVersion::V1 => index.common.contains(text) || index.common.contains(text.trim()) || index.is_in(text),
+            _ if text.len() < MIN_BASE64_CHARS && classify(text) & SPECIAL == 0 => index.is_in(text),
             _ => self.memo.search(text, || self.is_in_text(text, 0) || self.is_in_layers(text)),
         }
     }
@@ -238,7 +239,7 @@ impl SecretSearch {
         if self.index.is_in(text) {
             return true;
         }
-        if !has_special_byte(text) {
+        if classify(text) & SPECIAL == 0 {
             return self.is_in_base64(text, depth);
         }
 

@@ -112,10 +112,14 @@ impl<'d> SecretSet<'d> {
         self.secrets.entry((text, cause)).or_insert_with(location);
     }
 
+    pub(crate) fn is_marked(&self, text: &str) -> bool {
+        self.secrets.contains_key(&(Cow::Borrowed(text), SecretCause::Marked))
+    }
+
     /// Adds the texts that no mark has added already.
     pub(crate) fn add_unmarked(&mut self, address: &str, texts: impl IntoIterator<Item = String>, cause: SecretCause) {
         for text in texts {
-            if !self.secrets.contains_key(&(Cow::Borrowed(text.as_str()), SecretCause::Marked)) {
+            if !self.is_marked(&text) {
                 self.add((address, ""), text, cause);
             }
         }

@@ -10,6 +10,7 @@ mod user_data;
 
 use std::cell::LazyCell;
 
+use plangate_base::parallel;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::{MAX_TARGETS, Setting, account_of};
 use plangate_plan::state::State;
@@ -115,7 +116,9 @@ impl<'s> SecretSources<'s> {
             set.resource_names = names.clone();
         }
 
-        let (texts, search) = set.compile();
+        // The second thread is idle here, so it indexes the configuration for the later steps.
+        let index_arguments = || drop(self.plan.map(|plan| plan.sources().arguments()));
+        let ((texts, search), ()) = parallel::join(objects.len(), || set.compile(), index_arguments);
         let mut found = CollectedSecrets { set, texts, search };
         found.extend(|found| self.add_replaced(&found.search, &mut found.set));
         if !found.search.is_empty() {
@@ -154,43 +157,38 @@ impl<'s> SecretSources<'s> {
     }
 
     fn add_credentials(&self, objects: &[ScannedObject<'_>], set: &mut SecretSet<'s>) {
-        let scanner = CredentialScanner::new(self.rules);
-        let mut scan = |address: &str, name: &str, value: &Value<'_>| {
+        let scanner = CredentialScanner::new(self.rules, self.keeps_locations);
+        let scan = |found: &mut Vec<_>, address: &str, name: &str, value: &Value<'_>| {
             scanner.scan_value(name, value, &mut |path, text, sign| {
-                if !(self.only_certain && sign.is_name()) {
-                    set.add((address, path), text.to_owned(), sign.cause());
+                let is_known = sign.cause() == SecretCause::Credential && set.is_marked(text);
+                if !(is_known || (self.only_certain && sign.is_name())) {
+                    found.push(([address, path, text].map(str::to_owned), sign.cause()));
                 }
             });
         };
 
-        for object in objects.iter().filter(|object| object.is_shown || object.sources().any(credentials::may_be_in)) {
-            for side in object.sides() {
-                match object.address.strip_prefix("output.").filter(|_| object.kind.is_empty()) {
-                    Some(name) => scan(object.address, name, side.get("value")),
-                    None => scan(object.address, "", &side),
-                }
-                if let Some((_, key)) = object.address.split_once("[\"") {
-                    scan("", "", &Value::String(key.into()));
+        let mut found = parallel::map_halves(objects, |objects| {
+            let mut found = Vec::new();
+            for object in
+                objects.iter().filter(|object| object.is_shown || object.sources().any(credentials::may_be_in))
+            {
+                for side in object.sides() {
+                    match object.address.strip_prefix("output.").filter(|_| object.kind.is_empty()) {
+                        Some(name) => scan(&mut found, object.address, name, side.get("value")),
+                        None => scan(&mut found, object.address, "", &side),
+                    }
+                    if let Some((_, key)) = object.address.split_once("[\"") {
+                        scan(&mut found, "", "", &Value::String(key.into()));
+                    }
                 }
             }
+            found
+        });
+        if let Some(plan) = self.plan {
+            objects::visit_other_values(plan, |address, name, value| scan(&mut found, address, name, value));
         }
 
-        let Some(plan) = self.plan else { return };
-        for output in &plan.planned().outputs {
-            let address = format!("output.{}", output.name);
-            output.before.iter().chain(&output.after).for_each(|value| scan(&address, &output.name, value));
-        }
-
-        let actions = plan.additions().invocations.iter().flat_map(|action| &action.config);
-        let imports = plan.planned().rows.iter().filter_map(|row| row.details.as_ref()?.import.as_ref());
-        let import_ids = imports.flat_map(|import| import.id.iter().chain(&import.identity));
-        actions.chain(import_ids).for_each(|value| scan("", "", value));
-
-        let recorded = plan.origin().into_iter().flat_map(|origin| &origin.variables);
-        let recorded = recorded.filter_map(|variable| Some((variable.name.clone(), variable.value.clone()?)));
-        for (name, value) in plan.sources().variables().into_iter().chain(recorded) {
-            scan(&format!("var.{name}"), &name, &value);
-        }
+        found.into_iter().for_each(|([address, path, text], cause)| set.add((&address, &path), text, cause));
     }
 
     /// Adds the old values that secrets replace, and the removed lines of user data that may have held one.

@@ -68,7 +68,7 @@ impl Message {
     pub fn of(subject: &Subject<'_>, waiting: Waiting, page: Option<&str>) -> Self {
         let run = subject.run;
         let view = view(subject);
-        let overview = view.as_ref().map(|view| Overview::with_findings(view, run.findings()));
+        let overview = view.as_ref().map(|view| Overview::from_run(view, run));
         let findings = findings(subject, view.as_ref());
         let tally = overview.as_ref().map(|overview| overview.tally(Tense::of(run))).filter(|tally| !tally.is_empty());
         let tally = tally.unwrap_or_else(|| counts(run, view.as_ref()).trim_end_matches('.').to_owned());

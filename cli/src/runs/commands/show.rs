@@ -74,7 +74,7 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         return Ok(Exit::Success);
     }
     let now = clock::now()?;
-    let overview = change.as_ref().map(|change| Overview::with_findings(change, run.run.findings()));
+    let overview = change.as_ref().map(|change| Overview::from_run(change, &run.run));
     let mut head = if args.record {
         run_view::record(&run, now, console.paint)
     } else {
@@ -129,7 +129,7 @@ fn print_plan_json(api: &Api<'_>, console: &Console, view: &RunView) -> Result<(
 fn write_page(api: &Api<'_>, console: &Console, run: &RunView, file: &Path) -> Result<(), CliError> {
     let projection = projection::fetch(api, run)?;
     let change = projection.view()?;
-    let overview = Overview::with_findings(&change, run.run.findings());
+    let overview = Overview::from_run(&change, &run.run);
     let findings = facts::findings(run, Some(&change));
     let part = RunPart { run: &run.run, findings: &findings, at: clock::now()?, waiting: run.waiting() };
     let heading = run.run.workspace_name();

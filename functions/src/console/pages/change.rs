@@ -73,7 +73,7 @@ pub(super) fn draw(
     let run = &view.run;
     let change = projection.map(Projection::view).transpose()?;
     let findings = findings(view, change.as_ref());
-    let overview = change.as_ref().map(|change| Overview::with_findings(change, run.findings()));
+    let overview = change.as_ref().map(|change| Overview::from_run(change, run));
     let mut facts = results(view);
     facts.extend(view.facts(overview.as_ref(), &findings));
     if is_alone {

@@ -85,7 +85,7 @@ fn quoted(text: &str) -> String {
 }
 
 fn of_change(section: &Section<'_>, view: &RunView, change: &ProjectionView<'_>) -> Vec<String> {
-    let overview = Overview::with_findings(change, view.run.findings());
+    let overview = Overview::from_run(change, &view.run);
     let findings = findings(view, Some(change));
     let facts = facts_of(view, &findings, Some(&overview));
     let facts: String = facts.iter().filter(|fact| !SHOWN.contains(&fact.kind)).map(fact_row).collect();

@@ -411,6 +411,7 @@ pub(crate) async fn record_with(
         required_approvals: Vec::new(),
         agreements: Vec::new(),
         decision: None,
+        redactions: Vec::new(),
         interruptible: false,
         apply: None,
         drift: None,

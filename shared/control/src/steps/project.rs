@@ -8,6 +8,7 @@ use plangate_base::types::{FormerProjection, Kind, PlanExit, ProjectionRecord, S
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::record::GuardrailRecord;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
+use plangate_overview::redaction_notes;
 use plangate_plan::document::{DocumentError, PlanDocument, PlanOutcome};
 use plangate_plan::setup::EngineWarnings;
 use plangate_projection::{FORMAT, PlanDifference, Projection, ProjectionView};
@@ -18,7 +19,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_secrets::{RedactionPolicy, RulesVersion};
+use plangate_secrets::{Explainer, RedactionNote, RedactionPolicy, RulesVersion};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -35,8 +36,11 @@ use crate::workspaces::outputs;
 /// The most bytes of a plan document that a function reads.
 pub const DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
 
-const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking and the rule sets of release 0.4; \
-    propose again, and if this recurs, ask an administrator to deploy the image of 0.4 (parameter RunnerImage)";
+/// The record of a run is written many times, so it explains only this many redacted changes.
+const MAX_REDACTION_NOTES: usize = 10;
+
+const RUNNER_TOO_OLD: &str = "the runner's image is too old: it cannot confirm this change with the masking and the rule sets of release 0.5; \
+    propose again, and if this recurs, ask an administrator to deploy the image of 0.5 (parameter RunnerImage)";
 
 /// The result of this step.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,8 +54,8 @@ pub enum Projected {
 /// What the plan document has become.
 enum Rendered {
     NoChanges(Option<EngineWarnings>),
-    /// The projection, and the newest rules that the runner of the plan knows.
-    Projection(Box<ProjectionRecord>, RulesVersion),
+    /// The projection, the newest rules that the runner of the plan knows, and the reasons for its redactions.
+    Projection(Box<ProjectionRecord>, RulesVersion, Vec<RedactionNote>),
     /// There is no projection. If the document was readable, the guardrails record why.
     Failed(PhaseFailure, Option<Box<GuardrailRecord>>),
 }
@@ -96,7 +100,9 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
         };
         match (row.run.status, &rendered) {
             // An earlier attempt was committed, and its answer was lost.
-            (Status::Evaluating, Rendered::Projection(record, _)) if row.run.projection.as_ref() == Some(&**record) => {
+            (Status::Evaluating, Rendered::Projection(record, ..))
+                if row.run.projection.as_ref() == Some(&**record) =>
+            {
                 return Ok(Attempt::Done(Some(Projected::Changes)));
             }
             (Status::NoChanges, Rendered::NoChanges(_)) => return Ok(Attempt::Done(Some(Projected::NoChanges))),
@@ -104,7 +110,8 @@ pub async fn project(context: &StepContext<'_>, run: &RunId) -> Result<Projected
             (status, _) => return Err(Error::not_ready(status)),
         }
         match &rendered {
-            Rendered::Projection(record, rules) => {
+            Rendered::Projection(record, rules, notes) => {
+                row.run.redactions.clone_from(notes);
                 let StoredObject { digest, bytes, .. } = record.object;
                 row.run.projection = Some(ProjectionRecord::clone(record));
                 // Both came with release 0.4, and a run has one image for both phases.
@@ -173,7 +180,7 @@ async fn compare(
     earlier: Option<&RunId>,
     rendered: &Rendered,
 ) -> Result<Option<PlanDifference>, Error> {
-    let (Some(earlier), Rendered::Projection(record, _)) = (earlier, rendered) else { return Ok(None) };
+    let (Some(earlier), Rendered::Projection(record, ..)) = (earlier, rendered) else { return Ok(None) };
     Ok(difference(objects, &RunRow::load(store, earlier).await?.run, record).await)
 }
 
@@ -200,6 +207,7 @@ async fn render(
 ) -> Result<Rendered, Error> {
     let plan = run.plan.as_ref().ok_or(Error::NotReady { status: run.status })?;
     let withhold = redactions(pinned, policy)?;
+    let explains = format.allows(Feature::RedactionNotes);
     let format = if format.allows(Feature::Projection2) { FORMAT } else { 1 };
     let bytes = match read_document(objects, run, plan).await? {
         StoredDocument::Intact(bytes) => bytes,
@@ -207,19 +215,23 @@ async fn render(
     };
     let parsed = PlanDocument::parse_untrusted(&bytes);
     let rules = parsed.as_ref().map_or(RulesVersion::V1, |document| Projection::rules_of_runner(format, document));
-    let projection = match parsed.and_then(|document| Ok((document.outcome(plan.exit_code)?, document))) {
+    let projection = match parsed
+        .as_ref()
+        .map_err(Clone::clone)
+        .and_then(|document| Ok((document.outcome(plan.exit_code)?, document)))
+    {
         Ok((PlanOutcome::Changes, _)) if run.makes_current() => return Ok(moved("the infrastructure has changed")),
         Ok((PlanOutcome::NoChanges, document)) if !run.makes_current() => {
             return Ok(Rendered::NoChanges(document.setup().map(|setup| setup.warnings.clone())));
         }
         // No runner confirms the digest of a run that is never applied.
         Ok((_, document)) if run.kind == Kind::PlanOnly => {
-            Projection::with_rules(RulesVersion::NEWEST, format, &document, &withhold)
+            Projection::with_rules(RulesVersion::NEWEST, format, document, &withhold)
         }
         Ok(_) if needs_newer_runner(&pinned.spec, rules) => {
             return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None));
         }
-        Ok((_, document)) => match Projection::for_runner(format, &document, &withhold) {
+        Ok((_, document)) => match Projection::for_runner(format, document, &withhold) {
             Some(projection) => projection,
             None => return Ok(Rendered::Failed(failure(FailureReason::PlanTaskFailed, RUNNER_TOO_OLD), None)),
         },
@@ -232,6 +244,12 @@ async fn render(
     };
     let view = ProjectionView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a projection", error: error.to_string() })?;
+    let notes = match &parsed {
+        Ok(document) if explains => {
+            redaction_notes(&view, &Explainer::new(document, &withhold, projection.addresses()), MAX_REDACTION_NOTES)
+        }
+        _ => Vec::new(),
+    };
     let format_1 = match view.format {
         1 => None,
         _ => {
@@ -242,7 +260,7 @@ async fn render(
     };
     let key = projection_key(&run.workspace, &run.id);
     let object = store_projection(objects, run, key, projection.bytes()).await?;
-    Ok(Rendered::Projection(Box::new(ProjectionRecord { object, counts: projection.counts(), format_1 }), rules))
+    Ok(Rendered::Projection(Box::new(ProjectionRecord { object, counts: projection.counts(), format_1 }), rules, notes))
 }
 
 /// What the policy and the workspace add to the marks of a plan.

@@ -66,7 +66,12 @@ impl<'a> Row<'a> {
 
     /// The JSON texts of both sides, for a search that needs no parsed values.
     pub fn sources(&self) -> impl Iterator<Item = &'a str> {
-        [self.sides.before, self.sides.after].into_iter().flatten().map(RawValue::source)
+        self.sides().into_iter().flatten()
+    }
+
+    /// Returns the JSON texts before and after the change.
+    pub fn sides(&self) -> [Option<&'a str>; 2] {
+        [self.sides.before, self.sides.after].map(|side| side.map(RawValue::source))
     }
 
     /// The change with all its values.

@@ -3,6 +3,8 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::OnceLock;
 
 use crate::actions::Actions;
 use crate::document::rows::RowChange;
@@ -20,6 +22,8 @@ pub struct Sources<'a> {
     pub(super) state: &'a str,
     /// The objects in the state before the plan. Only there is what data sources have read.
     pub stored: Vec<StoredObject<'a>>,
+    /// Where `configuration` has the expressions of each block.
+    arguments: OnceLock<Vec<(String, Range<usize>)>>,
 }
 
 /// An object in the state before the plan.
@@ -130,9 +134,15 @@ impl<'a> Sources<'a> {
 
     /// The JSON of the expressions of each resource block, by its address. `dynamic` blocks are missing.
     pub fn arguments(&self) -> BTreeMap<String, &'a str> {
-        let mut blocks = BTreeMap::new();
-        visit(self.configuration, &["root_module"], |reader| read_arguments(reader, "", 0, &mut blocks));
-        blocks
+        let ranges = self.arguments.get_or_init(|| {
+            let mut blocks = BTreeMap::new();
+            visit(self.configuration, &["root_module"], |reader| read_arguments(reader, "", 0, &mut blocks));
+            blocks.into_iter().collect()
+        });
+        let source = |range: &Range<usize>| {
+            self.configuration.get(range.clone()).filter(|json| !json.is_empty()).unwrap_or("{}")
+        };
+        ranges.iter().map(|(address, range)| (address.clone(), source(range))).collect()
     }
 }
 
@@ -140,14 +150,16 @@ fn read_arguments<'a>(
     reader: &mut Reader<'a>,
     prefix: &str,
     depth: usize,
-    blocks: &mut BTreeMap<String, &'a str>,
+    blocks: &mut BTreeMap<String, Range<usize>>,
 ) -> ReadResult<()> {
     reader.object(|r, key| match key.as_ref() {
         "resources" => r.array(|r, _| {
-            let (mut address, mut expressions) = (Cow::Borrowed(""), "{}");
+            let (mut address, mut expressions) = (Cow::Borrowed(""), 0..0);
             r.object(|r, key| match key.as_ref() {
                 "address" => r.string().map(|text| address = text),
-                "expressions" => r.source_of(Reader::skip).map(|text| expressions = text),
+                "expressions" => {
+                    r.source_of(Reader::skip).map(|text| expressions = r.offset() - text.len()..r.offset())
+                }
                 _ => r.skip(),
             })?;
             blocks.insert(format!("{prefix}{address}"), expressions);

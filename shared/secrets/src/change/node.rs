@@ -55,6 +55,10 @@ impl<'m, 'd> DiffNode<'m, 'd> {
 
     /// The fields and elements of this node, from both sides. Fields come first.
     pub fn children(&self) -> Vec<(PathStep<'m>, Self)> {
+        if self.unknown.is_clear() && self.before.is_none_or(is_leaf) && self.after.is_none_or(is_leaf) {
+            return Vec::new();
+        }
+
         // The fields are sorted on both sides and in the mask, so each step takes the lowest key that is left.
         let [mut before, mut after] = [self.before, self.after].map(|side| side.map_or(&[][..], Value::fields));
         let mut unknown = self.unknown.keys();
@@ -87,6 +91,9 @@ impl<'m, 'd> DiffNode<'m, 'd> {
 
     /// Returns the node at `path` below this one.
     pub fn descendant(&self, path: &str) -> Option<Self> {
+        if path::is_name(path) {
+            return Some(self.child(PathStep::Key(path)));
+        }
         Some(path::parse(path)?.iter().fold(*self, |node, step| node.child(step.as_step())))
     }
 

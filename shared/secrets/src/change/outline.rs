@@ -126,6 +126,10 @@ impl Outline {
     /// Whether a hidden part of the value comes, goes or changes.
     #[must_use]
     pub fn hides_change(&self) -> bool {
+        if self.before == self.after {
+            return false;
+        }
+
         let [before, after] = [&self.before, &self.after].map(|side| {
             let texts = side.iter().flat_map(Value::texts);
             let mut masks: Vec<&str> =

@@ -15,7 +15,7 @@ use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use crate::search::patterns::PatternList;
 
 /// The length of the shortest Base64 that is decoded, in characters.
-pub(super) const MIN_BASE64_CHARS: usize = 12;
+pub(crate) const MIN_BASE64_CHARS: usize = 12;
 /// A line that ends in this many digits of base64 or hex can be wrapped.
 pub(super) const MIN_WRAPPED_CHARS: usize = 16;
 /// Escapes can be escaped again, this many times.
@@ -28,11 +28,39 @@ const LENIENT: GeneralPurposeConfig = GeneralPurposeConfig::new()
 pub(super) const STANDARD_LENIENT: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, LENIENT);
 const URL_SAFE_LENIENT: GeneralPurpose = GeneralPurpose::new(&alphabet::URL_SAFE, LENIENT);
 
-/// Whether `text` may have an escape, a line break or a password in an address. Most texts have none, so one look at them
-/// is enough.
-pub(crate) fn has_special_byte(text: &str) -> bool {
-    // Without an early end, this compares many bytes at once.
-    text.bytes().fold(false, |found, byte| found | matches!(byte, b'\\' | b'%' | b'&' | b'\n' | b'\r' | b'@'))
+/// Byte classes. A special byte can belong to an escape, a line break or the password of a URL.
+pub(crate) const BASE64_DIGIT: u8 = 1;
+pub(super) const SPECIAL: u8 = 2;
+const OTHER: u8 = 4;
+
+/// The class of each byte, and its value as a digit of either base64 alphabet.
+static BYTE_TABLE: [(u8, u8); 256] = {
+    let mut table = [(OTHER, 0); 256];
+    let mut rest = table.as_mut_slice();
+    while let [before @ .., entry] = rest {
+        *entry = match before.len() as u8 {
+            byte @ b'A'..=b'Z' => (BASE64_DIGIT, byte - b'A'),
+            byte @ b'a'..=b'z' => (BASE64_DIGIT, byte - b'a' + 26),
+            byte @ b'0'..=b'9' => (BASE64_DIGIT, byte - b'0' + 52),
+            b'+' | b'-' => (BASE64_DIGIT, 62),
+            b'/' | b'_' => (BASE64_DIGIT, 63),
+            b'\\' | b'%' | b'&' | b'\n' | b'\r' | b'@' => (SPECIAL, 0),
+            _ => (OTHER, 0),
+        };
+        rest = before;
+    }
+    table
+};
+
+#[expect(clippy::indexing_slicing, reason = "the table has an entry for every byte")]
+#[inline(always)]
+fn look_up(byte: u8) -> (u8, u8) {
+    BYTE_TABLE[byte as usize]
+}
+
+/// Returns the classes of all bytes in `text`. This prefilter spares most texts any decoding.
+pub(crate) fn classify(text: &str) -> u8 {
+    text.bytes().fold(0, |classes, byte| classes | look_up(byte).0)
 }
 
 /// The text without the escapes of JSON, HTML and URLs. `None` if there are none.
@@ -48,8 +76,7 @@ pub(crate) fn unescape(text: &str) -> Option<String> {
 }
 
 fn unescape_once(text: &str) -> Option<String> {
-    // Without an early end, this compares many bytes at once.
-    if !text.bytes().fold(false, |found, byte| found | (byte == b'\\') | (byte == b'%') | (byte == b'&')) {
+    if classify(text) & SPECIAL == 0 {
         return None;
     }
     let mut out = Vec::with_capacity(text.len());
@@ -200,24 +227,16 @@ pub(crate) fn skip_while(bytes: &[u8], start: usize, fits: impl Fn(u8) -> bool) 
     start + bytes.get(start..).unwrap_or_default().iter().take_while(|byte| fits(**byte)).count()
 }
 
-/// Whether `byte` is in one of the two base64 alphabets.
-pub(super) const fn is_base64_digit(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || matches!(byte, b'+' | b'/' | b'-' | b'_')
+pub(crate) fn is_base64_digit(byte: u8) -> bool {
+    look_up(byte).0 == BASE64_DIGIT
 }
 
 /// Decodes the first [`MIN_BASE64_CHARS`] digits without allocating. They reveal that most runs are words or ids.
 pub(crate) fn decode_start(digits: &[u8]) -> Option<[u8; 9]> {
-    let bits = digits.first_chunk::<MIN_BASE64_CHARS>()?.iter().try_fold(0, |bits, byte| {
-        let value = match byte {
-            b'A'..=b'Z' => byte - b'A',
-            b'a'..=b'z' => byte - b'a' + 26,
-            b'0'..=b'9' => byte - b'0' + 52,
-            b'+' | b'-' => 62,
-            b'/' | b'_' => 63,
-            _ => return None,
-        };
-        Some(bits << 6 | u128::from(value))
-    })?;
+    let bits = digits
+        .first_chunk::<MIN_BASE64_CHARS>()?
+        .iter()
+        .try_fold(0, |bits, byte| is_base64_digit(*byte).then(|| bits << 6 | u128::from(look_up(*byte).1)))?;
     bits.to_be_bytes().last_chunk().copied()
 }
 

@@ -9,8 +9,8 @@ use flate2::bufread::{MultiGzDecoder, ZlibDecoder};
 
 use crate::rules::RulesVersion;
 use crate::search::encodings::{
-    MIN_BASE64_CHARS, MIN_WRAPPED_CHARS, STANDARD_LENIENT, decode_start, is_base64_digit, is_utf8_prefix, next_digits,
-    skip_while, strip_whitespace, unescape,
+    MIN_BASE64_CHARS, MIN_WRAPPED_CHARS, SPECIAL, STANDARD_LENIENT, classify, decode_start, is_base64_digit,
+    is_utf8_prefix, next_digits, skip_while, strip_whitespace, unescape,
 };
 
 /// Encodings can be inside each other this many times.
@@ -22,7 +22,7 @@ const MAX_INFLATED: usize = 32 * 1024 * 1024;
 /// Shorter hex is not decoded.
 const MIN_HEX: usize = 16;
 /// The shortest digests have 128 bits: this many characters of base64, and of hex.
-const DIGEST_IN_BASE64: usize = 22;
+pub(crate) const DIGEST_IN_BASE64: usize = 22;
 const DIGEST_IN_HEX: usize = 32;
 /// How gzip begins in base64.
 const GZIP_IN_BASE64: &str = "H4sI";
@@ -66,6 +66,10 @@ pub(crate) fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<Strin
 
 /// The text of which all of `encoded` is the base64, with or without gzip. Nothing of `encoded` is left out.
 pub(crate) fn decode_whole(encoded: &str) -> Option<String> {
+    if decode_start(encoded.as_bytes()).is_some_and(|start| !is_gzip(&start) && !begins_text(&start)) {
+        return None;
+    }
+
     let digits = strip_whitespace(encoded);
     let mut bytes = STANDARD_LENIENT.decode(&digits).ok().filter(|_| digits.len() >= MIN_BASE64_CHARS)?;
     if is_gzip(&bytes) {
@@ -96,7 +100,7 @@ impl LayerReader<'_> {
         let plain = unescape(text);
         let text = plain.as_deref().unwrap_or(text);
         for run in find_runs(text, self.rules).filter_map(|place| text.get(place)) {
-            match run.contains('\n') {
+            match classify(run) & SPECIAL != 0 {
                 true => self.run(&strip_whitespace(run), depth)?,
                 false => self.run(run, depth)?,
             }
@@ -107,14 +111,17 @@ impl LayerReader<'_> {
     /// Reads characters of base64. They can also be hex, or have a word before the encoding.
     fn run(&mut self, run: &str, depth: usize) -> Result<(), BeyondLimits> {
         let mut is_read = self.base64(run, depth)?;
-        if run.contains(GZIP_IN_BASE64) {
+        if memchr::memchr(b'H', run.as_bytes()).is_some() {
             for (at, _) in run.match_indices(GZIP_IN_BASE64).filter(|(at, _)| *at > 0) {
                 self.base64(run.get(at..).unwrap_or_default(), depth)?;
             }
         }
-        for digits in parts(run).map(|part| part.trim_start_matches("0x")).filter(|part| is_hex(part, MIN_HEX)) {
+        let long_enough = if run.len() < MIN_HEX { "" } else { run };
+        for digits in parts(long_enough).map(|part| part.trim_start_matches("0x")).filter(|part| is_hex(part, MIN_HEX))
+        {
             let even = digits.get(..digits.len() / 2 * 2).unwrap_or_default();
-            let is_text = self.bytes(&hex::decode(even).unwrap_or_default(), depth)?;
+            let mut bytes = vec![0; even.len() / 2];
+            let is_text = hex::decode_to_slice(even, &mut bytes).is_ok() && self.bytes(&bytes, depth)?;
             is_read |= is_text && digits.len() + "0x".len() >= run.len();
         }
         if !is_read && is_encoding(run) {

@@ -7,13 +7,13 @@ use std::ops::Range;
 use std::sync::OnceLock;
 
 /// The skip table is indexed by blocks of this size, so no pattern can be shorter.
-pub(crate) const BLOCK_BYTES: usize = 4;
+pub const BLOCK_BYTES: usize = 4;
 /// The skip table covers at most this much of each pattern.
 const MAX_WINDOW_BYTES: usize = 8;
 
 /// Many strings in one allocation. Each secret has about seven patterns.
 #[derive(Clone, Default)]
-pub(crate) struct PatternList {
+pub struct PatternList {
     text: String,
     ranges: Vec<Range<usize>>,
 }
@@ -43,7 +43,7 @@ impl<S: AsRef<str>> FromIterator<S> for PatternList {
 
 /// Patterns that are searched for together.
 #[derive(Default)]
-pub(crate) struct PatternSet {
+pub struct PatternSet {
     pub(crate) patterns: PatternList,
     /// Every pattern has at least this many bytes.
     window: usize,
@@ -66,7 +66,7 @@ type SortedPattern = (usize, Option<usize>);
 
 impl PatternSet {
     /// Builds the search for the patterns that have at least `min_bytes`.
-    pub(crate) fn new(mut patterns: PatternList, min_bytes: usize) -> Self {
+    pub fn new(mut patterns: PatternList, min_bytes: usize) -> Self {
         patterns.ranges.retain(|range| range.len() >= min_bytes.max(BLOCK_BYTES));
         let Some(shortest) = patterns.ranges.iter().map(Range::len).min() else { return Self::default() };
         let window = shortest.min(MAX_WINDOW_BYTES);
@@ -109,7 +109,7 @@ impl PatternSet {
     }
 
     /// Yields the matches at each position where there may be some, the longest first.
-    pub(crate) fn find_iter(&self, text: &[u8]) -> impl Iterator<Item = impl Iterator<Item = Range<usize>>> {
+    pub fn find_iter(&self, text: &[u8]) -> impl Iterator<Item = impl Iterator<Item = Range<usize>>> {
         let mut next = 0;
         std::iter::from_fn(move || {
             let offset = self.window.checked_sub(BLOCK_BYTES)?;

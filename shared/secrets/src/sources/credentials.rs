@@ -11,6 +11,7 @@ use plangate_plan::path::{self, PathStep};
 use plangate_plan::value::Value;
 
 use crate::rules::RulesVersion;
+use crate::search::encodings::{BASE64_DIGIT, MIN_BASE64_CHARS, classify};
 use crate::search::layers::{self, Layer};
 use crate::search::memo::Memo;
 use crate::set::SecretCause;
@@ -45,33 +46,38 @@ impl Sign {
 /// Gets each credential of a text.
 type Found<'f> = &'f mut dyn FnMut(&str, Sign);
 
-/// Searches many values. A plan repeats its keys and most of its texts, so this remembers those that have nothing.
+/// Scans many values, and each distinct text about once.
 pub(crate) struct CredentialScanner {
     rules: RulesVersion,
-    memo: Memo,
+    needs_paths: bool,
+    texts: Memo,
+    names: Memo,
 }
 
 impl CredentialScanner {
-    pub(crate) fn new(rules: RulesVersion) -> Self {
-        Self { rules, memo: Memo::default() }
+    pub(crate) fn new(rules: RulesVersion, needs_paths: bool) -> Self {
+        Self { rules, needs_paths, texts: Memo::default(), names: Memo::default() }
     }
 
     /// Calls `found` with the path, the text and the sign of each credential in `value`. `name` is its attribute or variable.
     pub(crate) fn scan_value(&self, name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
-        visit(name, value, &mut String::new(), &mut |path, name, text| {
-            let mut search = || {
-                let mut has_one = false;
+        visit(name, value, self.needs_paths.then(String::new).as_mut(), &mut |path, name, text| {
+            let mut scan = || {
+                let mut is_found = false;
                 scan_text(name, text, self.rules, &mut |credential, sign| {
-                    has_one = true;
+                    is_found = true;
                     found(path, credential, sign);
                 });
-                has_one
+                is_found
             };
+
             // Under all other names, a text has the same result.
-            if names::may_name_credential(name) || forms::says_hook(name) {
-                search();
-            } else {
-                self.memo.search(text, search);
+            if name.len() >= "key".len()
+                && self.names.search(name, || names::may_name_credential(name) || forms::says_hook(name))
+            {
+                scan();
+            } else if text.len() >= MIN_BASE64_CHARS || classify(text) & !BASE64_DIGIT != 0 {
+                self.texts.search(text, scan);
             }
         });
     }
@@ -98,31 +104,27 @@ pub(crate) fn may_be_in(source: &str) -> bool {
     HINTS.as_ref().is_none_or(|hints| hints.is_match(source))
 }
 
-/// Calls `text` with the path, the name and the text of each string, number and key.
-fn visit(name: &str, value: &Value<'_>, path: &mut String, text: &mut dyn FnMut(&str, &str, &str)) {
-    let length = path.len();
-    match value {
-        Value::Null | Value::Bool(_) => {}
-        Value::Number(digits) => text(path, name, digits),
-        Value::String(string) => text(path, name, string),
-        Value::Array(items) => {
-            let mut option = None;
-            for (position, item) in items.iter().enumerate() {
-                path::push(path, PathStep::Position(position));
-                let is_option = item.text().is_some_and(|text| text.starts_with("--"));
-                visit(option.filter(|_| !is_option).unwrap_or(name), item, path, text);
-                path.truncate(length);
-                // In the arguments of a command, `--token` names the next one.
-                option = item.text().filter(|text| is_option && !text.contains('='));
-            }
-        }
-        Value::Object(fields) => {
-            for (key, field) in fields {
-                text(path, "", key);
-                path::push(path, PathStep::Key(key));
-                visit(name_of_field(value, key), field, path, text);
-                path.truncate(length);
-            }
+/// Calls `scan` with the path, the name and the text of each string, number and key. Without a `path`, none is built.
+fn visit(name: &str, value: &Value<'_>, mut path: Option<&mut String>, scan: &mut dyn FnMut(&str, &str, &str)) {
+    if let Some(text) = value.scalar() {
+        return scan(path.map_or("", |path| path), name, text);
+    }
+
+    // Among the arguments of a command, `--token` names the next one.
+    let mut option = None;
+    for (step, child) in value.children() {
+        let name = if let PathStep::Key(key) = step {
+            scan(path.as_ref().map_or("", |path| path), "", key);
+            name_of_field(value, key)
+        } else {
+            let flag = child.text().filter(|text| text.starts_with("--"));
+            let previous = std::mem::replace(&mut option, flag.filter(|flag| !flag.contains('=')));
+            previous.filter(|_| flag.is_none()).unwrap_or(name)
+        };
+
+        match &mut path {
+            Some(path) => path::descend(path, step, |path| visit(name, child, Some(path), scan)),
+            None => visit(name, child, None, scan),
         }
     }
 }
@@ -158,7 +160,7 @@ fn in_layer(name: &str, text: &str, found: Found<'_>) {
         found(text.trim(), sign);
     }
     match Value::of_document(text) {
-        Some(document) => visit("", &document, &mut String::new(), &mut |_, name, text| in_layer(name, text, found)),
+        Some(document) => visit("", &document, None, &mut |_, name, text| in_layer(name, text, found)),
         None => {
             forms::find(name, text, found);
             settings::find(text, found);

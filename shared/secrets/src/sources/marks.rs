@@ -2,6 +2,7 @@
 
 use std::cell::LazyCell;
 
+use plangate_base::parallel;
 use plangate_base::pattern::Pattern;
 use plangate_base::types::VariableSource;
 use plangate_plan::document::{PlanDocument, RowChange};
@@ -94,10 +95,13 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
 
         let rows =
             plan.planned().rows.iter().chain(plan.additions().drift.iter().filter(|_| rules >= RulesVersion::V2));
-        for row in rows.filter(|row| row.is_masked() || withholds(&row.kind)) {
-            if !needs_paths(&row.kind)
-                && let Some(values) = row.marked_values()
-            {
+        let rows = Vec::from_iter(rows.filter(|row| row.is_masked() || withholds(&row.kind)));
+        let stored = Vec::from_iter(plan.sources().masked_objects().filter(|_| rules >= RulesVersion::V3));
+
+        for (row, values) in
+            rows.iter().zip(parallel::map(&rows, |row| (!needs_paths(&row.kind)).then(|| row.marked_values())?))
+        {
+            if let Some(values) = values {
                 values.iter().for_each(|value| self.visit_marked(Owner::default(), "", value));
                 continue;
             }
@@ -109,10 +113,9 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
             self.visit_change(&row.address, &row.kind, &change, has_secret_input);
         }
 
-        for object in plan.sources().masked_objects().filter(|_| rules >= RulesVersion::V3) {
-            if !needs_paths(&object.kind)
-                && let Some(values) = object.marked_values()
-            {
+        let marked = parallel::map(&stored, |object| (!needs_paths(&object.kind)).then(|| object.marked_values())?);
+        for (object, values) in stored.iter().zip(marked) {
+            if let Some(values) = values {
                 values.iter().for_each(|value| self.visit_marked(Owner::default(), "", value));
             } else {
                 let is_whole = withholds(&object.kind);

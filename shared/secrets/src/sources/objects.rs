@@ -80,3 +80,22 @@ pub(super) fn resource_names(objects: &[ScannedObject<'_>]) -> BTreeSet<String> 
     }
     names
 }
+
+/// Visits the values of a plan outside its resources, each with its address and name if it has them.
+pub(super) fn visit_other_values(plan: &PlanDocument<'_>, mut visit: impl FnMut(&str, &str, &Value<'_>)) {
+    for output in &plan.planned().outputs {
+        let address = format!("output.{}", output.name);
+        output.before.iter().chain(&output.after).for_each(|value| visit(&address, &output.name, value));
+    }
+
+    let actions = plan.additions().invocations.iter().flat_map(|action| &action.config);
+    let imports = plan.planned().rows.iter().filter_map(|row| row.details.as_ref()?.import.as_ref());
+    let import_ids = imports.flat_map(|import| import.id.iter().chain(&import.identity));
+    actions.chain(import_ids).for_each(|value| visit("", "", value));
+
+    let recorded = plan.origin().into_iter().flat_map(|origin| &origin.variables);
+    let recorded = recorded.filter_map(|variable| Some((variable.name.clone(), variable.value.clone()?)));
+    for (name, value) in plan.sources().variables().into_iter().chain(recorded) {
+        visit(&format!("var.{name}"), &name, &value);
+    }
+}

@@ -1,11 +1,12 @@
 //! What a provider computes from a secret and plangate cannot read: digests, cipher texts, archives.
 
-use std::cell::LazyCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::LazyLock;
 
+use plangate_base::parallel;
 use plangate_plan::address::{block_of_address, is_data_source};
 use plangate_plan::document::PlanDocument;
-use plangate_plan::json::Reader;
+use plangate_plan::json::{Reader, plain_length};
 use plangate_plan::value::Value;
 
 use crate::rules::RulesVersion;
@@ -47,56 +48,100 @@ pub(super) fn add(
     search: &SecretSearch,
     set: &mut SecretSet<'_>,
 ) {
-    let arguments = LazyCell::new(|| document.map(|document| document.sources().arguments()).unwrap_or_default());
-    let dynamic_blocks = document.and_then(|document| document.setup()?.dynamic_blocks.as_ref());
-    let may_have_one = |source: &str| {
-        source.contains(SHORT_CHECKSUM)
-            || layers::has_encoding(source, search.rules())
-            || strings_of(source).any(has_scrambled_word)
-    };
-    let readable = Memo::default();
-    for object in objects {
-        let can_compute = can_compute_anything(object.kind);
-        let is_read = is_data_source(object.address);
-        if !can_compute && !is_read && !object.sources().any(may_have_one) {
-            continue;
+    let arguments = LazyLock::new(|| document.map(|plan| plan.sources().arguments()).unwrap_or_default());
+    let dynamic_blocks = document.and_then(|plan| plan.setup()?.dynamic_blocks.as_ref());
+
+    let results = parallel::map_halves(objects, |objects| {
+        let mut scanner = ResultScanner { search, found: BTreeMap::new(), examined: Memo::default() };
+        for object in objects {
+            if scanner.may_find_more(object) {
+                let block = block_of_address(object.address);
+                let name = block.rsplit('.').next().unwrap_or_default();
+                let is_dynamic = |key: &str| Some(dynamic_blocks?.contains(&format!("{}.{name}.{key}", object.kind)));
+                scanner.scan(object, arguments.get(&block).copied(), is_dynamic);
+            }
         }
-        let sides: Vec<Value<'_>> = object.sides().collect();
+        scanner.found.into_iter().collect()
+    });
+    results.into_iter().for_each(|(text, address)| set.add_unmarked(address, [text], SecretCause::Computed));
+}
+
+struct ResultScanner<'s> {
+    search: &'s SecretSearch,
+    /// Each secret result has the address of its first object.
+    found: BTreeMap<String, &'s str>,
+    /// The JSON strings that have nothing unreadable besides what was found.
+    examined: Memo,
+}
+
+impl<'s> ResultScanner<'s> {
+    /// Rules out most objects without parsing them.
+    fn may_find_more(&self, object: &ScannedObject<'_>) -> bool {
+        let rules = self.search.rules();
+        let is_new = |escaped: &str| {
+            let quoted = ["\"", escaped, "\""].concat();
+            let text = Reader::of(&quoted).string().unwrap_or_default();
+            find_unreadable(&text, rules).iter().any(|part| !self.found.contains_key(part))
+        };
+        let mut strings = object.sources().flat_map(strings_of).filter(|text| !is_plainly_readable(text));
+        let looks_encoded = |json| {
+            layers::has_encoding(json, rules) || strings_of(json).flat_map(str::split_whitespace).any(is_scrambled)
+        };
+
+        can_compute_anything(object.kind)
+            || is_data_source(object.address)
+            || object.sources().any(|json| json.contains(SHORT_CHECKSUM))
+            || (strings.any(|text| self.examined.search(text, || is_new(text))) && object.sources().any(looks_encoded))
+    }
+
+    /// `expressions` is the JSON of the object's block. `is_dynamic` returns `None` if the `dynamic` blocks are not known.
+    fn scan(
+        &mut self,
+        object: &ScannedObject<'s>,
+        expressions: Option<&str>,
+        is_dynamic: impl Fn(&str) -> Option<bool>,
+    ) {
+        let search = self.search;
+        let sides = Vec::from_iter(object.sides());
         let attributes = || sides.iter().flat_map(Value::fields);
         if !attributes().any(|(name, value)| search.is_in_attribute(name, value)) {
-            continue;
+            return;
         }
-        let block = block_of_address(object.address);
-        let expressions = arguments.get(&block).and_then(|source| Value::read(&mut Reader::of(source)).ok());
-        let own_name = block.rsplit('.').next().unwrap_or_default();
+
+        let expressions = expressions.and_then(|json| Value::read(&mut Reader::of(json)).ok());
         let mut values = Values::default();
-        // The results that are hidden whatever their form.
+        // These results are redacted whatever their form.
         let mut opaque = Vec::new();
         for (name, value) in attributes().filter(|(name, _)| !INDEPENDENT.contains(&name.as_ref())) {
-            let is_dynamic = dynamic_blocks.map(|all| all.contains(&format!("{}.{own_name}.{name}", object.kind)));
             let earlier = values.computed.len();
-            match &expressions {
-                Some(_) if is_dynamic == Some(true) => values.inputs.push(value),
-                Some(expressions) => values.sort(value, &Vec::from_iter(expressions.field(name)), is_dynamic.is_none()),
-                None => values.add_unknown(value),
+            match (&expressions, is_dynamic(name)) {
+                (Some(_), Some(true)) => values.inputs.push(value),
+                (Some(block), dynamic) => values.sort(value, &Vec::from_iter(block.field(name)), dynamic.is_none()),
+                (None, _) => values.add_unknown(value),
             }
-            let is_checksum =
-                name.contains(SHORT_CHECKSUM) || is_read && name == "id" && value.text().is_some_and(is_crc);
-            if is_checksum || can_compute && expressions.is_some() && name != "id" {
-                opaque.extend(values.computed.iter().skip(earlier).copied());
-            }
+
+            let is_opaque = match name.as_ref() {
+                "id" => is_data_source(object.address) && value.text().is_some_and(is_crc),
+                _ => name.contains(SHORT_CHECKSUM) || (can_compute_anything(object.kind) && expressions.is_some()),
+            };
+            opaque.extend(values.computed.iter().skip(earlier).filter(|_| is_opaque).copied());
         }
-        if values.inputs.iter().chain(&values.perhaps_inputs).any(|value| search.is_in_value(value)) {
-            let mut hidden = unreadable(&values.computed, search.rules(), &readable);
-            if !hidden.is_empty() {
-                hidden = &hidden - &unreadable(&values.inputs, search.rules(), &readable);
-            }
-            // A text with a copy of a secret is hidden in part, like any other copy.
-            if !opaque.is_empty() {
-                let results = &leaves(&opaque) - &leaves(&values.inputs);
-                hidden.extend(results.into_iter().filter(|text| !search.is_in(text)));
-            }
-            set.add_unmarked(object.address, hidden, SecretCause::Computed);
+        if !values.inputs.iter().chain(&values.perhaps_inputs).any(|value| search.is_in_value(value)) {
+            return;
+        }
+
+        let unreadable =
+            |value: &&Value<'_>| Vec::from_iter(value.texts().flat_map(|text| find_unreadable(text, search.rules())));
+        let mut secrets = BTreeSet::from_iter(values.computed.iter().flat_map(unreadable));
+        if !secrets.is_empty() {
+            secrets = &secrets - &values.inputs.iter().flat_map(unreadable).collect();
+        }
+        // A result with a copy of a secret is redacted in part, like any other copy.
+        if !opaque.is_empty() {
+            secrets.extend((&leaves(&opaque) - &leaves(&values.inputs)).into_iter().filter(|text| !search.is_in(text)));
+        }
+        for text in secrets {
+            self.found.entry(text).or_insert(object.address);
         }
     }
 }
@@ -151,37 +196,37 @@ impl<'v, 'd> Values<'v, 'd> {
     }
 }
 
-/// The encodings in these values that cannot be read, apart from those in ARNs and in the names of AWS's hosts. `readable` remembers texts
-/// without one.
-fn unreadable(values: &[&Value<'_>], rules: RulesVersion, readable: &Memo) -> BTreeSet<String> {
-    let is_of_aws = |word: &str| is_arn(word) || word.ends_with(".amazonaws.com");
-    let mut found = BTreeSet::new();
-    for text in values.iter().flat_map(|value| value.texts()) {
-        readable.search(text, || {
-            let others: Vec<&str> = text.split(['"', '|', ',', ' ']).filter(|word| !is_of_aws(word)).collect();
-            let mut in_text = layers::find_unreadable(&others.join(" "), rules);
-            in_text.extend(scrambled_words(text));
-            let has_one = !in_text.is_empty();
-            found.extend(in_text);
-            has_one
-        });
+/// Finds the encodings in `text` that cannot be read, apart from those in ARNs and in the names of AWS's hosts.
+fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<String> {
+    if is_plainly_readable(text) {
+        return BTreeSet::new();
     }
+
+    let words = text.split(['"', '|', ',', ' ']).filter(|word| !is_arn(word) && !word.ends_with(".amazonaws.com"));
+    let mut found = layers::find_unreadable(&Vec::from_iter(words).join(" "), rules);
+    found.extend(scrambled_words(text));
     found
 }
 
-/// The texts between the quotes of JSON. They are not unescaped, which only makes a word look more scrambled.
-fn strings_of(source: &str) -> impl Iterator<Item = &str> {
-    let mut is_escaped = false;
-    let ends_string = move |character: char| {
-        let is_quote = character == '"' && !is_escaped;
-        is_escaped = character == '\\' && !is_escaped;
-        is_quote
-    };
-    source.split(ends_string).skip(1).step_by(2)
+/// A prefilter: most strings are too short for a digest, or are ARNs.
+fn is_plainly_readable(text: &str) -> bool {
+    let is_lowercase = || text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.'));
+    text.len() < MIN_SCRAMBLED || (text.len() < layers::DIGEST_IN_BASE64 && is_lowercase()) || is_arn(text)
 }
 
-fn has_scrambled_word(text: &str) -> bool {
-    text.len() >= MIN_SCRAMBLED && text.split_whitespace().any(is_scrambled)
+/// Iterates over the keys and strings of valid JSON. They keep their escapes, which only makes a word look more scrambled.
+fn strings_of(mut json: &str) -> impl Iterator<Item = &str> {
+    std::iter::from_fn(move || {
+        let start = json.bytes().position(|byte| byte == b'"')? + 1;
+        let mut end = start + plain_length(json.as_bytes().get(start..)?);
+        while *json.as_bytes().get(end)? != b'"' {
+            end += 2 + plain_length(json.as_bytes().get(end + 2..)?);
+        }
+
+        let text = json.get(start..end);
+        json = json.get(end + 1..)?;
+        text
+    })
 }
 
 /// The scrambled words of a text, or of the strings in it if it is JSON. Of several lines, only those with one word count, as in a

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use plangate_base::parallel;
 use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
@@ -19,25 +20,24 @@ pub(crate) fn find_replaced(document: &PlanDocument<'_>, search: &SecretSearch) 
         return Vec::new();
     }
 
-    let mut found = Vec::new();
-    let mut compare = |name: &str, before: Option<&Value<'_>>, after: &Value<'_>| {
-        if let Some(before) = before.filter(|before| *before != after)
-            && search.is_in_attribute(name, after)
-        {
-            found.extend(replaced(name, before, after, search));
-        }
+    let compare = |name: &str, before: Option<&Value<'_>>, after: &Value<'_>| match before {
+        Some(before) if before != after && search.is_in_attribute(name, after) => replaced(name, before, after, search),
+        _ => Vec::new(),
     };
+
     let rows = document.planned().rows.iter().chain(&document.additions().drift);
-    for row in rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)) {
+    let rows =
+        Vec::from_iter(rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)));
+    let in_rows = parallel::map(&rows, |row| {
         let change = row.difference();
-        for (name, after) in change.after.iter().flat_map(Value::fields) {
-            compare(name, change.before.as_ref().and_then(|before| before.field(name)), after);
-        }
-    }
-    for output in &document.planned().outputs {
-        compare("", output.before.as_ref(), output.after.as_ref().unwrap_or(&Value::Null));
-    }
-    found
+        let before = change.before.unwrap_or(Value::Null);
+        let attributes = change.after.iter().flat_map(Value::fields);
+        attributes.flat_map(|(name, after)| compare(name, before.field(name), after)).collect()
+    });
+
+    let outputs = document.planned().outputs.iter();
+    let in_outputs = outputs.filter_map(|output| Some(compare("", output.before.as_ref(), output.after.as_ref()?)));
+    in_outputs.chain(in_rows).flatten().collect()
 }
 
 /// What a new secret in `after` may have replaced in `before`. Both are the attribute `name`.

@@ -1,10 +1,12 @@
 //! Finds the removed lines of user data that may have held a secret, when no apply has recorded where secrets were.
 
-use std::collections::HashSet;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, HashSet};
 
+use plangate_base::parallel;
 use plangate_plan::document::PlanDocument;
+use plangate_plan::json::{JsonKind, ReadResult, Reader};
 use plangate_plan::path::{self, PathStep};
-use plangate_plan::value::Value;
 
 use crate::search::user_data::is_user_data;
 use crate::search::{SecretSearch, layers};
@@ -19,20 +21,28 @@ const MIN_KEY: usize = 16;
 /// Hides the lines of former user data that lose a word, because nothing records whether it was the value of a secret. In a
 /// document of no runner, and without another secret in the script, the word has to look like a key.
 pub(super) fn add_unrecorded(document: &PlanDocument<'_>, secrets: &SecretSearch, set: &mut SecretSet<'_>) {
-    let rows = document.planned().rows.iter().filter(|row| !row.is_unchanged()).chain(&document.additions().drift);
-    let (mut former, mut present) = (Vec::new(), Vec::new());
-    for row in rows.filter(|row| row.sources().any(|source| source.contains("ata\"") || source.contains("_base64\""))) {
-        let change = row.change();
-        former.extend(scripts(change.before.as_ref()).into_iter().map(|script| (&row.address, script)));
-        // What drift has made of a script is not what the configuration has.
-        let is_planned = document.planned().rows.as_ptr_range().contains(&std::ptr::from_ref(row));
-        match is_planned {
-            true => present.extend(scripts(change.after.as_ref())),
-            false => former.extend(scripts(change.after.as_ref()).into_iter().map(|script| (&row.address, script))),
+    let planned = document.planned().rows.iter().filter(|row| !row.is_unchanged()).map(|row| (row, true));
+    let rows = Vec::from_iter(planned.chain(document.additions().drift.iter().map(|row| (row, false))));
+
+    // Each distinct script comes with whether the configuration has it now, and with its first address.
+    let scripts = parallel::map_halves(&rows, |rows| {
+        let mut scripts = BTreeMap::new();
+        for (row, is_planned) in rows {
+            if row.sources().any(|json| json.contains("ata\"") || json.contains("_base64\"")) {
+                for (json, is_current) in row.sides().into_iter().zip([false, *is_planned]) {
+                    drop(visit_scripts(&mut Reader::of_checked(json.unwrap_or("null")), "", &mut |script| {
+                        scripts.entry((script, is_current)).or_insert(&row.address);
+                    }));
+                }
+            }
         }
-    }
-    let kept: HashSet<&str> = present.iter().flat_map(|script| words(script)).collect();
-    for (address, script) in &former {
+        let decode = |text: &str| layers::decode_whole(text).unwrap_or_else(|| text.to_owned());
+        scripts.into_iter().map(|((script, is_current), address)| (decode(&script), is_current, address)).collect()
+    });
+
+    let (current, former): (Vec<_>, Vec<_>) = scripts.iter().partition(|(_, is_current, _)| *is_current);
+    let kept: HashSet<&str> = current.iter().flat_map(|(script, ..)| words(script)).collect();
+    for (script, _, address) in former {
         let is_strict = document.origin().is_some() || secrets.is_in(script);
         let is_lost = |word: &str| !kept.contains(word) && !is_exempt(word) && (is_strict || looks_like_key(word));
         for line in script.lines().map(str::trim).filter(|line| line.len() >= MIN_LINE && words(line).any(is_lost)) {
@@ -41,20 +51,18 @@ pub(super) fn add_unrecorded(document: &PlanDocument<'_>, secrets: &SecretSearch
     }
 }
 
-/// The user data of an object, decoded.
-fn scripts(object: Option<&Value<'_>>) -> Vec<String> {
-    fn add(path: &mut String, value: &Value<'_>, found: &mut Vec<String>) {
-        if let Some(text) = value.text().filter(|_| is_user_data(path)) {
-            found.push(layers::decode_whole(text).unwrap_or_else(|| text.to_owned()));
-        }
-        for (key, field) in value.fields() {
-            path::descend(path, PathStep::Key(key), |path| add(path, field, found));
-        }
-        value.elements().iter().for_each(|element| add(path, element, found));
+/// Visits the user data in the next value, which is the field `key`.
+fn visit_scripts<'d>(reader: &mut Reader<'d>, key: &str, visit: &mut dyn FnMut(Cow<'d, str>)) -> ReadResult<()> {
+    let is_script = || {
+        key.ends_with(['a', 'A', '4', ']'])
+            && path::descend(&mut String::new(), PathStep::Key(key), |path| is_user_data(path))
+    };
+    match reader.kind()? {
+        JsonKind::Object => reader.object(|reader, key| visit_scripts(reader, &key, visit)),
+        JsonKind::Array => reader.array(|reader, _| visit_scripts(reader, key, visit)),
+        JsonKind::String if is_script() => reader.string().map(visit),
+        scalar => reader.skip_scalar(scalar),
     }
-    let mut found = Vec::new();
-    object.into_iter().for_each(|object| add(&mut String::new(), object, &mut found));
-    found
 }
 
 fn words(script: &str) -> impl Iterator<Item = &str> {

@@ -115,7 +115,7 @@ impl ApplyProgress {
 
     fn read_event(&mut self, line: &str) {
         let (address, event) = line.split_at(end_of_address(line));
-        let after = |events: [&str; 4]| events.iter().find_map(|words| event.strip_prefix(words));
+        let after = |events: [&str; 5]| events.iter().find_map(|words| event.strip_prefix(words));
         if after(BEGINNINGS).is_some() {
             self.of(address).begun += 1;
         } else if let Some(rest) = after(ENDS) {

@@ -43,25 +43,26 @@ const HARMLESS_VALUES: &str = "\
 
 /// What `name` says about the `value` under it.
 pub(super) fn sign_of(name: &str, value: &str) -> Option<Sign> {
-    if !may_name_credential(name) || value == name || is_harmless(value) {
-        return None;
-    }
-    let words = words(name);
+    may_name_credential(name).then(|| sign_of_words(name, value))?.filter(|_| value != name && !is_harmless(value))
+}
+
+fn sign_of_words(name: &str, value: &str) -> Option<Sign> {
+    let spaced = separate_words(name);
+    let words = Vec::from_iter(spaced.split_ascii_whitespace());
     let has = |endings: &[&str]| words.iter().any(|word| endings.iter().any(|ending| word.ends_with(ending)));
-    let (last, others) = words.split_last()?;
+    let (&last, others) = words.split_last()?;
     let is_password = has(&["password", "passwd", "passphrase"]);
     let is_secret = has(&["secret"]);
     if is_description(last) {
         // Vault calls the password of a role its secret id.
-        let is_credential = has_encoding(value, RulesVersion::V4) || (last == "id" && has(&["vault", "approle"]));
-        return ((is_password || is_secret) && is_credential).then_some(Sign::Name);
+        let is_credential = || has_encoding(value, RulesVersion::V4) || (last == "id" && has(&["vault", "approle"]));
+        return ((is_password || is_secret) && is_credential()).then_some(Sign::Name);
     }
     let is_key = KINDS_OF_KEYS.iter().any(|kind| match last.strip_suffix("key") {
         Some("") => others.last().is_some_and(|word| word == kind),
         beginning => beginning == Some(kind),
     });
-    let is_short_for_password =
-        matches!(last.as_str(), "pass" | "pwd") && (!others.is_empty() || !value.starts_with('/'));
+    let is_short_for_password = matches!(last, "pass" | "pwd") && (!others.is_empty() || !value.starts_with('/'));
     if is_password || is_short_for_password || last.ends_with("token") || (is_key && !has(&["kms"])) {
         Some(Sign::Name)
     } else {
@@ -93,7 +94,7 @@ pub(super) fn may_name_credential(name: &str) -> bool {
 }
 
 /// The words of `dbPassword2` or `DB_PASSWORD_2`, in lower case and without numbers.
-fn words(name: &str) -> Vec<String> {
+fn separate_words(name: &str) -> String {
     let (mut spaced, mut last) = (String::with_capacity(name.len() + 4), ' ');
     for letter in name.chars() {
         if last.is_ascii_lowercase() && letter.is_ascii_uppercase() {
@@ -102,7 +103,7 @@ fn words(name: &str) -> Vec<String> {
         spaced.push(if letter.is_ascii_alphabetic() { letter.to_ascii_lowercase() } else { ' ' });
         last = letter;
     }
-    spaced.split_whitespace().map(str::to_owned).collect()
+    spaced
 }
 
 fn is_harmless(value: &str) -> bool {
