@@ -21,8 +21,12 @@ cp "$vectors"/*.pub "$vectors"/*.json corpus/approval/
 for file in "$vectors"/*.sig; do
     grep -v '^-' "$file" | base64 --decode >"corpus/approval/$(basename "$file")"
 done
+mkdir -p corpus/state corpus/decoders
+cp state.json corpus/state/
+cp state.json corpus/decoders/
+gzip <state.json >corpus/decoders/gzip
 
-for target in document verdict policy bundle approval; do
+for target in document state decoders verdict policy bundle approval; do
     echo "== $target, $seconds s"
     cargo fuzz run --sanitizer none "$target" -- -max_total_time="$seconds" -max_len=65536 -timeout=10 -rss_limit_mb=2048 -verbosity=0 -print_final_stats=1
 done

@@ -3,20 +3,26 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
+use plangate_guardrails::policy::Policy;
+use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
-use plangate_guardrails::{GuardContext, Guardrails};
-use plangate_guardrails::policy::Policy;
 use plangate_projection::{Projection, ProjectionView, plan_json};
-use plangate_secrets::{RedactionPolicy};
+use plangate_secrets::RedactionPolicy;
 use serde_json::Value;
 
 fuzz_target!(|bytes: &[u8]| {
     let document = PlanDocument::parse_untrusted(bytes);
-    let projection = document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
-    let outcome = Guardrails::evaluate(document.as_ref(), projection.as_ref(), &Policy::default(), &GuardContext::default());
+    let projection =
+        document.as_ref().ok().map(|document| Projection::from_plan(document, &RedactionPolicy::default()));
+    let outcome =
+        Guardrails::evaluate(document.as_ref(), projection.as_ref(), &Policy::default(), &GuardContext::default());
     if let (Ok(document), Some(projection)) = (&document, &projection) {
-        assert_eq!(projection.bytes(), Projection::from_plan(document, &RedactionPolicy::default()).bytes(), "the same bytes");
+        assert_eq!(
+            projection.bytes(),
+            Projection::from_plan(document, &RedactionPolicy::default()).bytes(),
+            "the same bytes"
+        );
         let view = ProjectionView::parse(projection.bytes()).expect("a projection reads back");
         assert!(Overview::of(&view).text(&TextStyle::default()).chars().all(|c| c == '\n' || !c.is_control()), "inert");
         if let Ok(document) = serde_json::from_slice(bytes) {

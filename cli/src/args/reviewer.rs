@@ -45,7 +45,7 @@ pub(crate) struct Try {
     /// The AWS account in which the plan acts [default: the one in the ARNs of its resources]
     #[arg(long, value_name = "ID", value_parser = account)]
     pub(crate) account: Option<String>,
-    /// The folder with the plan's configuration, which shows where its references lead [default: the folder of the plan document]
+    /// The directory with the plan's configuration, to redact computed secrets and resolve references [default: the directory of the plan JSON]
     #[arg(long, value_name = "FOLDER")]
     pub(crate) configuration: Option<PathBuf>,
     /// The plan document, as the engine's `show -json` prints it; `-` is standard input

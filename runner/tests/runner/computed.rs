@@ -287,3 +287,27 @@ fn scripts_and_errors_repeat_no_function_of_an_unmarked_copy_and_others_stay_rea
     assert_eq!([log.matches("The text was omitted").count(), log.matches("cannot convert").count()], [1, 1], "{log}");
     assert!(!stored_for_readers(&program).contains("7tunlaw"));
 }
+
+#[test]
+fn a_function_error_about_a_marked_secret_keeps_only_its_headline_and_place() {
+    let main = r#"variable "password" { sensitive = true }
+locals {
+  host = cidrhost(upper(var.password), 1)
+  port = tonumber(var.port)
+}
+variable "port" { default = "eighty" }
+output "both" {
+  value     = [local.host, local.port]
+  sensitive = true
+}"#;
+    let mut program = program();
+    program.stage.bundle(&[("main.tf", main)]);
+
+    assert!(program.plan().failure.is_some());
+    let log = program.log("plan");
+    assert!(
+        log.contains("Error: Error in function call\n  in main.tf line 3\n") && log.contains("cannot convert"),
+        "{log}"
+    );
+    assert!(!stored_for_readers(&program).contains("WALNUT"));
+}

@@ -25,6 +25,7 @@ mod pull_requests;
 mod queue;
 mod races;
 mod readers;
+mod redaction_notes;
 mod refused_callers;
 mod renewals;
 mod reviews;

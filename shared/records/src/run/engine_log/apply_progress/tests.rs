@@ -118,3 +118,13 @@ fn instances_with_hidden_keys_are_done_together_or_unclear() {
             .ends_with(&format!("not begun  nothing\nsome of these are done; the next plan shows which: {both}\n"))
     );
 }
+
+#[test]
+fn a_data_source_is_done_in_the_words_of_either_output_format() {
+    for log in [
+        "data.a.b: Refreshing...\ndata.a.b: Refresh complete after 0s",
+        "data.a.b: Reading...\ndata.a.b: Read complete after 0s",
+    ] {
+        assert!(progress(&[("data.a.b", "read")], &[log]).starts_with("done       data.a.b\n"), "{log}");
+    }
+}

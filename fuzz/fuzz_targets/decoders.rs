@@ -1,0 +1,27 @@
+//! Passes arbitrary text to the decoders of escapes, base64, hex, gzip and MIME. No text before a secret may conceal it.
+
+#![no_main]
+
+use std::sync::LazyLock;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use libfuzzer_sys::fuzz_target;
+use plangate_secrets::log::Masker;
+use plangate_secrets::{SecretSearch, decode_user_data};
+
+const SECRET: &str = "walnut7-kettle";
+/// The secret in gzip and base64.
+const COMPRESSED: &str = "H4sIAAAAAAACAytPzMkrLTHXzU4tKclJBQCMYB9ODgAAAA==";
+
+static MASKER: LazyLock<Masker> = LazyLock::new(|| Masker::default().with_workspace_secrets([SECRET]));
+static SEARCH: LazyLock<SecretSearch> = LazyLock::new(|| SecretSearch::from_texts(MASKER.texts()));
+
+fuzz_target!(|bytes: &[u8]| {
+    // Encoding the input lets the fuzzer reach the decompressors.
+    for text in [String::from_utf8_lossy(bytes).into_owned(), STANDARD.encode(bytes)] {
+        drop(decode_user_data("user_data", &text));
+        assert!(SEARCH.is_in(&format!("{text} A={COMPRESSED}")));
+        assert!(!MASKER.mask(&format!("{text}{SECRET}")).contains(SECRET));
+    }
+});

@@ -1,0 +1,33 @@
+//! A run explains why its values are redacted.
+
+use plangate_base::record_format::RecordFormat;
+use plangate_base::types::Kind;
+use plangate_overview::{Overview, TextStyle};
+use plangate_projection::ProjectionView;
+use serde_json::json;
+
+use super::world::World;
+use crate::ports::objects::read_to_compare;
+
+#[tokio::test]
+async fn a_run_records_the_reasons_without_the_values_from_format_5_on() {
+    let change = json!({"actions": ["create"], "after": {"pin": "walnut7-kettle", "url": "db/walnut7-kettle"}, "after_sensitive": {"pin": true}});
+    let plan = json!({"format_version": "1.2", "plangate_plan": {"projection": 5}, "resource_changes": [{"address": "a.b", "type": "a", "change": change}]});
+
+    for format in [RecordFormat::V4, RecordFormat::V5] {
+        let world = World::new().await;
+        *world.format.lock().unwrap() = format;
+        let id = world.propose(Kind::Applicable, 1).await;
+        world.to_judgement(&id, &plan.to_string()).await;
+        let run = world.run(&id).await;
+        let bytes = read_to_compare(world.context(run.updated_at).objects, &run.projection.as_ref().unwrap().object)
+            .await
+            .unwrap();
+
+        let text = Overview::from_run(&ProjectionView::parse(&bytes).unwrap(), &run).text(&TextStyle::default());
+        let explains = text.contains("a.b (url) contains a.b.pin, which is marked as sensitive.")
+            && text.contains("public_values");
+        assert_eq!(explains, format == RecordFormat::V5, "{text}");
+        assert!(!json!(run).to_string().contains("walnut"));
+    }
+}
