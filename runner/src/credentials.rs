@@ -201,7 +201,7 @@ impl Credentials {
         }
         // The log hides a secret before the engine can print it.
         log.learn(renewed.iter().flat_map(|(_, issued)| &issued.secrets));
-        let given = renewed.iter().try_for_each(|(lease, issued)| {
+        let given: Result<()> = renewed.iter().try_for_each(|(lease, issued)| {
             if matches!(lease.grant, Grant::Token(_)) {
                 self.secrets.borrow_mut().extend(issued.secrets.iter().cloned());
             }

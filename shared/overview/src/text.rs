@@ -1,5 +1,7 @@
 //! The overview as text, in the style of the engine's own plan output.
 
+use plangate_base::parallel;
+
 use std::fmt::Write as _;
 
 use crate::members::addresses;
@@ -60,7 +62,7 @@ impl Line {
     pub fn short(&self) -> Option<String> {
         match &self.content {
             Content::Value(value) => Some(value.clone()),
-            Content::Change(before, after) => Some(format!("{before} -> {after}")),
+            Content::Change(before, after) => Some([before, " -> ", after].concat()),
             Content::Rows(_) => None,
         }
     }
@@ -111,7 +113,12 @@ impl Writer<'_> {
             }
             self.out.push('\n');
         }
-        overview.groups.iter().for_each(|group| self.group(group));
+        let halves = parallel::map_halves(&overview.groups, |groups| {
+            let mut writer = Writer { out: String::new(), style: self.style };
+            groups.iter().for_each(|group| writer.group(group));
+            vec![writer.out]
+        });
+        self.out.extend(halves);
         self.section("Changes to outputs", &overview.outputs, 3);
         if !overview.drift.is_empty() {
             self.out.push_str("Changed outside of the configuration:\n");
@@ -154,10 +161,7 @@ impl Writer<'_> {
             let _ = writeln!(self.out, "    {reason}");
         }
         match group.members.as_slice() {
-            [member] => {
-                let lines: Vec<Line> = member.identity.iter().chain(&group.lines).cloned().collect();
-                self.lines(&lines, 7);
-            }
+            [member] => self.lines(member.identity.iter().chain(&group.lines), 7),
             _ => self.lines(&group.lines, 7),
         }
         if let Some(folded) = group.folded.text() {
@@ -203,20 +207,22 @@ impl Writer<'_> {
             let _ = writeln!(self.out, "    {}{origin}{colon}{}", member.address, own.join(", "));
         } else {
             let _ = writeln!(self.out, "    {}{origin}:", member.address);
-            self.lines(&member.own_lines().cloned().collect::<Vec<_>>(), 7);
+            self.lines(Vec::from_iter(member.own_lines()), 7);
         }
     }
 
-    fn lines(&mut self, lines: &[Line], width: usize) {
-        let longest = lines.iter().map(|line| line.path.chars().count()).max().unwrap_or_default();
+    fn lines<'l>(&mut self, lines: impl IntoIterator<Item = &'l Line> + Clone, width: usize) {
+        let longest = lines.clone().into_iter().map(|line| line.path.chars().count()).max().unwrap_or_default();
         for line in lines {
             // Limit the column, so that one very long path does not move all values off the screen.
             let column = if self.style.narrow { 0 } else { longest.min(40) };
             let fill = column.saturating_sub(line.path.chars().count());
             let mark = self.coloured(&line.mark.text(), width);
-            let remark = line.remark.as_ref().map_or(String::new(), |remark| format!(" ({remark})"));
-            let value = line.short().map_or(String::new(), |value| format!(" {}", self.shortened(&value)));
-            let _ = writeln!(self.out, "{mark} {}{:fill$} ={value}{remark}", line.path, "");
+            let value = line.short().map(|value| if self.style.brief { self.shortened(&value) } else { value });
+            self.out.extend([&mark, " ", &line.path]);
+            self.out.extend(std::iter::repeat_n(' ', fill + 1).chain(['=']));
+            self.out.extend(value.iter().flat_map(|value| [" ", value]));
+            self.out.extend(line.remark.iter().flat_map(|remark| [" (", remark, ")"]).chain(["\n"]));
             if let Content::Rows(rows) = &line.content {
                 self.rows(rows, width + 4);
             }
@@ -242,7 +248,7 @@ impl Writer<'_> {
 
     /// A text on one line. A brief one ends after some characters.
     fn shortened(&self, text: &str) -> String {
-        match text.char_indices().nth(BRIEF.0).filter(|_| self.style.brief) {
+        match self.style.brief.then(|| text.char_indices().nth(BRIEF.0)).flatten() {
             Some((end, _)) => {
                 let beginning = text.get(..end).unwrap_or_default();
                 format!("{beginning}… ({} characters, --full shows them)", text.chars().count())
@@ -255,7 +261,7 @@ impl Writer<'_> {
     fn coloured(&self, mark: &str, width: usize) -> String {
         let fill = width.saturating_sub(mark.len());
         match self.style.marks {
-            Marks::Plain => return format!("{:fill$}{mark}", ""),
+            Marks::Plain => return std::iter::repeat_n(' ', fill).chain(mark.chars()).collect(),
             Marks::Diff => return format!("{}{:fill$}", mark.replace('~', "!"), ""),
             Marks::Colour => {}
         }

@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use plangate_base::parallel;
 use plangate_plan::value::Value;
 use plangate_projection::{Attribute, NameSearch, Names, ResourceChange, Shown};
 
@@ -56,7 +57,7 @@ fn parse() -> Option<HashMap<&'static str, Vec<Case>>> {
 /// What remains of each resource of a projection, in their order. `None` for one that is not destroyed, or holds no data.
 #[must_use]
 pub fn remains<'a>(resources: &[ResourceChange<'a, Value<'a>>]) -> Vec<Option<Remains>> {
-    let mut all: Vec<Option<Remains>> = resources.iter().map(by_itself).collect();
+    let mut all: Vec<Option<Remains>> = parallel::map(resources, by_itself);
     let mut counts: HashMap<(&str, Remains), usize> = HashMap::new();
     for (resource, remains) in resources.iter().zip(&all) {
         if let Some(snapshot) = remains.as_ref().filter(|remains| remains.text().starts_with(NAMED_SNAPSHOT)) {

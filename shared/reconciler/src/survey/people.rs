@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use plangate_base::ids::{Person, WorkspaceId};
-use plangate_base::purpose::CommitId;
 use plangate_base::record_format::Feature;
 use plangate_control::Error;
 use plangate_control::access::{AccountOwner, account_owner};
