@@ -89,7 +89,7 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
     let projected = Projection::new(&search, FORMAT, &document, &redactions);
     let view = projection::view(projected.bytes())?;
-    let account = args.account.clone().or_else(|| own_account::of(&document, &view)).unwrap_or_default();
+    let account = args.account.clone().or_else(|| own_account::from_plan(&document, &view)).unwrap_or_default();
     let circumstances = Circumstances { policy: &args.review_policy, account: &account };
     let input = rules::input(projected.bytes(), circumstances).map_err(|cause| invalid(&args.file, cause))?;
     let mut accepted = Vec::new();

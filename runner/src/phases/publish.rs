@@ -7,7 +7,7 @@ use plangate_guardrails::objects;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::account_of;
 use plangate_plan::state::State;
-use plangate_projection::published;
+use plangate_projection::redact_state;
 use plangate_records::protocol::keys::{objects_key, outputs_head_key, outputs_key, resources_key};
 use plangate_secrets::{FoundSecrets, RedactionPolicy, SecretInputs, SecretSearch, find_secrets};
 use serde::Serialize;
@@ -119,7 +119,7 @@ fn attempt(
 ) -> Result<String> {
     let (workspace, run) = (&context.order.workspace, &context.order.run);
     let (outputs, resources) = searched
-        .and_then(|(state, secrets)| published(state, secrets))
+        .and_then(|(state, secrets)| redact_state(state, secrets))
         .ok_or_else(|| RunnerError::gate("the state cannot be read"))?;
     if context.order.options.is_partial() {
         // Terraform leaves some outputs stale, and OpenTofu changes some that its plan does not show.

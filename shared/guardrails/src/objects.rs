@@ -42,7 +42,7 @@ pub fn check(
     account: Option<&str>,
     findings: &mut Vec<Finding>,
 ) {
-    let excerpts = Excerpts::of(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
     let rows = &document.planned().rows;
     findings.extend(same_object::findings(rows, &Namer::new(document, &excerpts, account), projection));
     findings.extend(rows.iter().flat_map(|row| failures::findings(row, &excerpts)));
@@ -80,7 +80,7 @@ pub fn claims(
     account: Option<&str>,
 ) -> Vec<Claim> {
     let is_claim = |row: &&Row<'_>| row.actions.creates() || row.actions.destroys() || row.is_imported();
-    let excerpts = Excerpts::of(document, redactions, projection.secrets(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
     let namer = Namer::new(document, &excerpts, account);
     let mut claims = Vec::new();
     for row in document.planned().rows.iter().filter(is_claim) {
@@ -100,8 +100,8 @@ pub fn owned(
     state: &State<'_>,
     secrets: &SecretSearch,
 ) -> BTreeSet<Digest> {
-    let excerpts = Excerpts::of(document, redactions, SecretSearch::from_plan(document, redactions));
+    let excerpts = Excerpts::new(document, redactions, SecretSearch::from_plan(document, redactions));
     let namer = Namer::new(document, &excerpts, account);
-    let stored = excerpts.of_state(state, secrets, names::is_wanted);
+    let stored = excerpts.state_resources(state, secrets, names::is_wanted);
     stored.iter().filter_map(|excerpt| namer.after(excerpt)?.digest()).collect()
 }

@@ -1,4 +1,4 @@
-//! Assembles the parts of a projection from the entries of a plan document.
+//! Assembles the parts of a projection from the entries of plan JSON.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -14,17 +14,17 @@ use crate::attributes::ChangeProjector;
 use crate::changes::{ActionInvocation, DeferredChange, Details, PlanWide, ResourceChange, Shown, VariableValue};
 
 /// The attributes that identify an object. An object that is only moved or imported is shown with these.
-const IDENTIFYING: [&str; 3] = ["arn", "id", "name"];
+const IDENTIFYING_ATTRIBUTES: [&str; 3] = ["arn", "id", "name"];
 
-/// What all parts of a projection need: the hidden strings, the redactions, and the addresses as people see them.
+/// Builds the redacted parts of a projection.
 #[derive(Clone, Copy)]
 pub(super) struct Assembler<'s> {
     pub(super) search: &'s SecretSearch,
-    pub(super) redactions: &'s RedactionPolicy,
+    pub(super) policy: &'s RedactionPolicy,
     pub(super) addresses: &'s DisplayedAddresses,
 }
 
-/// The additions of a plan document with their parsed values, which the parts of a projection borrow.
+/// The additions of plan JSON with their parsed values, which the parts of a projection borrow.
 pub(super) struct ParsedAdditions<'m, 'd> {
     drift: Vec<(Drifted<'m, 'd>, RowChange<'m, 'd>)>,
     invocations: Vec<(&'m Invocation<'d>, RowChange<'m, 'd>)>,
@@ -32,22 +32,24 @@ pub(super) struct ParsedAdditions<'m, 'd> {
 
 impl<'m, 'd> ParsedAdditions<'m, 'd> {
     /// Parses the values of those additions that a projection shows.
-    pub(super) fn of(document: &'m PlanDocument<'d>, rules: RulesVersion) -> Self {
-        let Additions { drift, invocations, .. } = document.additions();
-        let all = document.options().is_some_and(|options| options.refresh_only);
-        let rows = &document.planned().rows;
+    pub(super) fn from_plan(plan: &'m PlanDocument<'d>, rules: RulesVersion) -> Self {
+        let Additions { drift, invocations, .. } = plan.additions();
+        let all = plan.options().is_some_and(|options| options.refresh_only);
+        let rows = &plan.planned().rows;
+
         // Without drift, or if all of it is shown, no address is looked up.
         let changed = rows.iter().filter(|row| !drift.is_empty() && !all && !row.actions.is_no_op());
-        let mut answered: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
-        answered.sort_unstable();
-        let is_shown = |row: &&Row<'_>| all || answered.binary_search(&row.address.as_ref()).is_ok();
+        let mut changed_addresses: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
+        changed_addresses.sort_unstable();
+        let is_shown = |row: &&Row<'_>| all || changed_addresses.binary_search(&row.address.as_ref()).is_ok();
         let shown = if rules >= RulesVersion::V4 && !all {
-            drift::of(document)
+            drift::of(plan)
         } else if rules == RulesVersion::V3 && !all {
-            drift::with_new_attributes(document)
+            drift::with_new_attributes(plan)
         } else {
             drift.iter().filter(is_shown).map(|row| Drifted { row, explained: BTreeSet::new() }).collect()
         };
+
         Self {
             drift: shown.into_iter().map(|one @ Drifted { row, .. }| (one, row.change())).collect(),
             invocations: invocations.iter().map(|invocation| (invocation, invocation.change())).collect(),
@@ -56,18 +58,20 @@ impl<'m, 'd> ParsedAdditions<'m, 'd> {
 }
 
 impl<'s> Assembler<'s> {
-    /// An entry of `resource_changes` or `resource_drift`.
+    /// Projects an entry of `resource_changes` or `resource_drift`.
     pub(super) fn resource<'d>(
         self,
         row: &'s Row<'d>,
         change: &'s RowChange<'s, 'd>,
     ) -> ResourceChange<'s, &'s Value<'d>> {
-        let redacted = self.redactions.paths_for(&row.kind);
-        let projector = ChangeProjector::new(self.search, &redacted);
+        let withheld = self.policy.paths_for(&row.kind);
+        let projector = ChangeProjector::new(self.search, &withheld);
+
         let mut attributes = projector.attributes(change);
         if row.actions.is_no_op() {
-            attributes.retain(|attribute| IDENTIFYING.contains(&attribute.path.as_str()));
+            attributes.retain(|attribute| IDENTIFYING_ATTRIBUTES.contains(&attribute.path.as_str()));
         }
+
         let details = row.details.as_deref().map(|details| self.details(details, change, &projector));
         ResourceChange {
             address: self.address(&row.address),
@@ -91,6 +95,7 @@ impl<'s> Assembler<'s> {
             Some(value) => Shown::Known(value),
             None => Shown::Unknown,
         });
+
         let causes = details.replaced_by.iter().filter(|path| !self.search.is_in(path));
         Details {
             deposed: details.deposed.as_deref().map(Cow::Borrowed),
@@ -102,41 +107,44 @@ impl<'s> Assembler<'s> {
         }
     }
 
-    /// Everything that is not a change of a resource or an output.
+    /// Projects everything other than resource and output changes.
     pub(super) fn plan_wide<'d>(
         self,
-        document: &'s PlanDocument<'d>,
+        plan: &'s PlanDocument<'d>,
         parsed: &'s ParsedAdditions<'s, 'd>,
     ) -> PlanWide<'s, &'s Value<'d>> {
-        let additions = document.additions();
+        let additions = plan.additions();
         let drift = parsed.drift.iter().map(|(Drifted { row, explained }, change)| {
             let mut drifted = self.resource(row, change);
-            // Only what was changed outside the configuration. Of a hidden value, its outline tells that.
+            // Keep only the attributes that drifted. For a redacted value, the outline shows whether it did.
             drifted.attributes.retain(|one| one.before != one.after || one.after == Some(Shown::Sensitive));
             drifted
                 .attributes
                 .retain(|one| one.path.split(['.', '[']).next().is_none_or(|name| !explained.contains(name)));
             drifted
         });
+
         let deferred = additions.deferred.iter().map(|change| DeferredChange {
             actions: change.actions.clone(),
             address: self.address(&change.address),
             reason: change.reason.as_deref().map(Cow::Borrowed),
         });
+
         let invocations = parsed.invocations.iter().map(|(invocation, change)| ActionInvocation {
             address: self.address(invocation.address.as_deref().unwrap_or_default()),
             config: ChangeProjector::new(self.search, &[]).attributes(change),
             event: invocation.event.as_deref().map(Cow::Borrowed),
             resource: invocation.resource.as_deref().map(|address| self.address(address)),
         });
+
         PlanWide {
             deferred: deferred.collect(),
             drift: drift.collect(),
-            errored: document.errored(),
+            errored: plan.errored(),
             incomplete: additions.complete == Some(false),
             invocations: invocations.collect(),
-            options: document.options().map(|options| self.options(options)).unwrap_or_default(),
-            variables: redact_variables(document, self.search)
+            options: plan.options().map(|options| self.options(options)).unwrap_or_default(),
+            variables: redact_variables(plan, self.search)
                 .into_iter()
                 .map(|(variable, value)| VariableValue {
                     name: variable.name.as_ref().into(),

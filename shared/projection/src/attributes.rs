@@ -12,7 +12,7 @@ use plangate_secrets::{RulesVersion, SecretSearch};
 
 use crate::changes::{Attribute, OutputChange, Shown};
 
-type Side<'m, 'd> = Option<&'m Value<'d>>;
+type SideValue<'m, 'd> = Option<&'m Value<'d>>;
 static NULL: Value<'static> = Value::Null;
 
 /// Projects the changes of one resource type.
@@ -32,16 +32,18 @@ impl<'l> ChangeProjector<'l> {
     pub(super) fn attributes<'m, 'd>(&self, change: &'m RowChange<'m, 'd>) -> Vec<Attribute<&'m Value<'d>>> {
         let root = DiffNode::from_change(change);
         let mut path = String::with_capacity(64);
-        let objects = [root.before, root.after].into_iter().flatten().all(|value| matches!(value, Value::Object(_)));
+        let are_objects =
+            [root.before, root.after].into_iter().flatten().all(|value| matches!(value, Value::Object(_)));
         let children = root.children();
+
         let mut out = Vec::with_capacity(children.len() * 2);
-        let hides_key = |(step, _): &(PathStep<'_>, _)| match step {
+        let has_secret_key = |(step, _): &(PathStep<'_>, _)| match step {
             PathStep::Key(key) => self.redactor.search.is_in(key),
             PathStep::Position(_) => false,
         };
-        if !objects {
+        if !are_objects {
             self.project(root, &mut path, &mut out);
-        } else if root.is_sensitive() || children.iter().any(hides_key) {
+        } else if root.is_sensitive() || children.iter().any(has_secret_key) {
             push(&mut out, "", root.before.map(|_| Shown::Sensitive), root.has_after().then_some(Shown::Sensitive));
         } else {
             // A resource is always split into its attributes, even if all have the same form. If there is no value
@@ -61,17 +63,18 @@ impl<'l> ChangeProjector<'l> {
                 path.clear();
             }
         }
+
         out.sort_unstable_by(|one, other| key_order(&one.path, &other.path));
         if self.redactor.search.rules() >= RulesVersion::V3 {
             for attribute in out.iter_mut().filter(|one| one.before.or(one.after) == Some(Shown::Sensitive)) {
-                attribute.outline = self.outline_of(root, attribute).filter(Outline::says_something).map(Box::new);
+                attribute.outline = self.outline(root, attribute).filter(Outline::says_something).map(Box::new);
             }
         }
         out
     }
 
-    /// The outline of a hidden attribute. It has none if a part of it is unknown.
-    fn outline_of<V>(&self, root: DiffNode<'_, '_>, attribute: &Attribute<V>) -> Option<Outline> {
+    /// The outline of a redacted attribute. It has none if a part of it is unknown.
+    fn outline<V>(&self, root: DiffNode<'_, '_>, attribute: &Attribute<V>) -> Option<Outline> {
         let node = root.descendant(&attribute.path)?;
         let node = if attribute.after.is_some() { node } else { node.before_only() };
         node.unknown.is_clear().then(|| self.redactor.outline(node, &mut attribute.path.clone()))
@@ -106,17 +109,19 @@ impl<'l> ChangeProjector<'l> {
         if children.is_empty() {
             return Some((before_form, after_form));
         }
-        let mut forms = Forms::default();
+
+        let mut forms = CommonForms::default();
         forms.add(before_form, after_form);
         let length = path.len();
         for (step, child) in children {
             path::push(path, step);
             match self.project(child, path, out) {
                 Some((before, after)) => forms.add(before, after),
-                None => forms.mixed = true,
+                None => forms.is_mixed = true,
             }
             path.truncate(length);
         }
+
         let (before, after) = forms.common()?;
         out.truncate(start);
         push(
@@ -142,8 +147,8 @@ fn push<'m, 'd>(
 }
 
 impl Shown<()> {
-    /// The same form, with a value.
-    fn with_value<'m, 'd>(self, value: Side<'m, 'd>) -> Option<Shown<&'m Value<'d>>> {
+    /// Attaches `value` to this form.
+    fn with_value<'m, 'd>(self, value: SideValue<'m, 'd>) -> Option<Shown<&'m Value<'d>>> {
         Some(match self {
             Self::Known(()) => Shown::Known(value?),
             Self::Unknown => Shown::Unknown,
@@ -154,29 +159,30 @@ impl Shown<()> {
 
 /// The forms of all parts of a node, for both sides.
 #[derive(Default)]
-struct Forms {
+struct CommonForms {
     before: CommonForm,
     after: CommonForm,
-    mixed: bool,
+    is_mixed: bool,
 }
 
-impl Forms {
+impl CommonForms {
     fn add(&mut self, before: CommonForm, after: CommonForm) {
         for (common, new) in [(&mut self.before, before), (&mut self.after, after)] {
             match (*common, new) {
                 (None, _) => *common = new,
-                (Some(one), Some(other)) if one != other => self.mixed = true,
+                (Some(one), Some(other)) if one != other => self.is_mixed = true,
                 _ => {}
             }
         }
     }
 
     /// The common form of each side. There is none if one side is sensitive and the other is not: then both sides are
-    /// split, so that no path is hidden on one side only.
+    /// split, so that no path is redacted on one side only.
     fn common(&self) -> Option<(CommonForm, CommonForm)> {
         let is_sensitive = |side: CommonForm| side.map(|form| form == Shown::Sensitive);
-        let one_hidden = matches!((is_sensitive(self.before), is_sensitive(self.after)), (Some(b), Some(a)) if a != b);
-        (!self.mixed && !one_hidden).then_some((self.before, self.after))
+        let only_one_redacted =
+            matches!((is_sensitive(self.before), is_sensitive(self.after)), (Some(b), Some(a)) if a != b);
+        (!self.is_mixed && !only_one_redacted).then_some((self.before, self.after))
     }
 }
 
@@ -190,14 +196,17 @@ pub(super) fn project_output<'m, 'd>(
         RulesVersion::V1 => (!output.after_sensitive.is_clear(), None),
         _ => (output.is_masked(), output.before.as_ref()),
     };
+
     let shown = |value: &'m Value<'d>| match is_masked || search.is_in_value(value) {
         true => Shown::Sensitive,
         false => Shown::Known(value),
     };
+
     let after = match shown(output.after.as_ref().unwrap_or(&NULL)) {
         Shown::Known(_) if !output.after_unknown.is_clear() => Shown::Unknown,
         after => after,
     };
+
     OutputChange {
         name: output.name.as_ref().into(),
         actions: output.actions.clone(),

@@ -18,7 +18,7 @@ pub enum Shown<V> {
     Known(V),
     /// `{"unknown": true}`: the value is unknown until the apply.
     Unknown,
-    /// `{"sensitive": true}`: the value exists and is hidden.
+    /// `{"sensitive": true}`: the value exists and is redacted.
     Sensitive,
 }
 
@@ -31,7 +31,7 @@ pub struct Attribute<V> {
     pub before: Option<Shown<V>>,
     /// The value after the change.
     pub after: Option<Shown<V>>,
-    /// What can be said of a hidden value. Always `None` in format 1.
+    /// The readable outline of a redacted value. Always `None` in format 1.
     pub outline: Option<Box<Outline>>,
     /// Where an unknown value comes from. Always `None` in format 1.
     pub origin: Option<Box<Origin>>,
@@ -40,25 +40,25 @@ pub struct Attribute<V> {
 /// The resources of the same plan from which an unknown value comes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Origin {
-    /// Their attributes, with displayed addresses. The list is empty if the value comes from any other expression.
+    /// The referenced attributes, with displayed addresses. Empty if the value comes from any other expression.
     pub referred: Referred,
-    /// Whether the value is exactly that.
+    /// Whether the value is exactly the reference.
     pub proof: Proof,
 }
 
 /// Whether the configuration shows that a value is a reference alone.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Proof {
-    /// It does.
+    /// The expression is only the reference.
     Alone,
-    /// It does not, so a function can make anything of the reference.
+    /// The expression may transform the reference.
     Missing,
-    /// The plan is of no run, and its configuration was not read.
+    /// The plan belongs to no run, so its configuration was not read.
     NotSought,
 }
 
 impl<V: PartialEq> Attribute<V> {
-    /// Whether the value is certain to stay the same. Of a hidden value, only its outline tells that.
+    /// Whether the value is certain to stay the same. A redacted value is compared by its outline.
     pub fn stays(&self) -> bool {
         let is_same = |outline: &Outline| outline.before == outline.after;
         self.before == self.after
@@ -78,12 +78,12 @@ pub struct ResourceChange<'a, V> {
     /// The attributes, sorted by the bytes of their paths. An object that is only moved or imported has those that
     /// identify it.
     pub attributes: Vec<Attribute<V>>,
-    /// What else happens to the object. Always empty in format 1.
+    /// Imports, moves and reasons. Always empty in format 1.
     pub details: Details<'a, V>,
 }
 
 impl<V> ResourceChange<'_, V> {
-    /// The change without what format 1 lacks.
+    /// Drops the fields that format 1 lacks.
     pub(super) fn into_format_1(mut self) -> Self {
         for attribute in &mut self.attributes {
             attribute.outline = None;
@@ -93,7 +93,7 @@ impl<V> ResourceChange<'_, V> {
     }
 }
 
-/// What an apply does with an object besides its actions, and why.
+/// The effects of an apply on an object besides its actions, and their reasons.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Details<'a, V> {
     /// The key of an object that an interrupted replacement left over. The object in use has the same address.
@@ -116,7 +116,7 @@ pub struct Details<'a, V> {
 pub struct Users {
     /// The first displayed addresses, in the order of the plan.
     pub addresses: Vec<String>,
-    /// The number of all.
+    /// The number of users, including unlisted ones.
     pub total: u64,
 }
 
@@ -140,7 +140,7 @@ pub struct OutputChange<'a, V> {
     pub after: Shown<V>,
 }
 
-/// What an apply does or leaves out besides the changes of resources and outputs. Always empty in format 1.
+/// The parts of a plan other than resource and output changes. Always empty in format 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PlanWide<'a, V> {
     /// Changes that the apply leaves to a later one.

@@ -9,9 +9,8 @@ use serde::{Deserialize, Serialize};
 use crate::changes::{Details, ResourceChange};
 use crate::view::ProjectionView;
 
-/// How many differences are named, and the most characters of each.
-const NAMED: usize = 10;
-const LONGEST: usize = 300;
+const MAX_NAMED_DIFFERENCES: usize = 10;
+const MAX_DESCRIPTION_CHARS: usize = 300;
 
 /// The differences between two plans. Hidden values are not compared.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -46,14 +45,20 @@ impl PlanDifference {
                 _ => (2, format!("changes {address} in another way")),
             });
         }
+
         if old.map_or(&[][..], |old| &old.outputs) != new.outputs.as_slice() {
             found.push((4, "changes outputs in another way".to_owned()));
         }
         if old.map_or(&[][..], |old| &old.plan.invocations) != new.plan.invocations.as_slice() {
             found.push((1, "invokes other actions".to_owned()));
         }
+
         found.sort();
-        let named = found.iter().take(NAMED).map(|(_, text)| text.chars().take(LONGEST).collect()).collect();
+        let named = found
+            .iter()
+            .take(MAX_NAMED_DIFFERENCES)
+            .map(|(_, text)| text.chars().take(MAX_DESCRIPTION_CHARS).collect())
+            .collect();
         Self { total: found.len() as u64, named }
     }
 }

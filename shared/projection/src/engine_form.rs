@@ -1,4 +1,4 @@
-//! Assembles the paths of a projection into values and masks, as a plan document has them.
+//! Assembles the paths of a projection into values and masks, as plan JSON has them.
 
 use std::collections::BTreeMap;
 
@@ -14,18 +14,18 @@ const SENSITIVE: &str = "(sensitive)";
 
 /// A JSON value that is assembled path by path.
 #[derive(Default)]
-pub(super) enum Node {
+pub(super) enum JsonNode {
     #[default]
     Empty,
     Leaf(Vec<u8>),
-    Object(BTreeMap<String, Node>),
-    Array(Vec<Node>),
+    Object(BTreeMap<String, JsonNode>),
+    Array(Vec<JsonNode>),
 }
 
-impl Node {
+impl JsonNode {
     /// Inserts `leaf` at `path`. Returns false if the path contradicts an earlier one.
     pub(super) fn insert(&mut self, path: &[OwnedPathStep], leaf: Vec<u8>) -> bool {
-        let Some(node) = self.at(path) else { return false };
+        let Some(node) = self.get_or_insert(path) else { return false };
         let was_empty = matches!(node, Self::Empty);
         *node = Self::Leaf(leaf);
         was_empty
@@ -35,13 +35,13 @@ impl Node {
     /// field is missing. Returns false if the path contradicts an earlier one.
     pub(super) fn reserve(&mut self, path: &[OwnedPathStep]) -> bool {
         match path.split_last() {
-            Some((OwnedPathStep::Key(_), around)) => self.at(around).and_then(Self::fields).is_some(),
-            _ => self.at(path).is_some(),
+            Some((OwnedPathStep::Key(_), around)) => self.get_or_insert(around).and_then(Self::fields).is_some(),
+            _ => self.get_or_insert(path).is_some(),
         }
     }
 
-    /// The part at `path`, which is made if it is missing.
-    fn at(&mut self, path: &[OwnedPathStep]) -> Option<&mut Self> {
+    /// Returns the node at `path`, and creates it if it is missing.
+    fn get_or_insert(&mut self, path: &[OwnedPathStep]) -> Option<&mut Self> {
         let mut node = self;
         for step in path {
             node = match step {
@@ -71,7 +71,7 @@ impl Node {
         items.get_mut(position)
     }
 
-    /// Writes the value where readers need an object. A resource that is hidden or unknown as a whole has no fields.
+    /// Writes the value where readers need an object. A resource that is redacted or unknown as a whole has no fields.
     pub(super) fn write_object(&self, out: &mut Vec<u8>, empty: &[u8]) {
         if matches!(self, Self::Object(_)) {
             self.write(out, empty);
@@ -105,16 +105,16 @@ impl Node {
 
 /// One side of a change: the values, and the masks for sensitive and unknown values.
 #[derive(Default)]
-pub(super) struct Side {
-    pub(super) values: Node,
-    pub(super) sensitive: Node,
-    pub(super) unknown: Node,
+pub(super) struct ChangeSide {
+    pub(super) values: JsonNode,
+    pub(super) sensitive: JsonNode,
+    pub(super) unknown: JsonNode,
 }
 
-impl Side {
+impl ChangeSide {
     /// Whether the resource exists on this side.
     pub(super) const fn exists(&self) -> bool {
-        !matches!(self.values, Node::Empty)
+        !matches!(self.values, JsonNode::Empty)
     }
 
     /// Inserts one shown value. Returns false if its path contradicts an earlier one.
@@ -125,20 +125,20 @@ impl Side {
                 write_value(&mut leaf, value);
                 self.values.insert(path, leaf)
             }
-            Shown::Sensitive => self.insert_hidden(path, &Value::String(SENSITIVE.into())),
+            Shown::Sensitive => self.insert_redacted(path, &Value::String(SENSITIVE.into())),
             Shown::Unknown => self.unknown.insert(path, b"true".to_vec()),
         }
     }
 
-    /// Inserts a hidden value, with `substitute` in its place. Returns false if its path contradicts an earlier one.
-    pub(super) fn insert_hidden(&mut self, path: &[OwnedPathStep], substitute: &Value<'_>) -> bool {
+    /// Inserts a redacted value, with `substitute` in its place. Returns false if its path contradicts an earlier one.
+    pub(super) fn insert_redacted(&mut self, path: &[OwnedPathStep], substitute: &Value<'_>) -> bool {
         let mut leaf = Vec::new();
         write_value(&mut leaf, substitute);
         self.values.insert(path, leaf) && self.sensitive.insert(path, b"true".to_vec())
     }
 }
 
-pub(super) fn write_field(out: &mut Vec<u8>, name: &str, node: &Node, empty: &[u8]) {
+pub(super) fn write_field(out: &mut Vec<u8>, name: &str, node: &JsonNode, empty: &[u8]) {
     out.push(b',');
     write_string(out, name);
     out.push(b':');

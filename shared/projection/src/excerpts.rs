@@ -1,4 +1,4 @@
-//! Single attributes of resources, masked as a projection would mask them. The resources need not change, and can be those of a state.
+//! Selected attributes of resources, redacted as in a projection. The resources can be unchanged, or come from a state.
 
 use std::borrow::Cow;
 
@@ -11,24 +11,24 @@ use plangate_secrets::{RedactionPolicy, SecretSearch, is_withheld};
 use crate::attributes::ChangeProjector;
 use crate::changes::{Attribute, Details, ResourceChange, Shown};
 
-/// A resource with some of its attributes. Its address is that of the document, so it can have a hidden key.
+/// A resource with some of its attributes. Its address is not redacted, so its instance key can contain a secret.
 pub type Excerpt<'d> = ResourceChange<'d, Value<'d>>;
 
 /// Makes excerpts of the resources of one plan.
 pub struct Excerpts<'m, 'd> {
-    document: &'m PlanDocument<'d>,
-    redactions: &'m RedactionPolicy,
+    plan: &'m PlanDocument<'d>,
+    policy: &'m RedactionPolicy,
     search: SecretSearch,
 }
 
 impl<'m, 'd> Excerpts<'m, 'd> {
-    /// Excerpts that hide what is marked or withheld, and the copies of the plan's `secrets`.
+    /// Creates excerpts that redact marked values, the paths of `policy`, and copies of the plan's `secrets`.
     #[must_use]
-    pub fn of(document: &'m PlanDocument<'d>, redactions: &'m RedactionPolicy, secrets: SecretSearch) -> Self {
-        Self { document, redactions, search: secrets }
+    pub fn new(plan: &'m PlanDocument<'d>, policy: &'m RedactionPolicy, secrets: SecretSearch) -> Self {
+        Self { plan, policy, search: secrets }
     }
 
-    /// The secrets for which they are searched.
+    /// Returns the search that redacts the excerpts.
     #[must_use]
     pub const fn secrets(&self) -> &SecretSearch {
         &self.search
@@ -37,8 +37,9 @@ impl<'m, 'd> Excerpts<'m, 'd> {
     /// The attributes of `row` with a wanted name.
     pub fn row(&self, row: &Row<'d>, is_wanted: impl Fn(&str) -> bool) -> Excerpt<'d> {
         let change = row.excerpt(&is_wanted);
-        let redacted = self.redactions.paths_for(&row.kind);
-        let mut attributes = ChangeProjector::new(&self.search, &redacted).attributes(&change);
+        let withheld = self.policy.paths_for(&row.kind);
+        let mut attributes = ChangeProjector::new(&self.search, &withheld).attributes(&change);
+
         // The mask of unknown values still names the other attributes.
         attributes.retain(|one| one.path.is_empty() || one.path.split(['.', '[']).next().is_some_and(&is_wanted));
         let owned = |one: Attribute<&Value<'d>>| Attribute {
@@ -48,6 +49,7 @@ impl<'m, 'd> Excerpts<'m, 'd> {
             outline: None,
             origin: None,
         };
+
         ResourceChange {
             address: row.address.clone(),
             kind: row.kind.clone(),
@@ -60,7 +62,7 @@ impl<'m, 'd> Excerpts<'m, 'd> {
     /// The attribute of another resource that an unknown attribute is proven to be.
     #[must_use]
     pub fn reference(&self, address: &str, attribute: &str) -> Option<&'m Reference> {
-        match self.document.sole_references()?.0.get(address)?.get(attribute)? {
+        match self.plan.sole_references()?.0.get(address)?.get(attribute)? {
             Referred::One(reference) => Some(reference),
             Referred::List(_) | Referred::Policy { .. } => None,
         }
@@ -68,7 +70,7 @@ impl<'m, 'd> Excerpts<'m, 'd> {
 
     /// The managed resources of the `state` after the apply of the plan, which has further `secrets`. `is_wanted` gets a type and the name of an
     /// attribute.
-    pub fn of_state<'s>(
+    pub fn state_resources<'s>(
         &self,
         state: &State<'s>,
         secrets: &SecretSearch,
@@ -76,7 +78,7 @@ impl<'m, 'd> Excerpts<'m, 'd> {
     ) -> Vec<Excerpt<'s>> {
         let mut excerpts = Vec::new();
         for object in state.objects.iter().filter(|object| object.is_managed) {
-            let redacted = self.redactions.paths_for(&object.kind);
+            let withheld = self.policy.paths_for(&object.kind);
             let values = object.attributes();
             let marked = Vec::from_iter(object.sensitive_values(&values).map(|(path, _)| path));
             // The parts of a container have their own marks and withheld paths, which are not read here.
@@ -87,10 +89,10 @@ impl<'m, 'd> Excerpts<'m, 'd> {
             };
 
             let attribute = |(name, value): &(Cow<'s, str>, Value<'s>)| {
-                let is_hidden = marked.iter().any(|path| path.is_empty() || path == name)
-                    || is_withheld(&redacted, name)
+                let is_redacted = marked.iter().any(|path| path.is_empty() || path == name)
+                    || is_withheld(&withheld, name)
                     || has_secret(value);
-                let shown = if is_hidden { Shown::Sensitive } else { Shown::Known(value.clone()) };
+                let shown = if is_redacted { Shown::Sensitive } else { Shown::Known(value.clone()) };
                 Attribute { path: name.to_string(), before: None, after: Some(shown), outline: None, origin: None }
             };
             excerpts.push(ResourceChange {

@@ -66,7 +66,7 @@ pub use difference::PlanDifference;
 pub use excerpts::{Excerpt, Excerpts};
 pub use plan_json::plan_json;
 pub use plangate_secrets::change::outline::Outline;
-pub use publication::published;
+pub use publication::redact_state;
 pub use rule_input::{rule_input, shape as rule_shape};
 pub use users::{NameSearch, Names};
 pub use view::{ProjectionView, ViewError};
@@ -77,7 +77,7 @@ pub struct Projection {
     bytes: Vec<u8>,
     counts: Counts,
     addresses: DisplayedAddresses,
-    /// The search by which it was masked, if that is the newest one.
+    /// The search that redacted the plan, if it follows the newest rules.
     secrets: Option<SecretSearch>,
 }
 
@@ -90,52 +90,48 @@ impl PartialEq for Projection {
 impl Eq for Projection {}
 
 impl Projection {
-    /// Projects a plan document by the newest rules, in the newest format. The same document gives the same bytes on every
-    /// machine.
+    /// Redacts a plan by the newest rules, in the newest format. The result is the same on every machine.
     #[must_use]
-    pub fn from_plan(document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Self {
-        Self::with_rules(RulesVersion::NEWEST, FORMAT, document, redactions)
+    pub fn from_plan(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+        Self::with_rules(RulesVersion::NEWEST, FORMAT, plan, policy)
     }
 
-    /// Projects a plan document by `rules`, in `format`. Rules 1 have only format 1.
+    /// Redacts a plan by `rules`, in `format`. Rules 1 have only format 1.
     #[must_use]
-    pub fn with_rules(
-        rules: RulesVersion,
-        format: u32,
-        document: &PlanDocument<'_>,
-        redactions: &RedactionPolicy,
-    ) -> Self {
-        let search = SecretSearch::with_rules(rules, document, redactions);
-        Self::new(&search, format, document, redactions)
+    pub fn with_rules(rules: RulesVersion, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+        let search = SecretSearch::with_rules(rules, plan, policy);
+        Self::new(&search, format, plan, policy)
     }
 
     /// The projection, in `format` at most, whose digest the runner of the plan can confirm before the apply. `None` if that
-    /// would show something that the newest rules hide, or if the runner could not read an order with public values.
+    /// would show something that the newest rules redact, or if the runner could not read a work order with public values.
     #[must_use]
-    pub fn for_runner(format: u32, document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Option<Self> {
-        let rules = Self::rules_of_runner(format, document);
-        let search = SecretSearch::with_rules(rules, document, redactions);
-        let projection = Self::new(&search, format, document, redactions);
+    pub fn for_runner(format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<Self> {
+        let rules = Self::rules_of_runner(format, plan);
+        let search = SecretSearch::with_rules(rules, plan, policy);
+        let projection = Self::new(&search, format, plan, policy);
         if rules == RulesVersion::NEWEST {
             return Some(projection);
         }
+
         if rules == RulesVersion::V2 {
-            let newest = Self::from_plan(document, redactions);
+            let newest = Self::from_plan(plan, policy);
             let newest = String::from_utf8_lossy(newest.bytes());
-            let mut shown = redact_variables(document, &search).into_iter().filter_map(|(_, value)| value);
+            let mut shown = redact_variables(plan, &search).into_iter().filter_map(|(_, value)| value);
             if !shown.all(|value| is_shown_anyway(value, &newest)) {
                 return None;
             }
         }
-        let search = search.with_newest(SecretSearch::from_plan(document, redactions));
-        let is_strict = projection == Self::new(&search, format, document, redactions);
-        (is_strict && (rules >= RulesVersion::V3 || redactions.public_values.is_empty())).then_some(projection)
+
+        let search = search.with_newest(SecretSearch::from_plan(plan, policy));
+        let is_strict = projection == Self::new(&search, format, plan, policy);
+        (is_strict && (rules >= RulesVersion::V3 || policy.public_values.is_empty())).then_some(projection)
     }
 
     /// The newest rules by which the runner of the plan can compute a projection in `format`.
     #[must_use]
-    pub fn rules_of_runner(format: u32, document: &PlanDocument<'_>) -> RulesVersion {
-        match (document.origin().map_or(1, |origin| origin.projection), format) {
+    pub fn rules_of_runner(format: u32, plan: &PlanDocument<'_>) -> RulesVersion {
+        match (plan.origin().map_or(1, |origin| origin.projection), format) {
             (5.., _) => RulesVersion::V5,
             (4, _) => RulesVersion::V4,
             (3, _) => RulesVersion::V3,
@@ -146,48 +142,46 @@ impl Projection {
 
     /// The projection with `digest` and its format, whichever release has made it.
     #[must_use]
-    pub fn with_digest(
-        digest: Digest,
-        document: &PlanDocument<'_>,
-        redactions: &RedactionPolicy,
-    ) -> Option<(Self, u32)> {
+    pub fn with_digest(digest: Digest, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Option<(Self, u32)> {
         [RulesVersion::V5, RulesVersion::V4, RulesVersion::V3]
             .into_iter()
             .flat_map(|rules| [(rules, 2), (rules, 1)])
             .chain([(RulesVersion::V2, 2), (RulesVersion::V1, 1)])
-            .map(|(rules, format)| (Self::with_rules(rules, format, document, redactions), format))
+            .map(|(rules, format)| (Self::with_rules(rules, format, plan, policy), format))
             .find(|(projection, _)| projection.digest() == digest)
     }
 
     /// Projects a plan in `format`. `search` must be the one that `plangate-secrets` has built for this plan and policy.
     #[must_use]
-    pub fn new(search: &SecretSearch, format: u32, document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Self {
-        let (planned, additions) = (document.planned(), document.additions());
+    pub fn new(search: &SecretSearch, format: u32, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Self {
+        let planned = plan.planned();
+        let additions = plan.additions();
         let since_v2 = search.rules() >= RulesVersion::V2;
         let is_whole = since_v2 && format > 1;
-        // Hidden instance keys are numbered in this order. The addresses of the resources come first, so that addresses
+
+        // Redacted instance keys are numbered in this order. The addresses of the resources come first, so that addresses
         // which only findings contain change no byte of the projection.
         let rows = planned.rows.iter().map(|row| row.address.as_ref());
         let previous =
             planned.rows.iter().filter(|_| since_v2).filter_map(|row| row.details.as_ref()?.previous.as_deref());
-        let checks = document.facts().failed_checks.iter().map(AsRef::as_ref);
-        let parts = document.options().into_iter().flat_map(|options| options.parts());
+        let checks = plan.facts().failed_checks.iter().map(AsRef::as_ref);
+        let parts = plan.options().into_iter().flat_map(|options| options.parts());
         let all = rows.chain(previous).chain(additions.addresses()).chain(parts).chain(checks);
         let addresses = DisplayedAddresses::new(all, search);
 
         let counts = count(planned.rows.iter().map(|row| &row.actions));
-        let assembler = Assembler { search, redactions, addresses: &addresses };
-        let parsed = ParsedAdditions::of(document, search.rules());
-        let plan = if is_whole { assembler.plan_wide(document, &parsed) } else { PlanWide::default() };
+        let assembler = Assembler { search, policy, addresses: &addresses };
+        let parsed = ParsedAdditions::from_plan(plan, search.rules());
+        let plan_wide = if is_whole { assembler.plan_wide(plan, &parsed) } else { PlanWide::default() };
         let mut bytes = Vec::new();
-        write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan);
+        write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan_wide);
         let outputs = planned.outputs.iter().map(|output| project_output(output, search));
         write::outputs(&mut bytes, outputs.map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }));
         let is_left_out = |row: &Row<'_>| if is_whole { row.is_unchanged() } else { row.actions.is_no_op() };
         let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
         let has_relations = is_whole && search.rules() >= RulesVersion::V4;
-        let origins = Origins::of(document, search, &addresses);
-        let users = if has_relations { users::of(document, assembler) } else { BTreeMap::new() };
+        let origins = Origins::new(plan, search, &addresses);
+        let users = if has_relations { users::find(plan, assembler) } else { BTreeMap::new() };
 
         let mut resources = parallel::map_halves(&Vec::from_iter(changed), |rows| {
             let mut out = Vec::new();
@@ -203,17 +197,18 @@ impl Projection {
             }
             out
         });
+
         resources.pop();
         let mut bytes = write::with_resources(&bytes, resources);
-        write::close(&mut bytes, &plan);
+        write::close(&mut bytes, &plan_wide);
         let secrets = if search.rules() == RulesVersion::NEWEST { Some(search.clone()) } else { None };
         Self { bytes, counts, addresses, secrets }
     }
 
-    /// The search for the secrets of its `document`, by the newest rules. Building it again would cost about as much as the projection.
+    /// The search for the secrets of its `plan`, by the newest rules. Building it again would cost about as much as the projection.
     #[must_use]
-    pub fn secrets(&self, document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> SecretSearch {
-        self.secrets.clone().unwrap_or_else(|| SecretSearch::from_plan(document, redactions))
+    pub fn secrets(&self, plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
+        self.secrets.clone().unwrap_or_else(|| SecretSearch::from_plan(plan, policy))
     }
 
     /// The canonical bytes, the same for every consumer (`R28`).
@@ -248,12 +243,12 @@ impl Projection {
         Digest::of(&self.bytes)
     }
 
-    /// The addresses of the document as people see them. Findings use them too.
+    /// The displayed addresses of the plan. Findings use them too.
     pub const fn addresses(&self) -> &DisplayedAddresses {
         &self.addresses
     }
 
-    /// Whether an address of the document contains a hidden instance key.
+    /// Whether an address of the plan contains a redacted instance key.
     #[must_use]
     pub fn hides_instance_keys(&self) -> bool {
         self.addresses.has_hidden()

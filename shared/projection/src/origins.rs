@@ -10,35 +10,36 @@ use plangate_secrets::{DisplayedAddresses, SecretSearch, find_credentials};
 
 use crate::changes::{Attribute, Origin, Proof, Shown};
 
-/// What follows the path of an attribute in the key of its origin. No path ends so.
+/// The suffixes that turn an attribute path into the key of its origin. No path ends in one.
 const SUFFIXES: [(Proof, &str); 3] =
     [(Proof::Alone, " (reference)"), (Proof::Missing, " (made from)"), (Proof::NotSought, " (refers to)")];
 
 /// Adds origins to the attributes of a plan.
 pub(super) struct Origins<'m, 'd> {
-    document: &'m PlanDocument<'d>,
+    plan: &'m PlanDocument<'d>,
     unproven: Unproven<'m, 'd>,
     search: &'m SecretSearch,
     addresses: &'m DisplayedAddresses,
 }
 
 impl<'m, 'd> Origins<'m, 'd> {
-    pub(super) const fn of(
-        document: &'m PlanDocument<'d>,
+    pub(super) const fn new(
+        plan: &'m PlanDocument<'d>,
         search: &'m SecretSearch,
         addresses: &'m DisplayedAddresses,
     ) -> Self {
-        Self { document, unproven: Unproven::of(document), search, addresses }
+        Self { plan, unproven: Unproven::of(plan), search, addresses }
     }
 
-    /// Adds them to the attributes of `row`. A hidden attribute gets none.
+    /// Adds origins to the attributes of `row`. A redacted attribute gets none.
     pub(super) fn add<V>(&self, row: &Row<'_>, attributes: &mut [Attribute<V>]) {
-        let sole = self.document.sole_references();
+        let sole = self.plan.sole_references();
         let proven = sole.and_then(|sole| sole.0.get(row.address.as_ref()));
         let unproven = LazyCell::new(|| self.unproven.of_row(row));
         let block = LazyCell::new(|| self.unproven.block_of(row));
         let is_new = row.actions.creates();
-        let without_proof = if sole.is_none() && self.document.is_bare() { Proof::NotSought } else { Proof::Missing };
+        let without_proof = if sole.is_none() && self.plan.is_bare() { Proof::NotSought } else { Proof::Missing };
+
         for attribute in attributes.iter_mut().filter(|one| matches!(one.after, Some(Shown::Unknown))) {
             attribute.origin = match proven.and_then(|proven| proven.get(&attribute.path)) {
                 Some(referred @ Referred::Policy { .. }) => self.displayed(referred, Proof::Missing),
@@ -60,6 +61,7 @@ impl<'m, 'd> Origins<'m, 'd> {
         if referred.all().iter().any(|one| self.search.is_in(&one.attribute)) {
             return None;
         }
+
         let displayed =
             |one: &Reference| Reference { address: self.addresses.displayed(&one.address).to_owned(), ..one.clone() };
         let referred = match referred {
@@ -73,7 +75,7 @@ impl<'m, 'd> Origins<'m, 'd> {
         Some(Box::new(Origin { referred, proof }))
     }
 
-    /// Whether a policy with these constants would be hidden if it were known.
+    /// Whether a policy with these constants would be redacted if it were known.
     fn has_secret(&self, json: &str) -> bool {
         let Some(policy) = Value::of_document(json) else { return true };
         self.search.is_in(json) || self.search.is_in_value(&policy) || !find_credentials(json).is_empty()
@@ -97,17 +99,18 @@ pub(super) fn to_entry(path: &str, origin: &Origin) -> (String, Value<'static>) 
     ([path, suffix].concat(), value)
 }
 
-/// The proof, if `key` is that of an origin.
-pub(super) fn proof_of_key(key: &str) -> Option<Proof> {
+/// Parses the suffix of an origin's key. Returns `None` for any other key.
+pub(super) fn parse_key(key: &str) -> Option<Proof> {
     SUFFIXES.iter().find(|(_, suffix)| key.ends_with(suffix)).map(|(proof, _)| *proof)
 }
 
-/// The references in the value of such an entry.
-pub(super) fn referred_of(value: &Value<'_>) -> Option<Referred> {
+/// Parses the references that [`to_entry`] has written.
+pub(super) fn parse_entry(value: &Value<'_>) -> Option<Referred> {
     let reference = |value: &Value<'_>| {
         let (address, attribute) = value.text()?.rsplit_once('.')?;
         Some(Reference { address: address.to_owned(), attribute: attribute.to_owned() })
     };
+
     match value {
         Value::Array(items) => items.iter().map(reference).collect::<Option<_>>().map(Referred::List),
         Value::Object(_) => Some(Referred::Policy {

@@ -1,4 +1,4 @@
-//! The account in which a plan acts, for a trial. A run has it from its providers.
+//! Infers the AWS account of a plan outside a run. A run gets it from its providers.
 
 use std::collections::BTreeSet;
 
@@ -11,12 +11,13 @@ use crate::{ProjectionView, Shown};
 
 /// The account in the ARNs of the workspace's resources, if there is exactly one.
 #[must_use]
-pub fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<String> {
-    if let Some(account) = document.account() {
+pub fn from_plan(plan: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<String> {
+    if let Some(account) = plan.account() {
         return Some(account);
     }
+
     // An excerpt of a plan lacks the unchanged resources, but has their ARNs where other resources refer to them.
-    let arguments = document.sources().arguments();
+    let arguments = plan.sources().arguments();
     let mut accounts = BTreeSet::new();
     for resource in &view.resources {
         let source = arguments.get(&block_of_address(&resource.address));
@@ -29,6 +30,7 @@ pub fn of(document: &PlanDocument<'_>, view: &ProjectionView<'_>) -> Option<Stri
             }
         }
     }
+
     match Vec::from_iter(accounts).as_slice() {
         [only] => Some((*only).to_owned()),
         _ => None,

@@ -1,6 +1,6 @@
 //! A projection in the form of the engines' `show -json`, for scanners and cost tools. See docs/guides/scanners.md.
 //!
-//! It is made from the projection alone, so it cannot contain a hidden value.
+//! It is made from the projection alone, so it cannot contain a redacted value.
 
 mod blocks;
 mod configuration;
@@ -16,20 +16,20 @@ use plangate_plan::value::Value;
 use plangate_secrets::change::outline::HIDDEN;
 
 use crate::changes::{OutputChange, ResourceChange, Shown};
-use crate::engine_form::{Side, write_address, write_field, write_text};
+use crate::engine_form::{ChangeSide, write_address, write_field, write_text};
 use crate::view::ProjectionView;
 use crate::write;
 
 /// Tools recognize a plan by these two fields. A projection does not name its engine.
-const BEGINNING: &[u8] = br#"{"format_version":"1.2","terraform_version":"0.0.0""#;
+const HEADER: &[u8] = br#"{"format_version":"1.2","terraform_version":"0.0.0""#;
 
-/// The projection as a plan document. `None` if its paths contradict each other, or an address is none, which no real plan causes.
+/// Converts a projection to plan JSON. Returns `None` for conflicting paths or an invalid address, which no real plan has.
 #[must_use]
 pub fn plan_json(view: &ProjectionView<'_>) -> Option<Vec<u8>> {
-    let changes: Vec<Change<'_>> = view.resources.iter().map(Change::of).collect::<Option<_>>()?;
-    let drift: Vec<Change<'_>> = view.plan.drift.iter().map(Change::of).collect::<Option<_>>()?;
-    let mut planned = Module::default();
-    let mut prior = Module::default();
+    let changes: Vec<AssembledChange<'_>> = view.resources.iter().map(AssembledChange::new).collect::<Option<_>>()?;
+    let drift: Vec<AssembledChange<'_>> = view.plan.drift.iter().map(AssembledChange::new).collect::<Option<_>>()?;
+    let mut planned = ModuleInstance::default();
+    let mut prior = ModuleInstance::default();
     for change in &changes {
         if change.is_planned() {
             planned.add(change, &change.after);
@@ -39,7 +39,7 @@ pub fn plan_json(view: &ProjectionView<'_>) -> Option<Vec<u8>> {
         }
     }
 
-    let mut out = BEGINNING.to_vec();
+    let mut out = HEADER.to_vec();
     let is_complete = !view.plan.incomplete && view.plan.deferred.is_empty() && !view.plan.options.is_partial();
     out.extend_from_slice(format!(r#","complete":{is_complete},"errored":{}"#, view.plan.errored).as_bytes());
     out.extend_from_slice(br#","planned_values":{"root_module":"#);
@@ -59,17 +59,17 @@ pub fn plan_json(view: &ProjectionView<'_>) -> Option<Vec<u8>> {
 }
 
 /// The change of a resource, with both sides assembled.
-struct Change<'v> {
+struct AssembledChange<'v> {
     resource: &'v ResourceChange<'v, Value<'v>>,
     parts: AddressParts<'v>,
-    before: Side,
-    after: Side,
+    before: ChangeSide,
+    after: ChangeSide,
 }
 
-impl<'v> Change<'v> {
-    fn of(resource: &'v ResourceChange<'v, Value<'v>>) -> Option<Self> {
-        let mut before = Side::default();
-        let mut after = Side::default();
+impl<'v> AssembledChange<'v> {
+    fn new(resource: &'v ResourceChange<'v, Value<'v>>) -> Option<Self> {
+        let mut before = ChangeSide::default();
+        let mut after = ChangeSide::default();
         for attribute in &resource.attributes {
             let steps = path::parse(&attribute.path)?;
             let outline = attribute.outline.as_deref();
@@ -107,6 +107,7 @@ impl<'v> Change<'v> {
                 out.extend_from_slice(b"null");
             }
         }
+
         write_field(out, "after_unknown", &self.after.unknown, b"false");
         write_field(out, "before_sensitive", &self.before.sensitive, b"false");
         write_field(out, "after_sensitive", &self.after.sensitive, b"false");
@@ -119,6 +120,7 @@ impl<'v> Change<'v> {
                 out.extend_from_slice(format!(r#","importing":{{"{name}":{}}}"#, value.to_json()).as_bytes());
             }
         }
+
         out.push(b'}');
         write_address(out, self.resource, &self.parts);
         write_text(out, "previous_address", details.previous_address.as_deref());
@@ -128,16 +130,16 @@ impl<'v> Change<'v> {
     }
 }
 
-/// Inserts one side of an attribute. A hidden value is replaced by its outline, so that a scanner still reads the policy around a secret.
+/// Inserts one side of an attribute. A redacted value is replaced by its outline, so that a scanner still reads the policy around a secret.
 fn insert(
-    side: &mut Side,
+    side: &mut ChangeSide,
     steps: &[OwnedPathStep],
     shown: &Shown<Value<'_>>,
     outline: Option<&Value<'_>>,
 ) -> Option<()> {
     let is_consistent = match shown {
         Shown::Known(_) => side.insert(steps, shown),
-        Shown::Sensitive => side.insert_hidden(steps, outline.unwrap_or(&Value::String(HIDDEN.into()))),
+        Shown::Sensitive => side.insert_redacted(steps, outline.unwrap_or(&Value::String(HIDDEN.into()))),
         Shown::Unknown => side.insert(steps, shown) && side.values.reserve(steps),
     };
     is_consistent.then_some(())
@@ -161,14 +163,14 @@ fn write_output(out: &mut Vec<u8>, output: &OutputChange<'_, Value<'_>>) {
 
 /// An instance of a module in `planned_values` or `prior_state`.
 #[derive(Default)]
-struct Module<'c> {
-    resources: Vec<(&'c Change<'c>, &'c Side)>,
-    /// By their names with instance keys.
+struct ModuleInstance<'c> {
+    resources: Vec<(&'c AssembledChange<'c>, &'c ChangeSide)>,
+    /// The child modules, by their names with instance keys.
     children: BTreeMap<String, Self>,
 }
 
-impl<'c> Module<'c> {
-    fn add(&mut self, change: &'c Change<'c>, side: &'c Side) {
+impl<'c> ModuleInstance<'c> {
+    fn add(&mut self, change: &'c AssembledChange<'c>, side: &'c ChangeSide) {
         let mut module = self;
         for (name, key) in module_calls(&change.parts) {
             module = module.children.entry([name, key].concat()).or_default();
@@ -186,11 +188,13 @@ impl<'c> Module<'c> {
             write_address(out, change.resource, &change.parts);
             out.push(b'}');
         });
+
         out.extend_from_slice(br#"],"child_modules":["#);
         write_list(out, &self.children, |out, (name, child)| {
             let point = if address.is_empty() { "" } else { "." };
             child.write(out, &format!("{address}{point}module.{name}"));
         });
+
         out.push(b']');
         if !address.is_empty() {
             write_text(out, "address", Some(address));

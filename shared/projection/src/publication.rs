@@ -11,14 +11,15 @@ const REDACTED_KEY: &str = "[\"(sensitive)\"]";
 
 /// Returns the outputs of a state, and its addresses in the engine's order. Returns `None` if the state cannot be read.
 #[must_use]
-pub fn published(state: &State<'_>, search: &SecretSearch) -> Option<(Outputs, Vec<String>)> {
+pub fn redact_state(state: &State<'_>, search: &SecretSearch) -> Option<(Outputs, Vec<String>)> {
     let lineage = state.lineage.as_ref().filter(|_| state.is_complete())?;
     let mut outputs = Outputs { salt: Digest::of(lineage.as_bytes()).hex(), ..Outputs::default() };
 
     let mut public = Vec::new();
     for (name, object) in state.objects.iter().filter_map(|object| Some((object.output_name()?.to_owned(), object))) {
         let output = object.stored_attributes();
-        let [value, kind] = [output.field("value")?, output.field("type")?];
+        let value = output.field("value")?;
+        let kind = output.field("type")?;
         if object.has_marks() {
             outputs.withheld.insert(name, Withheld::Sensitive);
         } else if search.is_in_value(value) || type_has_secret(kind, search) {
@@ -30,11 +31,11 @@ pub fn published(state: &State<'_>, search: &SecretSearch) -> Option<(Outputs, V
     }
 
     // The other half is for the names and causes.
-    let mut room = OUTPUTS_LIMIT / 2;
+    let mut bytes_left = OUTPUTS_LIMIT / 2;
     public.sort();
     for (size, name, value, kind) in public {
-        if let Some(left) = room.checked_sub(size) {
-            room = left;
+        if let Some(left) = bytes_left.checked_sub(size) {
+            bytes_left = left;
             outputs.values.insert(name, Output { value: value.parse().ok()?, kind: kind.parse().ok()? });
         } else {
             outputs.withheld.insert(name, Withheld::TooLarge);
@@ -75,7 +76,7 @@ mod tests {
     use plangate_plan::document::PlanDocument;
     use plangate_secrets::{RedactionPolicy, SecretInputs, SensitiveText, find_secrets};
 
-    fn of(outputs: &Value, redactions: &RedactionPolicy) -> (Outputs, Vec<String>) {
+    fn publish(outputs: &Value, redactions: &RedactionPolicy) -> (Outputs, Vec<String>) {
         let outputs: BTreeMap<_, _> = (outputs.as_object().unwrap().iter())
             .map(|(name, value)| (name, json!({"value": value, "type": "dynamic", "sensitive": name == "marked"})))
             .collect();
@@ -102,7 +103,7 @@ mod tests {
             ..SecretInputs::default()
         };
         let secrets = find_secrets(redactions, inputs);
-        published(&state, &secrets.search).unwrap()
+        redact_state(&state, &secrets.search).unwrap()
     }
 
     #[test]
@@ -116,12 +117,12 @@ mod tests {
         let policy = RedactionPolicy::default()
             .withhold(pattern("db"), pattern("keys*id"))
             .with_public(&["acme-corp".to_owned()]);
-        let (published, _) = of(&outputs, &policy);
+        let (published, _) = publish(&outputs, &policy);
         assert_eq!(Vec::from_iter(published.values.keys()), ["owner", "vpc", "zones"]);
         assert_eq!(published.withheld["marked"], Withheld::Sensitive);
         assert_eq!(published.withheld.values().filter(|why| **why == Withheld::ContainsSecret).count(), 5);
         assert_eq!(
-            Vec::from_iter(of(&outputs, &RedactionPolicy::default()).0.values.keys()),
+            Vec::from_iter(publish(&outputs, &RedactionPolicy::default()).0.values.keys()),
             ["policy", "vpc", "zones"]
         );
     }
@@ -134,13 +135,13 @@ mod tests {
             r#"module.m["x"].data.t.b["(sensitive)"]"#,
             r#"module.m["(sensitive)"].t.c"#,
         ];
-        assert_eq!(of(&json!({}), &RedactionPolicy::default()).1, expected);
+        assert_eq!(publish(&json!({}), &RedactionPolicy::default()).1, expected);
     }
 
     #[test]
     fn the_largest_outputs_give_way() {
         let outputs = json!({"a": "x".repeat(700_000), "b": "x".repeat(600_000), "c": "x"});
-        let (published, _) = of(&outputs, &RedactionPolicy::default());
+        let (published, _) = publish(&outputs, &RedactionPolicy::default());
         assert_eq!(published.withheld, BTreeMap::from([("a".to_owned(), Withheld::TooLarge)]));
     }
 }

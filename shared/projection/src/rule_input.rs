@@ -1,5 +1,4 @@
-//! The input of custom Rego rules: a projection in the shape of a plan document, because such rules are written for plan
-//! documents.
+//! The input of custom Rego rules: a projection in the shape of plan JSON, for which such rules are written.
 
 pub mod shape;
 
@@ -11,25 +10,25 @@ use plangate_plan::value::Value;
 use plangate_secrets::DisplayedAddresses;
 
 use crate::changes::ResourceChange;
-use crate::engine_form::{Side, write_address, write_field, write_text};
+use crate::engine_form::{ChangeSide, write_address, write_field, write_text};
 use crate::view::ProjectionView;
 use crate::write;
 
-/// The projection as JSON with the sections `resource_changes` and `output_changes` of a plan document. Sensitive values
-/// are replaced; unknown values are missing and marked in the mask. `document` adds the provider of each resource and the
+/// The projection as JSON with the sections `resource_changes` and `output_changes` of plan JSON. Sensitive values
+/// are replaced; unknown values are missing and marked in the mask. `plan` adds the provider of each resource and the
 /// engine's reason, which contain no value. [`shape::RULE_INPUT`] lists all fields.
 ///
-/// `None` if the paths contradict each other, or an address is none, which no real plan causes.
+/// `None` if the paths contradict each other, or an address is invalid, which no real plan causes.
 pub fn rule_input(
     view: &ProjectionView<'_>,
-    document: &PlanDocument<'_>,
+    plan: &PlanDocument<'_>,
     addresses: &DisplayedAddresses,
 ) -> Option<Vec<u8>> {
-    let mut consistent = true;
+    let mut is_consistent = true;
     let mut out = br#"{"format_version":"1.2","output_changes":{"#.to_vec();
     write_list(&mut out, &view.outputs, |out, output| {
-        let mut after = Side::default();
-        consistent &= after.insert(&[], &output.after);
+        let mut after = ChangeSide::default();
+        is_consistent &= after.insert(&[], &output.after);
         write_string(out, &output.name);
         out.extend_from_slice(br#":{"actions":"#);
         write::actions(out, &output.actions);
@@ -38,33 +37,38 @@ pub fn rule_input(
         write_field(out, "after_unknown", &after.unknown, b"false");
         out.push(b'}');
     });
+
     out.extend_from_slice(br#"},"resource_changes":["#);
-    // Both lists have the order of the plan document, and a projection leaves entries out.
-    let mut entries = document.planned().rows.iter().zip(&document.facts().rows);
+    // Both lists have the order of the plan JSON, and a projection leaves entries out.
+    let mut entries = plan.planned().rows.iter().zip(&plan.facts().rows);
     write_list(&mut out, &view.resources, |out, resource| {
         let entry = entries
             .find(|(row, _)| row.actions == resource.actions && addresses.displayed(&row.address) == resource.address);
         out.push(b'{');
-        let (details, facts) = (entry.and_then(|(row, _)| row.details.as_deref()), entry.map(|(_, facts)| facts));
-        consistent &= facts.is_some() && write_change(out, resource).is_some();
+        let details = entry.and_then(|(row, _)| row.details.as_deref());
+        let facts = entry.map(|(_, facts)| facts);
+        is_consistent &= facts.is_some() && write_change(out, resource).is_some();
         let provider = facts.and_then(|facts| facts.provider.as_deref()).filter(|name| is_provider(name));
         write_text(out, "provider_name", provider);
         write_text(out, "action_reason", details.and_then(|details| details.reason.as_deref()));
         out.push(b'}');
     });
+
     out.extend_from_slice(b"]}");
-    consistent.then_some(out)
+    is_consistent.then_some(out)
 }
 
-/// Writes what the projection contains of a resource.
+/// Writes the change and the address of a resource.
 fn write_change(out: &mut Vec<u8>, resource: &ResourceChange<'_, Value<'_>>) -> Option<()> {
-    let [mut before, mut after] = [Side::default(), Side::default()];
-    let mut consistent = true;
+    let mut before = ChangeSide::default();
+    let mut after = ChangeSide::default();
+    let mut is_consistent = true;
     for attribute in &resource.attributes {
         let steps = path::parse(&attribute.path)?;
-        consistent &= attribute.before.as_ref().is_none_or(|shown| before.insert(&steps, shown));
-        consistent &= attribute.after.as_ref().is_none_or(|shown| after.insert(&steps, shown));
+        is_consistent &= attribute.before.as_ref().is_none_or(|shown| before.insert(&steps, shown));
+        is_consistent &= attribute.after.as_ref().is_none_or(|shown| after.insert(&steps, shown));
     }
+
     out.extend_from_slice(br#""change":{"actions":"#);
     write::actions(out, &resource.actions);
     write_field(out, "after", &after.values, b"null");
@@ -74,15 +78,15 @@ fn write_change(out: &mut Vec<u8>, resource: &ResourceChange<'_, Value<'_>>) -> 
     write_field(out, "before_sensitive", &before.sensitive, b"false");
     out.push(b'}');
     write_address(out, resource, &AddressParts::of(&resource.address)?);
-    consistent.then_some(())
+    is_consistent.then_some(())
 }
 
-/// The longest name of a provider, in bytes.
-const MAX_NAME_BYTES: usize = 255;
+const MAX_PROVIDER_NAME_BYTES: usize = 255;
 
 /// Whether the text is the full name of a provider, such as `registry.terraform.io/hashicorp/aws`.
 fn is_provider(text: &str) -> bool {
-    text.len() <= MAX_NAME_BYTES && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-/:".contains(&byte))
+    text.len() <= MAX_PROVIDER_NAME_BYTES
+        && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-/:".contains(&byte))
 }
 
 #[cfg(test)]

@@ -17,16 +17,15 @@ use crate::changes::{Attribute, Shown, Users};
 
 /// The key of the entry among the attributes of a resource. No path begins with a bracket of this kind.
 pub(super) const KEY: &str = "(still used by)";
-/// How many users of one object are named.
-const NAMED: usize = 20;
+const MAX_NAMED_USERS: usize = 20;
 /// A shorter id is not taken for a generated one.
-const GENERATED_BYTES: usize = 8;
+const MIN_GENERATED_ID_BYTES: usize = 8;
 /// Attributes that mention an object without using it.
-const DESCRIBING: [&str; 6] = ["annotations", "comment", "description", "labels", "tags", "tags_all"];
+const DESCRIPTIVE_ATTRIBUTES: [&str; 6] = ["annotations", "comment", "description", "labels", "tags", "tags_all"];
 
-/// The users of each object that a plan destroys, by the position of its row.
-pub(super) fn of(document: &PlanDocument<'_>, assembler: Assembler<'_>) -> BTreeMap<usize, Users> {
-    let rows = &document.planned().rows;
+/// Finds the users of each object that a plan destroys, by the position of its row.
+pub(super) fn find(plan: &PlanDocument<'_>, assembler: Assembler<'_>) -> BTreeMap<usize, Users> {
+    let rows = &plan.planned().rows;
     let stays = |row: &Row<'_>| matches!(row.actions, Actions::NoOp | Actions::Update);
     let mut users = BTreeMap::new();
     let destroyed = Vec::from_iter(rows.iter().enumerate().filter(|(_, row)| row.actions.destroys()));
@@ -37,21 +36,21 @@ pub(super) fn of(document: &PlanDocument<'_>, assembler: Assembler<'_>) -> BTree
 
     let mut names = Names::default();
     for (position, row) in destroyed {
-        let withheld = assembler.redactions.paths_for(&row.kind);
+        let withheld = assembler.policy.paths_for(&row.kind);
         names.add(position, &row.kind, &ChangeProjector::new(assembler.search, &withheld).attributes(&row.change()));
     }
     let Some(search) = names.into_search() else { return users };
 
     for row in candidates.into_iter().filter(|row| row.sources().any(|json| search.automaton.is_match(json))) {
         let change = row.change();
-        let withheld = assembler.redactions.paths_for(&row.kind);
+        let withheld = assembler.policy.paths_for(&row.kind);
         let attributes = ChangeProjector::new(assembler.search, &withheld).attributes(&change);
         for used in search.used_in(&attributes, |attribute| attribute.after.as_ref()) {
             // A leftover of an interrupted replacement can have the name of the object in use.
             if rows.get(used).is_some_and(|destroyed| destroyed.address != row.address) {
                 let found = users.entry(used).or_insert(Users { addresses: Vec::new(), total: 0 });
                 found.total += 1;
-                if found.addresses.len() < NAMED {
+                if found.addresses.len() < MAX_NAMED_USERS {
                     found.addresses.push(assembler.addresses.displayed(&row.address).to_owned());
                 }
             }
@@ -77,13 +76,14 @@ fn find_candidates<'r, 'd>(destroyed: &[(usize, &Row<'_>)], remaining: Vec<&'r R
         // These escapes can stand for any part of a name.
         json.contains("\\u") || json.contains("\\/") || ends.any(|next| !next.is_some_and(u8::is_ascii_alphanumeric))
     };
+
     parallel::map_halves(&remaining, |rows| {
         rows.iter().copied().filter(|row| row.sources().last().is_some_and(may_have_name)).collect()
     })
 }
 
 /// One way to name an object.
-struct Name {
+struct ObjectName {
     object: usize,
     /// For an id that people have chosen, such as `app`: the type of the object.
     chosen_for: Option<String>,
@@ -91,38 +91,42 @@ struct Name {
 
 /// The ids and ARNs of objects, each with a number that the caller gives to its object.
 #[derive(Default)]
-pub struct Names(BTreeMap<String, Vec<Name>>);
+pub struct Names(BTreeMap<String, Vec<ObjectName>>);
 
 impl Names {
     /// Adds the visible id and ARN that an object of the type `kind` has before its change.
     pub fn add<'v, V: Borrow<Value<'v>>>(&mut self, object: usize, kind: &str, attributes: &[Attribute<V>]) {
         let texts: BTreeMap<&str, String> =
-            attributes.iter().filter_map(|one| Some((one.path.as_str(), text(one)?))).collect();
+            attributes.iter().filter_map(|one| Some((one.path.as_str(), text_before(one)?))).collect();
         let is_on = |one: &Attribute<V>| matches!(&one.before, Some(Shown::Known(value)) if *value.borrow() == Value::Bool(true));
+
         // Such an object only leaves the state.
         if attributes.iter().any(|one| one.path == "skip_destroy" && is_on(one)) {
             return;
         }
+
         // The policy of a topic has the topic's id and ARN.
         if kind.ends_with("_policy") && texts.contains_key("policy") && !texts.contains_key("name") {
             return;
         }
         if let Some(arn) = texts.get("arn") {
-            self.0.entry(arn.clone()).or_default().push(Name { object, chosen_for: None });
+            self.0.entry(arn.clone()).or_default().push(ObjectName { object, chosen_for: None });
         }
+
         let Some(id) = texts.get("id").filter(|id| texts.get("arn") != Some(id)) else { return };
         let copies = || texts.iter().filter(|(key, text)| **key != "id" && *text == id).map(|(key, _)| *key);
         // The versioning of a bucket has the id of the bucket, in its attribute `bucket` too.
         if copies().any(|key| !stem(key).is_empty() && !is_about(key, kind)) {
             return;
         }
+
         let is_generated = |key: &str| key.ends_with("_id") || key == "url";
-        let is_chosen = id.len() < GENERATED_BYTES || !copies().all(is_generated);
+        let is_chosen = id.len() < MIN_GENERATED_ID_BYTES || !copies().all(is_generated);
         let chosen_for = if is_chosen { Some(kind.to_owned()) } else { None };
-        self.0.entry(id.clone()).or_default().push(Name { object, chosen_for });
+        self.0.entry(id.clone()).or_default().push(ObjectName { object, chosen_for });
     }
 
-    /// `None` if there is no name.
+    /// Compiles the names into a search. Returns `None` if there are none.
     #[must_use]
     pub fn into_search(self) -> Option<NameSearch> {
         if self.0.is_empty() {
@@ -135,8 +139,8 @@ impl Names {
 /// Finds the names of objects in the values of other resources.
 pub struct NameSearch {
     automaton: AhoCorasick,
-    /// For each pattern of the automaton.
-    names: Vec<Vec<Name>>,
+    /// The names for each pattern of the automaton.
+    names: Vec<Vec<ObjectName>>,
 }
 
 impl NameSearch {
@@ -150,7 +154,7 @@ impl NameSearch {
         for attribute in attributes {
             let keys = || attribute.path.split(['.', '[']).filter(|key| !key.ends_with(']'));
             if let Some(Shown::Known(value)) = side(attribute)
-                && !keys().any(|key| DESCRIBING.contains(&key))
+                && !keys().any(|key| DESCRIPTIVE_ATTRIBUTES.contains(&key))
             {
                 self.search(keys().next_back().unwrap_or_default(), value.borrow(), &mut used);
             }
@@ -178,7 +182,7 @@ impl NameSearch {
 }
 
 /// The visible text of an attribute before the change, unless it is empty.
-fn text<'v, V: Borrow<Value<'v>>>(attribute: &Attribute<V>) -> Option<String> {
+fn text_before<'v, V: Borrow<Value<'v>>>(attribute: &Attribute<V>) -> Option<String> {
     let Some(Shown::Known(value)) = &attribute.before else { return None };
     value.borrow().text().filter(|text| !text.is_empty()).map(str::to_owned)
 }
@@ -205,6 +209,7 @@ fn is_whole_name(text: &str, start: usize, end: usize) -> bool {
     let continues = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
     let name = text.get(start..end).unwrap_or_default();
     let rest = text.get(end..).unwrap_or_default().as_bytes();
+
     // After the ARN of a bucket or a table, a slash begins a key or an index. In other ARNs it belongs to the name.
     let has_parts = !name.starts_with("arn:") || name.contains(":s3:::") || name.contains(":table/");
     let ends = match rest {
@@ -216,7 +221,7 @@ fn is_whole_name(text: &str, start: usize, end: usize) -> bool {
     ends && !start.checked_sub(1).and_then(|before| text.as_bytes().get(before)).is_some_and(continues)
 }
 
-/// The value of the entry.
+/// Converts `users` to the value of the entry [`KEY`].
 pub(super) fn to_entry<'u>(users: &'u Users, total: &'u str) -> Value<'u> {
     let addresses = users.addresses.iter().map(|address| Value::String(Cow::Borrowed(address)));
     Value::Object(
@@ -224,7 +229,7 @@ pub(super) fn to_entry<'u>(users: &'u Users, total: &'u str) -> Value<'u> {
     )
 }
 
-/// The users in the value of such an entry.
-pub(super) fn of_entry(value: &Value<'_>) -> Option<Users> {
+/// Parses a value that [`to_entry`] has written.
+pub(super) fn parse_entry(value: &Value<'_>) -> Option<Users> {
     serde_json::from_str(&value.to_json()).ok()
 }

@@ -18,7 +18,7 @@ use crate::{origins, users, write};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("not a projection: {problem} at byte {offset}")]
 pub struct ViewError {
-    /// What is wrong.
+    /// A description of the error.
     pub problem: &'static str,
     /// Byte offset from the start.
     pub offset: usize,
@@ -37,11 +37,11 @@ pub struct ProjectionView<'a> {
     pub format: u32,
     /// The number of changed resources, by kind of change.
     pub counts: Counts,
-    /// The resources, in the order of the plan document. Format 2 also has those that are only moved or imported.
+    /// The resources, in the order of the plan JSON. Format 2 also has those that are only moved or imported.
     pub resources: Vec<ResourceChange<'a, Value<'a>>>,
     /// The outputs, sorted by name.
     pub outputs: Vec<OutputChange<'a, Value<'a>>>,
-    /// What the apply does or leaves out besides.
+    /// The parts of the plan other than resource and output changes.
     pub plan: PlanWide<'a, Value<'a>>,
 }
 
@@ -72,6 +72,7 @@ impl<'a> ProjectionView<'a> {
         let mut reader = Reader::new(bytes)?;
         let mut counts = None;
         let mut view = Self { format: 0, ..Self::without_changes(PlanOptions::default()) };
+
         reader.object(|r, key| match key.as_ref() {
             "counts" => {
                 counts = Some(read_counts(r)?);
@@ -85,6 +86,7 @@ impl<'a> ProjectionView<'a> {
             "resources" => read_list(r, &mut view.resources, read_resource),
             other => read_plan_wide(r, other, &mut view.plan),
         })?;
+
         reader.end()?;
         view.counts = counts.filter(|_| view.format > 0).ok_or_else(|| reader.error("a field is missing"))?;
         if view.counts != count(view.resources.iter().map(|resource| &resource.actions)) {
@@ -105,7 +107,7 @@ impl<'a> ProjectionView<'a> {
         out
     }
 
-    /// The bytes of the same projection for rules, which must not take an outline or an origin for a known value.
+    /// Serializes the projection for rules, which must not take an outline or an origin for a known value.
     pub fn without_outlines(mut self) -> Vec<u8> {
         let resources = self.resources.iter_mut().chain(&mut self.plan.drift).flat_map(|one| &mut one.attributes);
         let invocations = self.plan.invocations.iter_mut().flat_map(|one| &mut one.config);
@@ -113,7 +115,7 @@ impl<'a> ProjectionView<'a> {
         self.to_bytes(write::resource_for_rules)
     }
 
-    /// The bytes of the same projection in format 1, for programs that know only that format.
+    /// Serializes the projection in format 1, for clients that know only that format.
     #[must_use]
     pub fn to_format_1(&self) -> Vec<u8> {
         let nothing = PlanWide::<Value<'_>>::default();
@@ -131,15 +133,16 @@ impl<'a> ProjectionView<'a> {
     /// Whether the apply does something that format 1 leaves out.
     #[must_use]
     pub fn exceeds_format_1(&self) -> bool {
-        let relocated = |resource: &ResourceChange<'_, Value<'_>>| {
+        let is_relocated = |resource: &ResourceChange<'_, Value<'_>>| {
             resource.details.import.is_some() || resource.details.previous_address.is_some()
         };
+
         let writes_drift = self.plan.options.refresh_only && !self.plan.drift.is_empty();
-        // What an object contained says nothing more about its destruction.
+        // The outlines of a deleted object add nothing to its deletion.
         let kept = self.resources.iter().filter(|resource| resource.actions != Actions::Delete);
         let mut outlines = kept.flat_map(|resource| &resource.attributes).filter_map(|one| one.outline.as_deref());
         outlines.any(Outline::is_partly_readable)
-            || self.resources.iter().any(relocated)
+            || self.resources.iter().any(is_relocated)
             || !self.plan.invocations.is_empty()
             || writes_drift
             || self.plan.options.is_partial()
@@ -204,6 +207,7 @@ fn read_resource<'a>(reader: &mut Reader<'a>) -> ReadResult<ResourceChange<'a, V
     let mut actions = None;
     let mut attributes = Vec::new();
     let mut details = Details::default();
+
     reader.object(|r, key| {
         match key.as_ref() {
             "actions" => actions = Some(Actions::read(r)?),
@@ -219,13 +223,15 @@ fn read_resource<'a>(reader: &mut Reader<'a>) -> ReadResult<ResourceChange<'a, V
         }
         Ok(())
     })?;
+
     if let Some(position) = attributes.iter().position(|one| one.path == users::KEY) {
         let users = match attributes.remove(position).before {
-            Some(Shown::Known(value)) => users::of_entry(&value),
+            Some(Shown::Known(value)) => users::parse_entry(&value),
             _ => None,
         };
         details.users = Some(users.ok_or_else(|| reader.error("users without addresses"))?);
     }
+
     match (address, kind, actions) {
         (Some(address), Some(kind), Some(actions)) => {
             Ok(ResourceChange { address, kind, actions, attributes, details })
@@ -235,7 +241,10 @@ fn read_resource<'a>(reader: &mut Reader<'a>) -> ReadResult<ResourceChange<'a, V
 }
 
 fn read_deferred<'a>(reader: &mut Reader<'a>) -> ReadResult<DeferredChange<'a>> {
-    let (mut address, mut actions, mut reason) = (None, None, None);
+    let mut address = None;
+    let mut actions = None;
+    let mut reason = None;
+
     reader.object(|r, key| {
         match key.as_ref() {
             "actions" => actions = Some(Actions::read(r)?),
@@ -245,13 +254,17 @@ fn read_deferred<'a>(reader: &mut Reader<'a>) -> ReadResult<DeferredChange<'a>> 
         }
         Ok(())
     })?;
+
     let address = address.ok_or_else(|| reader.error("a field is missing"))?;
     Ok(DeferredChange { actions, address, reason })
 }
 
 fn read_invocation<'a>(reader: &mut Reader<'a>) -> ReadResult<ActionInvocation<'a, Value<'a>>> {
-    let (mut address, mut event, mut resource) = (None, None, None);
+    let mut address = None;
+    let mut event = None;
+    let mut resource = None;
     let mut config = Vec::new();
+
     reader.object(|r, key| {
         match key.as_ref() {
             "address" => address = Some(r.string()?),
@@ -262,12 +275,16 @@ fn read_invocation<'a>(reader: &mut Reader<'a>) -> ReadResult<ActionInvocation<'
         }
         Ok(())
     })?;
+
     let address = address.ok_or_else(|| reader.error("a field is missing"))?;
     Ok(ActionInvocation { address, config, event, resource })
 }
 
 fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<VariableValue<'a, Value<'a>>> {
-    let (mut name, mut source, mut value) = (None, None, None);
+    let mut name = None;
+    let mut source = None;
+    let mut value = None;
+
     reader.object(|r, key| {
         match key.as_ref() {
             "name" => name = Some(r.string()?),
@@ -277,6 +294,7 @@ fn read_variable<'a>(reader: &mut Reader<'a>) -> ReadResult<VariableValue<'a, Va
         }
         Ok(())
     })?;
+
     match (name, source, value) {
         (Some(name), Some(source), Some(value)) => Ok(VariableValue { name, source, value }),
         _ => Err(reader.error("a field is missing")),
@@ -287,9 +305,9 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
     let mut attributes: Vec<Attribute<Value<'a>>> = Vec::with_capacity(16);
     reader.object(|r, path| {
         let entry = read_attribute(r, path)?;
-        if let Some(proof) = origins::proof_of_key(&entry.path) {
+        if let Some(proof) = origins::parse_key(&entry.path) {
             let referred = match &entry.after {
-                Some(Shown::Known(value)) => origins::referred_of(value),
+                Some(Shown::Known(value)) => origins::parse_entry(value),
                 _ => None,
             };
             let referred = referred.ok_or_else(|| r.error("an origin without a reference"))?;
@@ -307,13 +325,14 @@ fn read_attributes<'a>(reader: &mut Reader<'a>) -> ReadResult<Vec<Attribute<Valu
             Some(Shown::Known(value)) => outline::owned(&value),
             _ => None,
         });
-        let hidden = attributes
+        let redacted = attributes
             .last_mut()
             .filter(|last| last.before.iter().chain(&last.after).all(|side| *side == Shown::Sensitive));
-        hidden.ok_or_else(|| r.error("an outline of no hidden value"))?.outline =
+        redacted.ok_or_else(|| r.error("an outline of no hidden value"))?.outline =
             Some(Box::new(Outline { before, after }));
         Ok(())
     })?;
+
     attributes.shrink_to_fit();
     Ok(attributes)
 }
@@ -329,6 +348,7 @@ fn read_attribute<'a>(reader: &mut Reader<'a>, path: Cow<'a, str>) -> ReadResult
         }
         Ok(())
     })?;
+
     if before.is_none() && after.is_none() {
         return Err(reader.error("a field is missing"));
     }
@@ -338,7 +358,9 @@ fn read_attribute<'a>(reader: &mut Reader<'a>, path: Cow<'a, str>) -> ReadResult
 fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value<'a>>> {
     let mut name = None;
     let mut actions = None;
-    let [mut before, mut after] = [None, None];
+    let mut before = None;
+    let mut after = None;
+
     reader.object(|r, key| {
         match key.as_ref() {
             "actions" => actions = Some(Actions::read(r)?),
@@ -349,6 +371,7 @@ fn read_output<'a>(reader: &mut Reader<'a>) -> ReadResult<OutputChange<'a, Value
         }
         Ok(())
     })?;
+
     match (name, actions, after) {
         (Some(name), Some(actions), Some(after)) => Ok(OutputChange { name, actions, before, after }),
         _ => Err(reader.error("a field is missing")),

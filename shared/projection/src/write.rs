@@ -26,6 +26,7 @@ pub(super) fn open<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, format: u32, cou
         write_list(out, &plan.deferred, deferred);
         out.push(b']');
     }
+
     if !plan.drift.is_empty() {
         out.extend_from_slice(br#","drift":["#);
         write_list(out, &plan.drift, resource);
@@ -34,6 +35,7 @@ pub(super) fn open<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, format: u32, cou
     if plan.errored {
         out.extend_from_slice(br#","errored":true"#);
     }
+
     out.extend_from_slice(format!(r#","format":{format}"#).as_bytes());
     if plan.incomplete {
         out.extend_from_slice(br#","incomplete":true"#);
@@ -43,6 +45,7 @@ pub(super) fn open<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, format: u32, cou
         write_list(out, &plan.invocations, invocation);
         out.push(b']');
     }
+
     if let Ok(options) = canonical::to_bytes(&plan.options)
         && !plan.options.is_default()
     {
@@ -125,6 +128,7 @@ fn resource_with<'v, V: Borrow<Value<'v>>>(
         out.extend_from_slice(br#","import":"#);
         shown(out, import);
     }
+
     text(out, "previous_address", details.previous_address.as_deref());
     text(out, "reason", details.reason.as_deref());
     if !details.replaced_by.is_empty() {
@@ -132,6 +136,7 @@ fn resource_with<'v, V: Borrow<Value<'v>>>(
         write_list(out, &details.replaced_by, |out, path| write_string(out, path));
         out.push(b']');
     }
+
     text(out, "type", Some(&resource.kind));
     out.push(b'}');
 }
@@ -156,6 +161,7 @@ fn attributes_and_users<'v, V: Borrow<Value<'v>>>(
     users: Option<&Users>,
 ) {
     out.push(b'{');
+
     // The users have the shape of an attribute too. In byte order, their key follows only the empty path.
     let (whole, parts) = attributes.split_at(attributes.partition_point(|attribute| attribute.path.is_empty()));
     entries(out, whole);
@@ -166,6 +172,7 @@ fn attributes_and_users<'v, V: Borrow<Value<'v>>>(
         let total = users.total.to_string();
         entry(out, users::KEY, Some(&Shown::Known(users::to_entry(users, &total))), None);
     }
+
     if !parts.is_empty() && (users.is_some() || !whole.is_empty()) {
         out.push(b',');
     }
@@ -182,7 +189,7 @@ fn entries<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, attributes: &[Attribute<
             out.push(b',');
             entry(out, &[&attribute.path, SUFFIX].concat(), before.as_ref(), after.as_ref());
         }
-        // So has an origin. No attribute has both.
+        // An origin has that shape too. No attribute has both.
         if let Some(origin) = &attribute.origin {
             let (key, value) = origins::to_entry(&attribute.path, origin);
             out.push(b',');
@@ -221,6 +228,7 @@ fn origin_for_rules(out: &mut Vec<u8>, origin: &Origin) {
         text(out, "attribute", Some(&reference.attribute));
         out.push(b'}');
     };
+
     match origin.referred.all() {
         [] => {}
         [only] => {

@@ -1,7 +1,7 @@
 //! Resource addresses as people see them.
 //!
 //! An address comes from the configuration, except for instance keys, which come from values. A key that contains a
-//! masked string is replaced by a number, so that readers can still distinguish the instances.
+//! sensitive string is replaced by a number, so that readers can still distinguish the instances.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -10,15 +10,14 @@ use plangate_plan::json::Reader;
 
 use crate::search::SecretSearch;
 
-/// Maps each address with a hidden instance key to its displayed form. There is no debug output, because the keys of
-/// the map contain the hidden strings.
+/// Maps each address with a secret instance key to its displayed form. It has no `Debug`, because the map contains secrets.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct DisplayedAddresses {
     replaced: BTreeMap<String, String>,
 }
 
 impl DisplayedAddresses {
-    /// Replaces the hidden keys in `addresses`. The keys are numbered in this order.
+    /// Redacts the secret keys in `addresses`. The keys are numbered in this order.
     pub fn new<'t>(addresses: impl Iterator<Item = &'t str>, search: &SecretSearch) -> Self {
         let mut replaced = BTreeMap::new();
         if search.is_empty() {
@@ -27,7 +26,7 @@ impl DisplayedAddresses {
         let mut numbers = BTreeMap::new();
         for address in addresses.filter(|address| address.contains(KEY_START)) {
             if !replaced.contains_key(address)
-                && let Some(displayed) = without_echoes(address, search, &mut numbers)
+                && let Some(displayed) = redact_keys(address, search, &mut numbers)
             {
                 replaced.insert(address.to_owned(), displayed);
             }
@@ -35,7 +34,7 @@ impl DisplayedAddresses {
         Self { replaced }
     }
 
-    /// Whether an address has a hidden instance key.
+    /// Whether an address has a redacted instance key.
     pub fn has_hidden(&self) -> bool {
         !self.replaced.is_empty()
     }
@@ -46,17 +45,13 @@ impl DisplayedAddresses {
     }
 }
 
-/// The start of an instance key that is a string. Numeric keys contain no text to hide.
+/// The start of an instance key that is a string. Numeric keys contain no text to redact.
 const KEY_START: &str = "[\"";
 
-/// The address with its hidden keys replaced. `None` if no key is hidden.
-fn without_echoes<'t>(
-    address: &'t str,
-    search: &SecretSearch,
-    numbers: &mut BTreeMap<&'t str, usize>,
-) -> Option<String> {
+/// Redacts the secret keys of an address. Returns `None` if it has none.
+fn redact_keys<'t>(address: &'t str, search: &SecretSearch, numbers: &mut BTreeMap<&'t str, usize>) -> Option<String> {
     let mut displayed = String::new();
-    let mut hidden = false;
+    let mut is_redacted = false;
     let mut rest = address;
     while let Some(at) = rest.find(KEY_START) {
         let (before, from_quote) = rest.split_at(at + 1);
@@ -66,7 +61,7 @@ fn without_echoes<'t>(
         // The engine escapes the start of a template by doubling its first character.
         let plain = key.replace("$${", "${").replace("%%{", "%{");
         if [quoted, &key, &plain].into_iter().any(|text| search.is_in(text)) {
-            hidden = true;
+            is_redacted = true;
             let next = numbers.len() + 1;
             displayed.push_str(&format!("\"(sensitive {})\"", numbers.entry(quoted).or_insert(next)));
         } else {
@@ -75,7 +70,7 @@ fn without_echoes<'t>(
         rest = tail;
     }
     displayed.push_str(rest);
-    hidden.then_some(displayed)
+    is_redacted.then_some(displayed)
 }
 
 /// The quoted key at the start of `text`, and the offset of its end. A key without a closing quote is the whole rest.

@@ -12,7 +12,7 @@ use crate::policy::RedactionPolicy;
 use crate::sources::SecretSources;
 use crate::sources::credentials::{CredentialScanner, Sign};
 
-/// Where such a credential stands.
+/// The location of a plain-text credential.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PlainCredential {
     /// The address of the resource, or `output.NAME`.
@@ -23,9 +23,9 @@ pub struct PlainCredential {
 
 /// The credentials that a resource or an output has after the change and not before, and that nothing marks or withholds.
 #[must_use]
-pub fn plain_credentials(document: &PlanDocument<'_>, redactions: &RedactionPolicy) -> Vec<PlainCredential> {
+pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> Vec<PlainCredential> {
     // Most plans have no candidate, and need neither search.
-    let sources = SecretSources::from_plan(document, redactions);
+    let sources = SecretSources::from_plan(plan, policy);
     let marked = LazyCell::new(|| sources.collect_marked().compile().1);
     let all = LazyCell::new(|| sources.collect());
     let scanner = CredentialScanner::new(sources.rules, true);
@@ -44,11 +44,13 @@ pub fn plain_credentials(document: &PlanDocument<'_>, redactions: &RedactionPoli
             }
         });
     };
-    for row in document.planned().rows.iter().filter(|row| !row.actions.is_no_op()) {
+
+    for row in plan.planned().rows.iter().filter(|row| !row.actions.is_no_op()) {
         let change = row.change();
         compare(&row.address, "", [change.before.as_ref(), change.after.as_ref()], change.after_sensitive);
     }
-    for output in document.planned().outputs.iter().filter(|output| !output.actions.is_no_op()) {
+
+    for output in plan.planned().outputs.iter().filter(|output| !output.actions.is_no_op()) {
         let sides = [output.before.as_ref(), output.after.as_ref()];
         compare(&format!("output.{}", output.name), &output.name, sides, &output.after_sensitive);
     }

@@ -1,4 +1,4 @@
-//! The places that are hidden in the state after an apply. A later plan has their values, but perhaps no mark and no variable any more.
+//! Records where a state has secrets after an apply. A later plan has their values, but may lack the mark and the variable.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -14,17 +14,17 @@ use crate::addresses::DisplayedAddresses;
 use crate::search::{SecretSearch, SensitiveText, layers};
 use crate::sources::objects::ScannedObject;
 
-/// Stands between the texts of an attribute.
+/// Separates the texts of an attribute.
 const SEPARATOR: char = '\0';
-/// Is in an address in place of a hidden instance key.
-const HIDDEN_KEY: &str = "[\"(sensitive ";
+/// The start of a redacted instance key in an address.
+const REDACTED_KEY: &str = "[\"(sensitive ";
 
 /// Where a state has secrets. It contains no value and no hash of one.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HiddenPlaces {
     /// The serial number of that state.
     serial: u64,
-    /// By the address, as a projection shows it.
+    /// The places of each object, by its displayed address.
     objects: BTreeMap<String, Vec<Place>>,
 }
 
@@ -39,12 +39,13 @@ struct Place {
 }
 
 impl HiddenPlaces {
-    /// The places of a state that have one of `texts`, for which `search` search.
+    /// Records where `state` contains one of `texts`. `search` must be built from the same texts.
     pub fn new(state: &State<'_>, texts: &[SensitiveText], search: &SecretSearch) -> Self {
         let mut places = Self { serial: state.serial.unwrap_or_default(), objects: BTreeMap::new() };
         if texts.is_empty() {
             return places;
         }
+
         let plain =
             AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(texts.iter().map(|one| &one.text)).ok();
         let addresses = DisplayedAddresses::new(state.objects.iter().map(|object| object.address.as_ref()), search);
@@ -55,9 +56,10 @@ impl HiddenPlaces {
                 for (attribute, value) in
                     side.fields().iter().filter(|(name, value)| search.is_in_attribute(name, value))
                 {
-                    let (mut bytes, mut hidden) = (0, Vec::new());
-                    for text in Text::all(value) {
-                        let ranges = text.secrets(plain.as_ref(), search);
+                    let mut bytes = 0;
+                    let mut hidden = Vec::new();
+                    for text in AttributeText::from_value(value) {
+                        let ranges = text.find_secrets(plain.as_ref(), search);
                         hidden.extend(ranges.into_iter().map(|range| [bytes + range.start, bytes + range.end]));
                         bytes += text.content.len() + SEPARATOR.len_utf8();
                     }
@@ -71,27 +73,30 @@ impl HiddenPlaces {
         places
     }
 
-    /// What `state` has in the `places` of the last apply. Without them, nothing is known about an existing state.
+    /// Reads the values of `state` at the `places` of the last apply. Without them, nothing is known about an existing state.
     #[must_use]
     pub fn recall(places: Option<&Self>, state: &State<'_>) -> FormerSecrets {
         let Some(places) = places else {
             return FormerSecrets { is_incomplete: !state.objects.is_empty(), ..FormerSecrets::default() };
         };
+
         let mut former = FormerSecrets {
             is_incomplete: places.serial != state.serial.unwrap_or_default(),
             ..FormerSecrets::default()
         };
-        // An instance with a hidden key is only known by its block.
+
+        // An instance with a redacted key is only known by its block.
         let mut by_block: BTreeMap<String, Vec<&Place>> = BTreeMap::new();
-        for (address, places) in places.objects.iter().filter(|(address, _)| address.contains(HIDDEN_KEY)) {
+        for (address, places) in places.objects.iter().filter(|(address, _)| address.contains(REDACTED_KEY)) {
             by_block.entry(block_of_address(address)).or_default().extend(places);
         }
+
         for object in state.objects.iter().map(ScannedObject::from_state).filter(is_kept) {
             if let Some(own) = places.objects.get(object.address) {
                 recall_object(&object, &Vec::from_iter(own), &mut former);
-            } else if let Some(of_block) = by_block.get(&block_of_address(object.address)) {
-                former.secrets.extend(object.address.split("[\"").skip(1).filter_map(key_at_start));
-                recall_object(&object, of_block, &mut former);
+            } else if let Some(block_places) = by_block.get(&block_of_address(object.address)) {
+                former.secrets.extend(object.address.split("[\"").skip(1).filter_map(parse_leading_key));
+                recall_object(&object, block_places, &mut former);
             }
         }
         former
@@ -103,8 +108,8 @@ fn is_kept(object: &ScannedObject<'_>) -> bool {
     !is_data_source(object.address)
 }
 
-/// The key with which `text` begins, behind its quote.
-fn key_at_start(text: &str) -> Option<String> {
+/// Parses the key at the start of `text`, which follows the opening quote.
+fn parse_leading_key(text: &str) -> Option<String> {
     serde_json::Deserializer::from_str(&format!("\"{text}")).into_iter().next()?.ok()
 }
 
@@ -114,28 +119,30 @@ fn recall_object(object: &ScannedObject<'_>, places: &[&Place], former: &mut For
         for attribute in &attributes {
             let value = side.get(attribute);
             let mut joined = String::new();
-            Text::all(value).iter().for_each(|text| joined.extend(text.content.chars().chain([SEPARATOR])));
-            let mut fitting =
+            AttributeText::from_value(value)
+                .iter()
+                .for_each(|text| joined.extend(text.content.chars().chain([SEPARATOR])));
+            let mut matching =
                 places.iter().filter(|place| place.attribute == *attribute && place.bytes == joined.len()).peekable();
-            if fitting.peek().is_none() {
+            if matching.peek().is_none() {
                 former.doubtful.extend(value.texts().map(str::to_owned));
             }
-            let secrets = fitting.flat_map(|place| &place.hidden).filter_map(|[start, end]| joined.get(*start..*end));
+            let secrets = matching.flat_map(|place| &place.hidden).filter_map(|[start, end]| joined.get(*start..*end));
             former.secrets.extend(secrets.map(str::to_owned));
         }
     }
 }
 
 /// A key, a number or a string.
-struct Text {
+struct AttributeText {
     content: String,
     /// Whether the next text is what this one encodes.
     is_decoded: bool,
 }
 
-impl Text {
-    /// Those of a value, in their order.
-    fn all(value: &Value<'_>) -> Vec<Self> {
+impl AttributeText {
+    /// Collects the texts of a value, in order.
+    fn from_value(value: &Value<'_>) -> Vec<Self> {
         let plain = |content: &str| Self { content: content.to_owned(), is_decoded: false };
         match value {
             Value::Null | Value::Bool(_) => Vec::new(),
@@ -144,18 +151,19 @@ impl Text {
                 Some(decoded) => vec![Self { is_decoded: true, ..plain(text) }, plain(&decoded)],
                 None => vec![plain(text)],
             },
-            Value::Array(items) => items.iter().flat_map(Self::all).collect(),
+            Value::Array(items) => items.iter().flat_map(Self::from_value).collect(),
             Value::Object(fields) => {
-                fields.iter().flat_map(|(key, field)| [plain(key)].into_iter().chain(Self::all(field))).collect()
+                fields.iter().flat_map(|(key, field)| [plain(key)].into_iter().chain(Self::from_value(field))).collect()
             }
         }
     }
 
-    /// Where it has secrets: exactly, if `plain` finds them, and otherwise the lines or JSON strings with their copies.
-    fn secrets(&self, plain: Option<&AhoCorasick>, secrets: &SecretSearch) -> Vec<Range<usize>> {
+    /// Locates the secrets: exactly, if `plain` finds them, and otherwise as the lines or JSON strings with their copies.
+    fn find_secrets(&self, plain: Option<&AhoCorasick>, secrets: &SecretSearch) -> Vec<Range<usize>> {
         if !secrets.is_in(&self.content) {
             return Vec::new();
         }
+
         let hits = plain.into_iter().flat_map(|plain| plain.find_iter(&self.content));
         let mut ranges: Vec<Range<usize>> = hits.map(|hit| hit.range()).collect();
         let mut rest = self.content.clone();
@@ -165,11 +173,12 @@ impl Text {
         if self.is_decoded || !secrets.is_in(&rest) {
             return ranges;
         }
+
         let Some((pieces, is_json)) = secrets.pieces(&rest) else { return Vec::from([0..rest.len(); 1]) };
         let mut start = 0;
-        for row in pieces.chunk_by(|one, next| one.is_hidden == next.is_hidden) {
+        for row in pieces.chunk_by(|one, next| one.is_redacted == next.is_redacted) {
             let end = start + row.iter().map(|piece| piece.text.len()).sum::<usize>();
-            if let Some(first) = row.first().filter(|first| first.is_hidden) {
+            if let Some(first) = row.first().filter(|first| first.is_redacted) {
                 let quotes = usize::from(is_json && first.text.starts_with('"'));
                 ranges.push(start + quotes..end - quotes);
             }

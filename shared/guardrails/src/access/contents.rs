@@ -23,7 +23,7 @@ pub(crate) fn check(document: &PlanDocument<'_>, policy: &Policy, account: Optio
     let reported: BTreeSet<_> = of_access.map(|one| (one.address.clone(), one.path.clone())).collect();
     let redactions = policy.withhold().unwrap_or_default();
     // Only the paths of unknown values are read from them.
-    let excerpts = Excerpts::of(document, &redactions, SecretSearch::default());
+    let excerpts = Excerpts::new(document, &redactions, SecretSearch::default());
     let unproven = Unproven::of(document);
     for row in document.planned().rows.iter().filter(|row| is_judged(row)) {
         let is_reported =

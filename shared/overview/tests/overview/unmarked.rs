@@ -13,7 +13,7 @@ use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::state::State;
-use plangate_projection::{Projection, ProjectionView, published};
+use plangate_projection::{Projection, ProjectionView, redact_state};
 use plangate_secrets::{
     Explainer, HiddenPlaces, RedactionPolicy, RedactionReason, RulesVersion, SecretCause, SecretInputs, SecretSearch,
     SensitiveText, find_secrets,
@@ -320,7 +320,7 @@ fn a_name_alone_withholds_no_output() {
     let expected = ["credential-in-plain-text output.api_token", "credential-in-plain-text output.url"];
     assert_eq!(findings(&plan, &Policy::default(), RecordFormat::NEWEST), expected);
     let state = state(1, "app", &json!({}), &each(&|value| json!({"value": value, "type": "string"})));
-    let (outputs, _) = published(&State::parse(&state), &after_apply(&plan, &state).secrets).unwrap();
+    let (outputs, _) = redact_state(&State::parse(&state), &after_apply(&plan, &state).secrets).unwrap();
     assert_eq!(Vec::from_iter(outputs.values.keys()), ["api_token"]);
     assert_eq!(Vec::from_iter(outputs.withheld.keys()), ["url"]);
 }

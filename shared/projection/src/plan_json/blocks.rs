@@ -10,13 +10,13 @@ use crate::changes::{ResourceChange, Shown};
 /// The paths of blocks, such as `rule[0]` and `rule[0].filter[1]`.
 pub(super) type NestedBlocks = BTreeSet<Vec<OwnedPathStep>>;
 
-/// The blocks that a resource has after the change. `None` if a path is none.
+/// Finds the blocks that a resource has after the change. Returns `None` if a path is invalid.
 pub(super) fn nested_blocks(resource: &ResourceChange<'_, Value<'_>>) -> Option<NestedBlocks> {
     let mut blocks = NestedBlocks::new();
     for attribute in &resource.attributes {
         let Some(after) = &attribute.after else { continue };
         let mut steps = path::parse(&attribute.path)?;
-        let argument = argument_of(&steps);
+        let argument = argument_path(&steps);
         if let Some((_, around @ [_, ..])) = argument.split_last() {
             blocks.insert(around.to_vec());
         }
@@ -51,7 +51,7 @@ fn add_blocks(value: &Value<'_>, steps: &mut Vec<OwnedPathStep>, blocks: &mut Ne
 }
 
 /// The part of a path that is one expression: `rule[0].ports` of `rule[0].ports[2]`, and `tags` of `tags.team`.
-pub(super) fn argument_of(steps: &[OwnedPathStep]) -> &[OwnedPathStep] {
+pub(super) fn argument_path(steps: &[OwnedPathStep]) -> &[OwnedPathStep] {
     let mut length = 1;
     while let Some([OwnedPathStep::Position(_), OwnedPathStep::Key(_)]) = steps.get(length..length + 2) {
         length += 2;

@@ -9,24 +9,24 @@ use plangate_plan::path::OwnedPathStep;
 use plangate_plan::value::Value;
 
 use crate::changes::ResourceChange;
-use crate::engine_form::{Node, write_text};
+use crate::engine_form::{JsonNode, write_text};
 use crate::plan_json::blocks::{NestedBlocks, nested_blocks};
 use crate::plan_json::module_calls;
-use crate::plan_json::references::{Names, References, within};
+use crate::plan_json::references::{NameIndex, References, strip_module};
 
-/// Writes the root module. `None` if an address or a path is none.
+/// Writes the root module. Returns `None` if an address or a path is invalid.
 pub(super) fn write(out: &mut Vec<u8>, resources: &[ResourceChange<'_, Value<'_>>]) -> Option<()> {
-    let names = Names::of(resources);
-    let mut root = Module::default();
+    let names = NameIndex::new(resources);
+    let mut root = ModuleConfig::default();
     for resource in resources {
         let parts = AddressParts::of(&resource.address)?;
-        let references = names.references_of(resource)?;
+        let references = names.find_references(resource)?;
         let mut module = &mut root;
         for (name, _) in module_calls(&parts) {
             module = module.calls.entry(name).or_default();
         }
-        let address = block_of_address(within(&resource.address, parts.module)?);
-        let block = module.blocks.entry(address).or_insert_with(|| Block {
+        let address = block_of_address(strip_module(&resource.address, parts.module)?);
+        let block = module.blocks.entry(address).or_insert_with(|| ResourceBlock {
             parts,
             nested: NestedBlocks::new(),
             arguments: BTreeMap::new(),
@@ -34,19 +34,20 @@ pub(super) fn write(out: &mut Vec<u8>, resources: &[ResourceChange<'_, Value<'_>
         block.nested.extend(nested_blocks(resource)?);
         block.add_references(references);
     }
+
     root.write(out);
     Some(())
 }
 
 /// The source of a module, which all its instances share.
 #[derive(Default)]
-struct Module<'v> {
-    /// By their addresses in the module.
-    blocks: BTreeMap<String, Block<'v>>,
+struct ModuleConfig<'v> {
+    /// The blocks, by their addresses in the module.
+    blocks: BTreeMap<String, ResourceBlock<'v>>,
     calls: BTreeMap<&'v str, Self>,
 }
 
-impl Module<'_> {
+impl ModuleConfig<'_> {
     fn write(&self, out: &mut Vec<u8>) {
         out.extend_from_slice(br#"{"resources":["#);
         write_list(out, &self.blocks, |out, (address, block)| block.write(out, address));
@@ -62,27 +63,30 @@ impl Module<'_> {
 }
 
 /// A `resource` or `data` block.
-struct Block<'v> {
+struct ResourceBlock<'v> {
     parts: AddressParts<'v>,
     /// Trivy cannot read a block within a block unless it is listed, and then reports nothing for the whole plan.
     nested: NestedBlocks,
-    arguments: BTreeMap<Vec<OwnedPathStep>, Argument>,
+    arguments: BTreeMap<Vec<OwnedPathStep>, ArgumentReferences>,
 }
 
-impl Block<'_> {
+impl ResourceBlock<'_> {
     fn add_references(&mut self, references: References) {
         for (steps, listed) in references {
-            let known =
-                self.arguments.entry(steps).or_insert_with(|| Argument { listed: listed.clone(), varies: false });
+            let known = self
+                .arguments
+                .entry(steps)
+                .or_insert_with(|| ArgumentReferences { listed: listed.clone(), varies: false });
             known.varies |= known.listed != listed;
         }
     }
 
     fn write(&self, out: &mut Vec<u8>, address: &str) {
-        let mut expressions = Node::default();
+        let mut expressions = JsonNode::default();
         for steps in &self.nested {
             expressions.reserve(steps);
         }
+
         for (steps, argument) in &self.arguments {
             let mut leaf = br#"{"references":["#.to_vec();
             write_list(&mut leaf, argument.texts(), |out, reference| write_string(out, &reference));
@@ -90,6 +94,7 @@ impl Block<'_> {
             // Instances can differ in shape. The references are a hint, so a conflict only loses one.
             expressions.insert(steps, leaf);
         }
+
         out.extend_from_slice(br#"{"expressions":"#);
         expressions.write_object(out, b"{}");
         write_text(out, "address", Some(address));
@@ -100,17 +105,17 @@ impl Block<'_> {
     }
 }
 
-/// What one argument of a block refers to.
-struct Argument {
-    /// In the first instance.
+/// The references in one argument of a block.
+struct ArgumentReferences {
+    /// The references of the first instance.
     listed: Vec<Reference>,
     /// Whether another instance refers to something else.
     varies: bool,
 }
 
-impl Argument {
-    /// As the engines list them: `aws_s3_bucket.logs.id`, then `aws_s3_bucket.logs`. Of `aws_s3_bucket.all[each.key].id`, they list only
-    /// `aws_s3_bucket.all`.
+impl ArgumentReferences {
+    /// Lists the references as the engines do: `aws_s3_bucket.logs.id`, then `aws_s3_bucket.logs`. For `aws_s3_bucket.all[each.key].id`,
+    /// they list only `aws_s3_bucket.all`.
     fn texts(&self) -> Vec<String> {
         let mut texts = Vec::new();
         for Reference { address, attribute } in &self.listed {

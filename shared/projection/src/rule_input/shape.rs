@@ -1,6 +1,6 @@
 //! The fields that the input of custom rules can have. A rule that needs another field can never match.
 
-/// What a value of the input can contain.
+/// The schema of a value in the input.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Shape {
     /// Anything: a simple value, or attributes of a resource.
@@ -69,7 +69,7 @@ const PROJECTED_RESOURCE: Shape = Shape::Object(&[
 const PROJECTED_OUTPUT: Shape =
     Shape::Object(&[("actions", Shape::Any), ("after", SHOWN), ("before", SHOWN), ("name", Shape::Any)]);
 
-/// The input of the rules of a reviewer: what a model gets.
+/// The input of an automated reviewer's rules. A model gets the same data.
 pub const REVIEW_INPUT: Shape = Shape::Object(&[
     ("account", Shape::Any),
     ("policy", Shape::Any),

@@ -29,7 +29,7 @@ impl<'m, 'd> DiffNode<'m, 'd> {
         }
     }
 
-    /// Whether a sensitivity mask hides the whole node. A mark on one side hides both sides, because the previous value
+    /// Whether a sensitivity mask redacts the whole node. A mark on one side redacts both sides, because the previous value
     /// of a newly marked attribute must not be shown.
     pub fn is_sensitive(&self) -> bool {
         self.before_sensitive.hides(self.before)
@@ -63,16 +63,17 @@ impl<'m, 'd> DiffNode<'m, 'd> {
         let [mut before, mut after] = [self.before, self.after].map(|side| side.map_or(&[][..], Value::fields));
         let mut unknown = self.unknown.keys();
         let mut children = Vec::with_capacity(before.len().max(after.len()) + unknown.len());
-        while let Some(key) = lowest(lowest(first_key(before), first_key(after)), first_key(unknown)) {
+        while let Some(key) = min_key(min_key(first_key(before), first_key(after)), first_key(unknown)) {
             let node = Self {
-                before: take(&mut before, key),
-                after: take(&mut after, key),
+                before: take_field(&mut before, key),
+                after: take_field(&mut after, key),
                 before_sensitive: self.before_sensitive.field(key),
                 after_sensitive: self.after_sensitive.field(key),
-                unknown: take(&mut unknown, key).unwrap_or(&CLEAR),
+                unknown: take_field(&mut unknown, key).unwrap_or(&CLEAR),
             };
             children.push((PathStep::Key(key), node));
         }
+
         let sides = [self.before, self.after].into_iter().flatten();
         let longest = sides.map(|value| value.elements().len()).max().unwrap_or_default();
         children.extend((0..longest).map(PathStep::Position).map(|step| (step, self.child(step))));
@@ -108,14 +109,13 @@ impl<'m, 'd> DiffNode<'m, 'd> {
     }
 }
 
-/// Fields that are sorted by their keys.
-type Fields<'m, 'd, T> = &'m [(Cow<'d, str>, T)];
+type SortedFields<'m, 'd, T> = &'m [(Cow<'d, str>, T)];
 
-fn first_key<'m, T>(fields: Fields<'m, '_, T>) -> Option<&'m str> {
+fn first_key<'m, T>(fields: SortedFields<'m, '_, T>) -> Option<&'m str> {
     fields.first().map(|(key, _)| key.as_ref())
 }
 
-fn lowest<'m>(one: Option<&'m str>, other: Option<&'m str>) -> Option<&'m str> {
+fn min_key<'m>(one: Option<&'m str>, other: Option<&'m str>) -> Option<&'m str> {
     match (one, other) {
         (Some(one), Some(other)) => Some(std::cmp::min_by(one, other, |one, other| key_order(one, other))),
         (one, other) => one.or(other),
@@ -123,7 +123,7 @@ fn lowest<'m>(one: Option<&'m str>, other: Option<&'m str>) -> Option<&'m str> {
 }
 
 /// Takes the first field if its key is `key`.
-fn take<'m, T>(fields: &mut Fields<'m, '_, T>, key: &str) -> Option<&'m T> {
+fn take_field<'m, T>(fields: &mut SortedFields<'m, '_, T>, key: &str) -> Option<&'m T> {
     let ((name, field), rest) = fields.split_first()?;
     if name != key {
         return None;

@@ -1,4 +1,4 @@
-//! Outlines: what can be said of a hidden value without showing a secret.
+//! Outlines: the parts of a redacted value that can be shown without revealing a secret.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,17 +11,17 @@ use crate::search::SecretSearch;
 use crate::search::encodings::unescape;
 use crate::search::pieces::Piece;
 
-/// Follows the path of an attribute in the key of its outline. No path ends so.
+/// The suffix that turns an attribute path into the key of its outline. No path ends in it.
 pub const SUFFIX: &str = " (outline)";
-/// Stands for a hidden value.
+/// The placeholder for a redacted value.
 pub const HIDDEN: &str = "(sensitive value)";
-/// Stands for a hidden value that differs from the one before the change.
+/// The placeholder for a redacted value that differs from the one before the change.
 pub(super) const CHANGED: &str = "(new sensitive value)";
-/// These stand for an unchanged value whose mark goes, or changes otherwise.
+/// The placeholders for an unchanged value whose mark is removed or changed.
 const UNMARKED: &str = "(sensitive value, unchanged, no longer marked as sensitive)";
 const REMARKED: &str = "(sensitive value, only its mark changes)";
 
-/// Stands for a hidden value where it must not be taken for another one. `place` counts from zero.
+/// Returns a placeholder that distinguishes one redacted value from others. `place` counts from zero.
 pub(super) fn numbered(place: usize) -> String {
     format!("(sensitive value {})", place + 1)
 }
@@ -37,24 +37,24 @@ fn mask_at_end(text: &str) -> Option<&str> {
     Some(if matches!(mask, UNMARKED | REMARKED) { HIDDEN } else { mask })
 }
 
-/// Both sides of a hidden attribute, with masks in place of secrets. An unset value is null. The sides are equal only if the
-/// values are. An outline is for people: to rules, the attribute stays hidden.
+/// Both sides of a redacted attribute, with masks in place of secrets. An unset value is null. The sides are equal only if the
+/// values are. An outline is for people: to rules, the attribute stays redacted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outline {
-    /// Before the change, if the path exists then.
+    /// The outline before the change, if the path exists then.
     pub before: Option<Value<'static>>,
-    /// After the change, if the path exists then.
+    /// The outline after the change, if the path exists then.
     pub after: Option<Value<'static>>,
 }
 
 impl Outline {
-    /// The outline of values that are hidden as a whole.
+    /// The outline of values that are redacted as a whole.
     pub(super) fn from_whole(before: Option<&Value<'_>>, after: Option<&Value<'_>>) -> Self {
-        let masked = |value, mask: &'static str| if is_unset(value) { Value::Null } else { Value::String(mask.into()) };
+        let redact = |value, mask: &'static str| if is_unset(value) { Value::Null } else { Value::String(mask.into()) };
         let changes = before.is_some_and(|before| !is_unset(before)) && before != after;
         Self {
-            before: before.map(|value| masked(value, HIDDEN)),
-            after: after.map(|value| masked(value, if changes { CHANGED } else { HIDDEN })),
+            before: before.map(|value| redact(value, HIDDEN)),
+            after: after.map(|value| redact(value, if changes { CHANGED } else { HIDDEN })),
         }
     }
 
@@ -64,25 +64,29 @@ impl Outline {
         Self { after: self.after.map(|after| if after == Value::Null { after } else { mask }), ..self }
     }
 
-    /// What people read if only the mark of the value changes.
+    /// Returns the placeholder to display if only the mark of the value changes.
     pub fn change_of_mark(&self) -> Option<&str> {
         self.after.as_ref()?.text().filter(|text| matches!(*text, UNMARKED | REMARKED))
     }
 
-    /// The outline of texts with copies of secrets. `None` if they have to be hidden as a whole.
+    /// The outline of texts with copies of secrets. `None` if they have to be redacted as a whole.
     pub(super) fn from_texts(
         before: Option<&Value<'_>>,
         after: Option<&Value<'_>>,
         secrets: &SecretSearch,
     ) -> Option<Self> {
-        let (mut old, new) = (Text::of(before, secrets)?, Text::of(after, secrets)?);
-        old.hide_predecessors(&new);
-        if new.is_all_hidden() || (new.pieces.is_empty() && old.is_all_hidden()) {
+        let mut old = SplitText::new(before, secrets)?;
+        let new = SplitText::new(after, secrets)?;
+        old.redact_predecessors(&new);
+        if new.is_fully_redacted() || (new.pieces.is_empty() && old.is_fully_redacted()) {
             return None;
         }
-        let (old_secrets, new_secrets) = (old.secrets(), new.secrets());
+
+        let old_secrets = old.secrets();
+        let new_secrets = new.secrets();
         let places: BTreeMap<&String, usize> =
             old_secrets.iter().enumerate().rev().map(|(at, one)| (one, at)).collect();
+
         // With equal masks, a secret in the place of another would read as no change.
         let mut pairs = new_secrets.iter().enumerate();
         let moves =
@@ -92,14 +96,16 @@ impl Outline {
             None if !old.pieces.is_empty() => CHANGED.to_owned(),
             _ => HIDDEN.to_owned(),
         };
-        let (old_text, new_text) = (old.masked(mask), new.masked(mask));
+        let old_text = old.redact(mask);
+        let new_text = new.redact(mask);
         Some(Self { before: before.map(|_| old_text), after: after.map(|_| new_text) })
     }
 
-    /// The outline of a container. `None` if nothing in it can be read: then its keys stay hidden too.
+    /// The outline of a container. `None` if nothing in it can be read: then its keys stay redacted too.
     pub(super) fn from_parts(parts: &[(PathStep<'_>, Self)]) -> Option<Self> {
         let container = |side: fn(&Self) -> Option<Value<'static>>| {
-            let (mut fields, mut items) = (Vec::new(), Vec::new());
+            let mut fields = Vec::new();
+            let mut items = Vec::new();
             for (step, part) in parts {
                 match step {
                     PathStep::Key(key) => fields.extend(side(part).map(|field| ((*key).to_owned().into(), field))),
@@ -109,6 +115,7 @@ impl Outline {
             let object = (!fields.is_empty()).then(|| Value::Object(fields.into()));
             object.or_else(|| (!items.is_empty()).then(|| Value::Array(items.into())))
         };
+
         let is_readable = parts.iter().any(|(_, part)| part.is_partly_readable());
         is_readable.then(|| Self {
             before: container(|part| part.before.clone()),
@@ -123,7 +130,7 @@ impl Outline {
             .any(|side| *side != Value::Null && !matches!(side.text(), Some(HIDDEN | CHANGED | UNMARKED | REMARKED)))
     }
 
-    /// Whether a hidden part of the value comes, goes or changes.
+    /// Whether a redacted part of the value comes, goes or changes.
     #[must_use]
     pub fn hides_change(&self) -> bool {
         if self.before == self.after {
@@ -140,7 +147,7 @@ impl Outline {
         before != after
     }
 
-    /// Whether the outline says more than that a hidden value comes or goes.
+    /// Whether the outline says more than that a redacted value comes or goes.
     pub fn says_something(&self) -> bool {
         self.sides().count() == 2 || self.sides().any(|side| side.text() != Some(HIDDEN))
     }
@@ -150,7 +157,7 @@ impl Outline {
     }
 }
 
-/// A side of an outline that was read. `None` if it contains what no outline does.
+/// Copies one side of a parsed outline. Returns `None` for booleans and numbers, which no outline has.
 pub fn owned(value: &Value<'_>) -> Option<Value<'static>> {
     Some(match value {
         Value::Null => Value::Null,
@@ -170,24 +177,27 @@ pub(super) fn is_unset(value: &Value<'_>) -> bool {
 }
 
 /// The lines and JSON strings of the texts `old` that a secret in the texts `new` may have replaced.
-pub(crate) fn predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secrets: &SecretSearch) -> Vec<String> {
+pub(crate) fn find_predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secrets: &SecretSearch) -> Vec<String> {
     let [mut old, new] = [old, new].map(|texts| {
-        let whole = |text| vec![Piece { text, label: Some(""), is_hidden: true }];
+        let whole = |text| vec![Piece { text, label: Some(""), is_redacted: true }];
         let pieces = texts.iter().flat_map(|text| secrets.pieces(text).map_or_else(|| whole(*text), |(all, _)| all));
-        Text { pieces: pieces.collect(), is_json: false }
+        SplitText { pieces: pieces.collect(), is_json: false }
     });
-    let known: Vec<bool> = old.pieces.iter().map(|piece| piece.is_hidden).collect();
-    old.hide_predecessors(&new);
-    let found = old.pieces.iter().zip(known).filter(|(piece, is_known)| piece.is_hidden && !is_known);
+
+    let known: Vec<bool> = old.pieces.iter().map(|piece| piece.is_redacted).collect();
+    old.redact_predecessors(&new);
+    let found = old.pieces.iter().zip(known).filter(|(piece, is_known)| piece.is_redacted && !is_known);
     let mut found: BTreeSet<&str> = found.map(|(piece, _)| piece.text.trim()).filter(|text| !text.is_empty()).collect();
-    // A line that only grows was not replaced, and as a secret it would hide what it has gained.
+
+    // A line that only grows was not replaced, and as a secret it would redact what it has gained.
     if let Ok(search) = AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(&found) {
-        for piece in new.pieces.iter().filter(|piece| !piece.is_hidden) {
+        for piece in new.pieces.iter().filter(|piece| !piece.is_redacted) {
             for kept in search.find_iter(piece.text).filter_map(|at| piece.text.get(at.range())) {
                 found.remove(kept);
             }
         }
     }
+
     let unquoted = |text: &str| {
         let mut reader = Reader::of(text);
         reader.string().ok().filter(|_| reader.end().is_ok()).map_or_else(|| text.to_owned(), Into::into)
@@ -197,72 +207,74 @@ pub(crate) fn predecessors(old: &BTreeSet<&str>, new: &BTreeSet<&str>, secrets: 
 
 /// One side of a changed text. An unset one has no pieces.
 #[derive(Default)]
-struct Text<'t> {
+struct SplitText<'t> {
     pieces: Vec<Piece<'t>>,
     is_json: bool,
 }
 
-impl<'t> Text<'t> {
-    fn of(value: Option<&'t Value<'_>>, secrets: &SecretSearch) -> Option<Self> {
+impl<'t> SplitText<'t> {
+    fn new(value: Option<&'t Value<'_>>, secrets: &SecretSearch) -> Option<Self> {
         let Some(value) = value.filter(|value| !is_unset(value)) else { return Some(Self::default()) };
         let (mut pieces, is_json) = secrets.pieces(value.text()?)?;
-        // What reads like a mask becomes one, so that it cannot make a change look like none.
+        // Text that looks like a placeholder is redacted, so that it cannot disguise a change.
         for piece in pieces.iter_mut().filter(|piece| piece.label.is_some()) {
             let plain = unescape(piece.text);
             let plain = plain.as_deref().unwrap_or(piece.text).trim().trim_matches('"');
-            piece.is_hidden |= is_mask(plain);
+            piece.is_redacted |= is_mask(plain);
         }
         Some(Self { pieces, is_json })
     }
 
-    fn is_all_hidden(&self) -> bool {
-        !self.pieces.is_empty() && self.pieces.iter().all(|piece| piece.is_hidden || piece.text.trim().is_empty())
+    fn is_fully_redacted(&self) -> bool {
+        !self.pieces.is_empty() && self.pieces.iter().all(|piece| piece.is_redacted || piece.text.trim().is_empty())
     }
 
-    /// Hides what a new secret in `new` may have replaced: a plan does not know the former value of a variable. A removed piece
+    /// Redacts what a new secret in `new` may have replaced: a plan does not know the former value of a variable. A removed piece
     /// stays readable only if its label shows that it is something else.
-    fn hide_predecessors(&mut self, new: &Self) {
+    fn redact_predecessors(&mut self, new: &Self) {
         let mut surplus: BTreeMap<Option<&str>, isize> = BTreeMap::new();
         for (text, step) in [(new, 1), (&*self, -1)] {
-            for piece in text.pieces.iter().filter(|piece| piece.is_hidden) {
+            for piece in text.pieces.iter().filter(|piece| piece.is_redacted) {
                 *surplus.entry(piece.label).or_default() += step;
             }
         }
+
         surplus.retain(|_, more| *more > 0);
         if surplus.is_empty() {
             return;
         }
+
         let (kept, labels): (BTreeSet<_>, BTreeSet<_>) =
             new.pieces.iter().map(|piece| (piece.text.trim(), piece.label)).unzip();
         for piece in self.pieces.iter_mut().filter(|piece| piece.label.is_some() && !kept.contains(piece.text.trim())) {
-            piece.is_hidden |=
+            piece.is_redacted |=
                 piece.label == Some("") || surplus.contains_key(&piece.label) || !labels.contains(&piece.label);
         }
     }
 
-    /// What the masks stand for, in their order.
+    /// Returns the redacted texts, in order.
     fn secrets(&self) -> Vec<String> {
         let mut secrets = Vec::new();
-        self.masked(|secret| {
+        self.redact(|secret| {
             secrets.push(secret);
             String::new()
         });
         secrets
     }
 
-    /// The text with one mask for each row of hidden pieces, so that the length of a secret does not show.
-    fn masked(&self, mut mask_of: impl FnMut(String) -> String) -> Value<'static> {
+    /// The text with one mask for each row of redacted pieces, so that the length of a secret does not show.
+    fn redact(&self, mut to_mask: impl FnMut(String) -> String) -> Value<'static> {
         let mut out = String::new();
-        for row in self.pieces.chunk_by(|one, next| one.is_hidden == next.is_hidden) {
+        for row in self.pieces.chunk_by(|one, next| one.is_redacted == next.is_redacted) {
             let text: String = row.iter().map(|piece| piece.text).collect();
-            match row.first().filter(|piece| piece.is_hidden) {
+            match row.first().filter(|piece| piece.is_redacted) {
                 None => out.push_str(&text),
                 Some(Piece { label, .. }) if self.is_json => {
-                    out.extend(["\"", &mask_of(format!("{label:?}{text}")), "\""]);
+                    out.extend(["\"", &to_mask(format!("{label:?}{text}")), "\""]);
                 }
                 Some(_) => {
                     let end = if text.ends_with('\n') { "\n" } else { "" };
-                    out.extend([mask_of(text).as_str(), end]);
+                    out.extend([to_mask(text).as_str(), end]);
                 }
             }
         }

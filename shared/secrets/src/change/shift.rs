@@ -1,4 +1,4 @@
-//! Lists whose secrets do not keep their positions. A mark hides its position on both sides, and with it the public value
+//! Lists whose secrets do not keep their positions. A mark redacts its position on both sides, and with it the public value
 //! that is there on the other side. So such a list gets one outline, in which each side has its own masks.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,25 +24,27 @@ pub(crate) struct ShiftedList<'m, 'd, F> {
 }
 
 impl<'m, 'd, F: Fn(&Value<'_>) -> bool> ShiftedList<'m, 'd, F> {
-    /// `None` if `list` is compared by position, or hidden as a whole.
+    /// Returns `None` if `list` is compared by position, or redacted as a whole.
     pub(crate) fn new(list: DiffNode<'m, 'd>, is_copy: F) -> Option<Self> {
         let (Value::Array(old), after @ Value::Array(new)) = (list.before?, list.after?) else { return None };
         if old == new || !list.unknown.is_clear() || list.after_sensitive.hides(list.after) {
             return None;
         }
+
         let mut shift = Self { list, is_copy, moved: BTreeSet::new(), kept: None };
         if list.is_sensitive() {
             add_leaves(after, shift.kept.insert(BTreeSet::new()));
             return list.before_sensitive.is_clear().then_some(shift);
         }
+
         let mut positions: BTreeMap<Vec<u8>, [Vec<usize>; 2]> = BTreeMap::new();
         let mut facing_public = BTreeSet::new();
         for position in 0..old.len().max(new.len()) {
             for (is_after, side) in [(false, reversed(list)), (true, list)] {
                 shift.find_secrets(side.child(PathStep::Position(position)), &mut |secret, faces_public| {
-                    let [before, after] = positions.entry(bytes(secret)).or_default();
+                    let [before, after] = positions.entry(to_bytes(secret)).or_default();
                     if is_after { after } else { before }.push(position);
-                    facing_public.extend(faces_public.then(|| bytes(secret)));
+                    facing_public.extend(faces_public.then(|| to_bytes(secret)));
                 });
             }
         }
@@ -65,10 +67,10 @@ impl<'m, 'd, F: Fn(&Value<'_>) -> bool> ShiftedList<'m, 'd, F> {
         }
     }
 
-    /// Both sides, with `mask` of each hidden value and of whether it stands after the change.
+    /// Returns both sides with each secret replaced by `mask`, which is also told whether the side is the one after the change.
     pub(crate) fn redact_sides(&self, mut mask: impl FnMut(&Value<'d>, bool) -> Value<'d>) -> [Value<'d>; 2] {
         [(reversed(self.list), false), (self.list, true)]
-            .map(|(list, is_after)| self.masked_parts(list, &mut |value| mask(value, is_after)))
+            .map(|(list, is_after)| self.redact_children(list, &mut |value| mask(value, is_after)))
     }
 
     /// The sides are JSON texts, because an outline has no numbers.
@@ -80,36 +82,40 @@ impl<'m, 'd, F: Fn(&Value<'_>) -> bool> ShiftedList<'m, 'd, F> {
             }
             let next = numbers.len();
             let number = if is_after {
-                numbers.get(&bytes(secret))
+                numbers.get(&to_bytes(secret))
             } else {
-                Some(&*numbers.entry(bytes(secret)).or_insert(next))
+                Some(&*numbers.entry(to_bytes(secret)).or_insert(next))
             };
             Value::String(number.map_or(CHANGED.into(), |number| numbered(*number).into()))
         });
         let [before, after] =
-            sides.map(|side| Some(Value::String(String::from_utf8_lossy(&bytes(&side)).into_owned().into())));
+            sides.map(|side| Some(Value::String(String::from_utf8_lossy(&to_bytes(&side)).into_owned().into())));
         Outline { before, after }
     }
 
-    fn masked(&self, mut node: DiffNode<'_, 'd>, mask: &mut impl FnMut(&Value<'d>) -> Value<'d>) -> Option<Value<'d>> {
+    fn redact(&self, mut node: DiffNode<'_, 'd>, mask: &mut impl FnMut(&Value<'d>) -> Value<'d>) -> Option<Value<'d>> {
         let value = node.after?;
-        if node.before_sensitive.hides(node.before) && node.before.is_some_and(|one| self.moved.contains(&bytes(one))) {
+        if node.before_sensitive.hides(node.before)
+            && node.before.is_some_and(|one| self.moved.contains(&to_bytes(one)))
+        {
             node = DiffNode { before: None, before_sensitive: &CLEAR, ..node };
         }
-        let is_gone = is_leaf(value) && self.kept.as_ref().is_some_and(|kept| !kept.contains(&bytes(value)));
+
+        let is_gone = is_leaf(value) && self.kept.as_ref().is_some_and(|kept| !kept.contains(&to_bytes(value)));
         Some(if is_gone || node.is_sensitive() || (self.is_copy)(value) || value.text().is_some_and(is_mask) {
             mask(value)
         } else if is_leaf(value) {
             value.clone()
         } else {
-            self.masked_parts(node, mask)
+            self.redact_children(node, mask)
         })
     }
 
-    fn masked_parts(&self, node: DiffNode<'_, 'd>, mask: &mut impl FnMut(&Value<'d>) -> Value<'d>) -> Value<'d> {
-        let (mut fields, mut items) = (Vec::new(), Vec::new());
+    fn redact_children(&self, node: DiffNode<'_, 'd>, mask: &mut impl FnMut(&Value<'d>) -> Value<'d>) -> Value<'d> {
+        let mut fields = Vec::new();
+        let mut items = Vec::new();
         for (step, child) in node.children() {
-            let part = self.masked(child, mask);
+            let part = self.redact(child, mask);
             match step {
                 PathStep::Key(key) => fields.extend(part.map(|field| (key.to_owned().into(), field))),
                 PathStep::Position(_) => items.extend(part),
@@ -132,12 +138,12 @@ const fn reversed<'m, 'd>(node: DiffNode<'m, 'd>) -> DiffNode<'m, 'd> {
 }
 
 fn add_leaves(value: &Value<'_>, leaves: &mut BTreeSet<Vec<u8>>) {
-    leaves.extend(is_leaf(value).then(|| bytes(value)));
+    leaves.extend(is_leaf(value).then(|| to_bytes(value)));
     value.elements().iter().for_each(|item| add_leaves(item, leaves));
     value.fields().iter().for_each(|(_, field)| add_leaves(field, leaves));
 }
 
-fn bytes(value: &Value<'_>) -> Vec<u8> {
+fn to_bytes(value: &Value<'_>) -> Vec<u8> {
     let mut out = Vec::new();
     write_value(&mut out, value);
     out

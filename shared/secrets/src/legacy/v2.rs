@@ -27,7 +27,7 @@ const MIN_LINE_BYTES: usize = 24;
 pub(super) fn build_search(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> SecretSearch {
     let mut secrets = BTreeMap::new();
     let mut visitor = MarkVisitor::new(RulesVersion::V2, policy, |owner, path, value, cause| {
-        let outer = if cause == SecretCause::Withheld { Naming::Withheld } else { Naming::of_container(owner.name) };
+        let outer = if cause == SecretCause::Withheld { Naming::Withheld } else { Naming::from_container(owner.name) };
         let naming = path::parse(path).iter().flatten().fold(outer, |naming, step| match step {
             OwnedPathStep::Key(key) => naming.inside(key),
             OwnedPathStep::Position(_) => naming,

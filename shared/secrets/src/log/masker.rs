@@ -113,12 +113,12 @@ impl Masker {
     /// Replaces every secret in `text` by [`MASK`].
     #[must_use]
     pub fn mask(&self, text: &str) -> String {
-        let masked = mask_ranges(text, &self.find_ranges(text.as_bytes(), 0, false), 0..text.len());
-        let masked = Vec::from_iter(masked.split(MASK).map(|rest| self.search.redact_lines(rest, MASK))).join(MASK);
+        let redacted = redact_ranges(text, &self.find_ranges(text.as_bytes(), 0, false), 0..text.len());
+        let redacted = Vec::from_iter(redacted.split(MASK).map(|rest| self.search.redact_lines(rest, MASK))).join(MASK);
 
         // A script can print a credential that neither the plan nor the state has.
-        let credentials = find_credentials(&masked).into_iter().filter(|credential| credential.len() >= BLOCK_BYTES);
-        SecretSearch::from_texts(&Vec::from_iter(credentials.map(SensitiveText::new))).redact_lines(&masked, MASK)
+        let credentials = find_credentials(&redacted).into_iter().filter(|credential| credential.len() >= BLOCK_BYTES);
+        SecretSearch::from_texts(&Vec::from_iter(credentials.map(SensitiveText::new))).redact_lines(&redacted, MASK)
     }
 
     /// Locates the secrets in `text`, in order, and merges those that overlap. The first `covered` bytes are known to belong to one,
@@ -153,15 +153,15 @@ impl Masker {
 }
 
 /// Returns a `part` of `text`, with [`MASK`] in place of the `secrets`.
-pub(super) fn mask_ranges(text: &str, secrets: &[Range<usize>], part: Range<usize>) -> String {
-    let mut masked = String::new();
+pub(super) fn redact_ranges(text: &str, secrets: &[Range<usize>], part: Range<usize>) -> String {
+    let mut redacted = String::new();
     let mut copied = part.start;
 
     for secret in secrets.iter().filter(|secret| secret.start < part.end && secret.end > part.start) {
-        masked.extend([text.get(copied..secret.start).unwrap_or_default(), MASK]);
+        redacted.extend([text.get(copied..secret.start).unwrap_or_default(), MASK]);
         copied = secret.end;
     }
-    masked + text.get(copied..part.end).unwrap_or_default()
+    redacted + text.get(copied..part.end).unwrap_or_default()
 }
 
 /// Returns `secret` if `content` has all of it, as text or in base64, and otherwise those of its lines and JSON strings that
@@ -210,11 +210,11 @@ fn written_forms(text: &str) -> BTreeSet<String> {
         .replace("\\b", "\\u0008")
         .replace("\\f", "\\u000c");
     let quoted = json.replace("${", "$${").replace("%{", "%%{");
-    let ascii: String = json.chars().map(escape_beyond_ascii).collect();
+    let ascii: String = json.chars().map(escape_non_ascii).collect();
     [text.to_owned(), json, go, quoted, ascii].into()
 }
 
-fn escape_beyond_ascii(c: char) -> String {
+fn escape_non_ascii(c: char) -> String {
     if c.is_ascii() {
         return c.to_string();
     }

@@ -6,7 +6,7 @@ use serde_json::{Map, Value};
 use crate::rules::RulesVersion;
 use crate::search::layers::has_encoding;
 
-/// The placeholder for such an id.
+/// The placeholder for a redacted id.
 const NOT_SHOWN: &str = "(not shown)";
 
 /// The text of a message, without an id that is random or may be computed from a secret.
@@ -14,7 +14,9 @@ pub fn redact_new_id(message: &Map<String, Value>) -> String {
     let field = |name: &str, pointer: &str| {
         message.get(name).and_then(|value| value.pointer(pointer)?.as_str()).unwrap_or_default()
     };
-    let (text, id) = (field("@message", ""), field("hook", "/id_value"));
+
+    let text = field("@message", "");
+    let id = field("hook", "/id_value");
     // Data sources that render a text have its checksum as their id.
     let is_checksum =
         field("hook", "/action") == "read" && id.len() != "111122223333".len() && id.parse::<i64>().is_ok();

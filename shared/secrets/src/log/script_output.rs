@@ -5,22 +5,22 @@ use std::collections::BTreeMap;
 
 use serde_json::Value;
 
-use crate::log::masker::{Masker, mask_ranges};
+use crate::log::masker::{Masker, redact_ranges};
 
 /// The scripts that run, by the address of their resource.
 #[derive(Default)]
-pub struct ScriptOutput(BTreeMap<String, Script>);
+pub struct ScriptOutput(BTreeMap<String, ScriptBuffer>);
 
-/// What is held back of a script's output.
+/// The buffered output of one script.
 #[derive(Default)]
-struct Script {
-    lines: Vec<Line>,
+struct ScriptBuffer {
+    lines: Vec<OutputLine>,
     /// How many bytes of these lines belong to a secret that begins before them.
     covered: usize,
 }
 
-/// What the engine has passed on in one message.
-struct Line {
+/// The output in one message of the engine.
+struct OutputLine {
     /// The resource and the provisioner.
     prefix: String,
     text: String,
@@ -32,15 +32,18 @@ impl ScriptOutput {
         if !message.contains("\"provision_") {
             return (Vec::new(), false);
         }
+
         let message: Value = serde_json::from_str(message).unwrap_or_default();
         let text = |pointer: &str| message.pointer(pointer).and_then(Value::as_str);
         let Some(address) = text("/hook/resource/addr") else {
             return (Vec::new(), false);
         };
+
         let line = text("/hook/output").and_then(|output| {
             let prefix = text("/@message")?.strip_suffix(output)?.to_owned();
-            Some(Line { prefix, text: output.to_owned() })
+            Some(OutputLine { prefix, text: output.to_owned() })
         });
+
         let Some(line) = line else {
             // The script begins or has ended.
             return (self.0.remove(address).map_or_else(Vec::new, |script| script.end(masker)), false);
@@ -50,14 +53,14 @@ impl ScriptOutput {
         (script.release(masker, |text| masker.find_unfinished(text)), true)
     }
 
-    /// Returns what is held back, when the engine has ended.
+    /// Flushes the buffered lines after the engine has exited.
     pub fn end(&mut self, masker: &Masker) -> Vec<String> {
         std::mem::take(&mut self.0).into_values().flat_map(|script| script.end(masker)).collect()
     }
 }
 
-impl Script {
-    fn push(&mut self, line: Line, masker: &Masker) {
+impl ScriptBuffer {
+    fn push(&mut self, line: OutputLine, masker: &Masker) {
         // Engines cut the spaces at the end of a line. If a secret can go on with one there, it gets it back.
         let text: String = self.lines.iter().map(|line| line.text.as_str()).chain([" "]).collect();
         if let Some(last) = self.lines.last_mut()
@@ -75,21 +78,23 @@ impl Script {
     /// Returns the lines before the place that `hold_from` finds in their joined text, without secrets.
     fn release(&mut self, masker: &Masker, hold_from: impl Fn(&[u8]) -> usize) -> Vec<String> {
         let text: String = self.lines.iter().map(|line| line.text.as_str()).collect();
-        let (secrets, hold_from) =
-            (masker.find_ranges(text.as_bytes(), self.covered, false), hold_from(text.as_bytes()));
+        let secrets = masker.find_ranges(text.as_bytes(), self.covered, false);
+        let hold_from = hold_from(text.as_bytes());
         let mut end = 0;
-        let is_complete = |line: &&Line| {
+        let is_complete = |line: &&OutputLine| {
             end += line.text.len();
             end <= hold_from
         };
+
         let held = self.lines.split_off(self.lines.iter().take_while(is_complete).count());
         let mut start = 0;
         let mut printed = Vec::new();
         for line in std::mem::replace(&mut self.lines, held) {
             let end = start + line.text.len();
-            printed.push(line.prefix + &mask_ranges(&text, &secrets, start..end));
+            printed.push(line.prefix + &redact_ranges(&text, &secrets, start..end));
             start = end;
         }
+
         if start > 0 {
             let crossing = secrets.iter().filter(|secret| secret.start < start);
             self.covered = crossing.map(|secret| secret.end.saturating_sub(start)).max().unwrap_or(0);
@@ -111,7 +116,7 @@ mod tests {
             .to_string()
     }
 
-    /// What is printed after each message, and at the end.
+    /// Returns the lines printed after each message, and at the end.
     fn printed(secrets: &[&str], messages: &[String]) -> Vec<Vec<String>> {
         let masker = Masker::default().with_workspace_secrets(secrets.iter().copied());
         let mut scripts = ScriptOutput::default();

@@ -2,17 +2,17 @@
 
 use crate::log::masker::{MASK, Masker};
 
-/// Masks a text that comes in pieces: what might still become a secret is held back until it is known.
+/// Redacts a text that arrives in chunks. Bytes that may begin a secret are buffered until that is decided.
 #[derive(Default)]
 pub struct StreamMasker {
     pub(super) pending: Vec<u8>,
     covered: usize,
-    /// Whether the last byte before what is pending is a letter or a digit.
+    /// Whether the byte before `pending` is a letter or a digit.
     follows_word: bool,
 }
 
 impl StreamMasker {
-    /// Takes the next piece and gives what is safe to print.
+    /// Appends a chunk, and returns the bytes that are safe to print.
     pub fn push(&mut self, masker: &Masker, piece: &[u8]) -> Vec<u8> {
         self.pending.extend_from_slice(piece);
         // The byte behind a secret can tell whether it is one.
@@ -20,12 +20,12 @@ impl StreamMasker {
         self.advance(masker, cut)
     }
 
-    /// Gives the rest.
+    /// Flushes the buffer at the end of the stream.
     pub fn finish(&mut self, masker: &Masker) -> Vec<u8> {
         self.advance(masker, self.pending.len())
     }
 
-    /// Prints up to `cut`. Every secret that begins before it lies wholly in what is pending.
+    /// Redacts and returns the bytes up to `cut`. Every secret that begins before it lies wholly in `pending`.
     fn advance(&mut self, masker: &Masker, mut cut: usize) -> Vec<u8> {
         // A character is never printed in halves.
         while self.pending.get(cut).is_some_and(|byte| byte & 0b1100_0000 == 0b1000_0000) {
@@ -34,6 +34,7 @@ impl StreamMasker {
         if cut == 0 {
             return Vec::new();
         }
+
         let mut safe = Vec::new();
         let mut printed = 0;
         let mut covered = 0;
@@ -48,6 +49,7 @@ impl StreamMasker {
             printed = range.end;
             covered = range.end.saturating_sub(cut);
         }
+
         safe.extend_from_slice(self.pending.get(printed..cut).unwrap_or_default());
         self.follows_word = self.pending.get(cut - 1).is_some_and(u8::is_ascii_alphanumeric);
         self.pending.drain(..cut);

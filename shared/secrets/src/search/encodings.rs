@@ -63,7 +63,7 @@ pub(crate) fn classify(text: &str) -> u8 {
     text.bytes().fold(0, |classes, byte| classes | look_up(byte).0)
 }
 
-/// The text without the escapes of JSON, HTML and URLs. `None` if there are none.
+/// Decodes JSON, HTML and URL escapes. Returns `None` if there are none.
 pub(crate) fn unescape(text: &str) -> Option<String> {
     let mut current = unescape_once(text)?;
     for _ in 1..MAX_ESCAPE_DEPTH {
@@ -79,6 +79,7 @@ fn unescape_once(text: &str) -> Option<String> {
     if classify(text) & SPECIAL == 0 {
         return None;
     }
+
     let mut out = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     let mut changed = false;
@@ -87,9 +88,9 @@ fn unescape_once(text: &str) -> Option<String> {
         out.extend_from_slice(plain);
         let (first, tail) = marked.split_first()?;
         let escape = match first {
-            b'\\' => backslash(tail),
-            b'%' => hex_digits(tail, 2).map(|code| (code, 2)),
-            _ => entity(tail),
+            b'\\' => parse_backslash_escape(tail),
+            b'%' => parse_hex(tail, 2).map(|code| (code, 2)),
+            _ => parse_html_entity(tail),
         };
         match escape {
             Some((code, length)) => {
@@ -115,15 +116,15 @@ fn unescape_once(text: &str) -> Option<String> {
 }
 
 /// The character after a backslash, and the length of the escape.
-fn backslash(tail: &[u8]) -> Option<(u32, usize)> {
+fn parse_backslash_escape(tail: &[u8]) -> Option<(u32, usize)> {
     let code = match tail.first()? {
         b'n' => '\n'.into(),
         b'r' => '\r'.into(),
         b't' => '\t'.into(),
         b'u' => {
-            let high = hex_digits(tail.get(1..)?, 4)?;
+            let high = parse_hex(tail.get(1..)?, 4)?;
             // A character outside the first plane has two escapes.
-            let low = tail.get(5..)?.strip_prefix(b"\\u").and_then(|low| hex_digits(low, 4));
+            let low = tail.get(5..)?.strip_prefix(b"\\u").and_then(|low| parse_hex(low, 4));
             return Some(match low {
                 Some(low @ 0xdc00..0xe000) if (0xd800..0xdc00).contains(&high) => {
                     (0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00), 11)
@@ -131,7 +132,7 @@ fn backslash(tail: &[u8]) -> Option<(u32, usize)> {
                 _ => (high, 5),
             });
         }
-        b'x' => return hex_digits(tail.get(1..)?, 2).map(|code| (code, 3)),
+        b'x' => return parse_hex(tail.get(1..)?, 2).map(|code| (code, 3)),
         byte if byte.is_ascii_punctuation() => u32::from(*byte),
         _ => return None,
     };
@@ -139,7 +140,7 @@ fn backslash(tail: &[u8]) -> Option<(u32, usize)> {
 }
 
 /// The character after an ampersand, and the length of the escape.
-fn entity(tail: &[u8]) -> Option<(u32, usize)> {
+fn parse_html_entity(tail: &[u8]) -> Option<(u32, usize)> {
     let end = tail.iter().take(8).position(|byte| *byte == b';')?;
     let name = std::str::from_utf8(tail.get(..end)?).ok()?;
     let code = match name {
@@ -159,7 +160,7 @@ fn entity(tail: &[u8]) -> Option<(u32, usize)> {
     Some((code, end + 1))
 }
 
-fn hex_digits(text: &[u8], count: usize) -> Option<u32> {
+fn parse_hex(text: &[u8], count: usize) -> Option<u32> {
     let digits = text.get(..count)?;
     digits.iter().try_fold(0, |code, byte| Some(code * 16 + char::from(*byte).to_digit(16)?))
 }
@@ -167,9 +168,10 @@ fn hex_digits(text: &[u8], count: usize) -> Option<u32> {
 /// Whether base64 or hex at the end of `line` can continue in `next`.
 pub(crate) fn is_wrapped(line: &str, next: &str) -> bool {
     let is_digit = |c: char| c.is_ascii_alphanumeric() || "+/-_".contains(c);
-    let (line, next) = (line.trim_end().trim_end_matches('\\'), next.trim());
+    let line = line.trim_end().trim_end_matches('\\');
+    let next = next.trim();
     let behind = next.trim_start_matches(is_digit);
-    // What follows the first word tells an encoding from a key, a command or an element of a list.
+    // The text after the first word distinguishes an encoding from a key, a command or a list element.
     let ends_there =
         !behind.starts_with(':') && !behind.trim_start_matches(['=', ' ', '"', '\'']).starts_with(is_digit);
     line.len() - line.trim_end_matches(is_digit).len() >= MIN_WRAPPED_CHARS
@@ -177,9 +179,10 @@ pub(crate) fn is_wrapped(line: &str, next: &str) -> bool {
         && (ends_there || next.len() - behind.len() >= MIN_WRAPPED_CHARS && !behind.starts_with(':'))
 }
 
-/// The text with each wrapped encoding on one line.
+/// Joins the lines of each wrapped encoding.
 pub(crate) fn unwrap_lines(text: &str) -> String {
-    let (mut out, mut last) = (String::with_capacity(text.len()), "");
+    let mut out = String::with_capacity(text.len());
+    let mut last = "";
     for line in text.lines() {
         out.extend([if is_wrapped(last, line) { "" } else { "\n" }, line.trim().trim_end_matches('\\')]);
         last = line;
@@ -187,7 +190,6 @@ pub(crate) fn unwrap_lines(text: &str) -> String {
     out
 }
 
-/// The text without white space.
 pub(crate) fn strip_whitespace(text: &str) -> String {
     text.split_ascii_whitespace().collect()
 }
@@ -293,7 +295,7 @@ pub(crate) fn spellings(text: &str) -> BTreeSet<String> {
     written.flat_map(|form| [unescape(&form), Some(form)]).flatten().collect()
 }
 
-/// The password in the address `scheme://user:password@host`.
+/// Extracts the password from the URL `scheme://user:password@host`.
 pub(crate) fn url_password(text: &str) -> Option<Cow<'_, str>> {
     let (_, rest) = text.split_once("://")?;
     let authority = rest.split(|c: char| c.is_whitespace() || "/?#\"'".contains(c)).next()?;

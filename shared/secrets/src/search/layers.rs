@@ -1,4 +1,4 @@
-//! Reads what a text has in base64, hex, gzip and MIME parts, also inside each other. Rules 4 depend on every detail.
+//! Decodes base64, hex, gzip and MIME parts in a text, including nested ones. Rules 4 depend on every detail.
 
 use std::collections::BTreeSet;
 use std::io::Read;
@@ -14,24 +14,23 @@ use crate::search::encodings::{
 };
 
 /// Encodings can be inside each other this many times.
-const MAX_DEPTH: usize = 8;
+const MAX_LAYER_DEPTH: usize = 8;
 /// All layers of a text together can be this many times as long as the text. So time grows no faster than the plan.
-const MAX_GROWTH: usize = 64;
+const MAX_GROWTH_FACTOR: usize = 64;
 /// The most bytes that one stream inflates to.
-const MAX_INFLATED: usize = 32 * 1024 * 1024;
+const MAX_INFLATED_BYTES: usize = 32 * 1024 * 1024;
 /// Shorter hex is not decoded.
-const MIN_HEX: usize = 16;
+const MIN_HEX_CHARS: usize = 16;
 /// The shortest digests have 128 bits: this many characters of base64, and of hex.
-pub(crate) const DIGEST_IN_BASE64: usize = 22;
-const DIGEST_IN_HEX: usize = 32;
-/// How gzip begins in base64.
-const GZIP_IN_BASE64: &str = "H4sI";
+pub(crate) const MIN_DIGEST_BASE64_CHARS: usize = 22;
+const MIN_DIGEST_HEX_CHARS: usize = 32;
+const GZIP_BASE64_PREFIX: &str = "H4sI";
 
 /// A text has more layers, or larger ones, than are read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct BeyondLimits;
 
-/// What the reader meets.
+/// The result of decoding one encoded run.
 #[derive(Clone, Copy)]
 pub(crate) enum Layer<'l> {
     /// A decoded text.
@@ -49,7 +48,7 @@ pub(crate) fn decode_all(
     if text.len() < MIN_BASE64_CHARS {
         return Ok(());
     }
-    LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH), rules, visit }.text(text, 0)
+    LayerReader { bytes_left: text.len().saturating_mul(MAX_GROWTH_FACTOR), rules, visit }.read_text(text, 0)
 }
 
 /// The encodings in `text` that cannot be read to their end.
@@ -64,16 +63,16 @@ pub(crate) fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<Strin
     found
 }
 
-/// The text of which all of `encoded` is the base64, with or without gzip. Nothing of `encoded` is left out.
+/// Decodes a text that is entirely base64, with or without gzip. Nothing of `encoded` is left out.
 pub(crate) fn decode_whole(encoded: &str) -> Option<String> {
-    if decode_start(encoded.as_bytes()).is_some_and(|start| !is_gzip(&start) && !begins_text(&start)) {
+    if decode_start(encoded.as_bytes()).is_some_and(|start| !is_gzip(&start) && !is_text_prefix(&start)) {
         return None;
     }
 
     let digits = strip_whitespace(encoded);
     let mut bytes = STANDARD_LENIENT.decode(&digits).ok().filter(|_| digits.len() >= MIN_BASE64_CHARS)?;
     if is_gzip(&bytes) {
-        let inflated = inflate(&bytes, digits.len().saturating_mul(MAX_GROWTH)).ok()?;
+        let inflated = inflate(&bytes, digits.len().saturating_mul(MAX_GROWTH_FACTOR)).ok()?;
         bytes = inflated.is_complete.then_some(inflated.bytes)?;
     }
     String::from_utf8(bytes).ok().filter(|text| is_text(text.as_bytes()) && !text.contains('\0'))
@@ -86,44 +85,47 @@ struct LayerReader<'v> {
 }
 
 impl LayerReader<'_> {
-    fn text(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
-        self.encodings(text, depth)?;
-        if let Some(plain) = from_quoted_printable(text) {
+    fn read_text(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
+        self.read_encodings(text, depth)?;
+        if let Some(plain) = decode_quoted_printable(text) {
             self.charge(plain.len(), depth)?;
             (self.visit)(Layer::Text(&plain));
-            self.encodings(&plain, depth + 1)?;
+            self.read_encodings(&plain, depth + 1)?;
         }
         Ok(())
     }
 
-    fn encodings(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
+    fn read_encodings(&mut self, text: &str, depth: usize) -> Result<(), BeyondLimits> {
         let plain = unescape(text);
         let text = plain.as_deref().unwrap_or(text);
         for run in find_runs(text, self.rules).filter_map(|place| text.get(place)) {
             match classify(run) & SPECIAL != 0 {
-                true => self.run(&strip_whitespace(run), depth)?,
-                false => self.run(run, depth)?,
+                true => self.read_run(&strip_whitespace(run), depth)?,
+                false => self.read_run(run, depth)?,
             }
         }
         Ok(())
     }
 
     /// Reads characters of base64. They can also be hex, or have a word before the encoding.
-    fn run(&mut self, run: &str, depth: usize) -> Result<(), BeyondLimits> {
-        let mut is_read = self.base64(run, depth)?;
+    fn read_run(&mut self, run: &str, depth: usize) -> Result<(), BeyondLimits> {
+        let mut is_read = self.read_base64(run, depth)?;
         if memchr::memchr(b'H', run.as_bytes()).is_some() {
-            for (at, _) in run.match_indices(GZIP_IN_BASE64).filter(|(at, _)| *at > 0) {
-                self.base64(run.get(at..).unwrap_or_default(), depth)?;
+            for (at, _) in run.match_indices(GZIP_BASE64_PREFIX).filter(|(at, _)| *at > 0) {
+                self.read_base64(run.get(at..).unwrap_or_default(), depth)?;
             }
         }
-        let long_enough = if run.len() < MIN_HEX { "" } else { run };
-        for digits in parts(long_enough).map(|part| part.trim_start_matches("0x")).filter(|part| is_hex(part, MIN_HEX))
+
+        let long_enough = if run.len() < MIN_HEX_CHARS { "" } else { run };
+        for digits in
+            parts(long_enough).map(|part| part.trim_start_matches("0x")).filter(|part| is_hex(part, MIN_HEX_CHARS))
         {
             let even = digits.get(..digits.len() / 2 * 2).unwrap_or_default();
             let mut bytes = vec![0; even.len() / 2];
-            let is_text = hex::decode_to_slice(even, &mut bytes).is_ok() && self.bytes(&bytes, depth)?;
+            let is_text = hex::decode_to_slice(even, &mut bytes).is_ok() && self.read_bytes(&bytes, depth)?;
             is_read |= is_text && digits.len() + "0x".len() >= run.len();
         }
+
         if !is_read && is_encoding(run) {
             (self.visit)(Layer::Unreadable(run));
         }
@@ -131,42 +133,42 @@ impl LayerReader<'_> {
     }
 
     /// Returns whether all of `run` is the base64 of a text.
-    fn base64(&mut self, run: &str, depth: usize) -> Result<bool, BeyondLimits> {
+    fn read_base64(&mut self, run: &str, depth: usize) -> Result<bool, BeyondLimits> {
         // Most runs are words or ids, and their first bytes tell that.
-        if decode_start(run.as_bytes()).is_some_and(|start| !is_compressed(&start) && !begins_text(&start)) {
+        if decode_start(run.as_bytes()).is_some_and(|start| !is_compressed(&start) && !is_text_prefix(&start)) {
             return Ok(false);
         }
-        self.bytes(&from_base64(run), depth)
+        self.read_bytes(&decode_base64(run), depth)
     }
 
     /// Returns whether `bytes` are a text, or can be inflated to one.
-    fn bytes(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
+    fn read_bytes(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
         if is_compressed(bytes) {
             self.charge(bytes.len(), depth)?;
             let inflated = inflate(bytes, self.bytes_left)?;
             if is_gzip(bytes) || inflated.is_complete {
                 // An archive has its files in plain text between binary headers.
                 let is_text = match is_compressed(&inflated.bytes) {
-                    true => self.bytes(&inflated.bytes, depth + 1)?,
-                    false => self.layer(&inflated.bytes, depth)?,
+                    true => self.read_bytes(&inflated.bytes, depth + 1)?,
+                    false => self.read_layer(&inflated.bytes, depth)?,
                 };
                 return Ok(is_text && inflated.is_complete);
             }
         }
-        if begins_text(bytes.get(..8).unwrap_or(bytes)) { self.layer(bytes, depth) } else { Ok(false) }
+        if is_text_prefix(bytes.get(..8).unwrap_or(bytes)) { self.read_layer(bytes, depth) } else { Ok(false) }
     }
 
-    fn layer(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
+    fn read_layer(&mut self, bytes: &[u8], depth: usize) -> Result<bool, BeyondLimits> {
         self.charge(bytes.len(), depth)?;
         // Text in UTF-16 has a zero beside each ASCII character.
         let text = String::from_utf8_lossy(bytes).replace('\0', "");
         (self.visit)(Layer::Text(&text));
-        self.text(&text, depth + 1)?;
+        self.read_text(&text, depth + 1)?;
         Ok(is_text(bytes))
     }
 
     fn charge(&mut self, bytes: usize, depth: usize) -> Result<(), BeyondLimits> {
-        self.bytes_left = self.bytes_left.checked_sub(bytes).filter(|_| depth < MAX_DEPTH).ok_or(BeyondLimits)?;
+        self.bytes_left = self.bytes_left.checked_sub(bytes).filter(|_| depth < MAX_LAYER_DEPTH).ok_or(BeyondLimits)?;
         Ok(())
     }
 }
@@ -203,8 +205,8 @@ fn next_line(bytes: &[u8], line: &Range<usize>) -> Option<Range<usize>> {
     (end > start && stands_alone && !is_boundary).then_some(start..end)
 }
 
-/// The bytes of a run, in either alphabet.
-fn from_base64(run: &str) -> Vec<u8> {
+/// Decodes a run in either alphabet.
+fn decode_base64(run: &str) -> Vec<u8> {
     let standard = |byte| match byte {
         b'-' => b'+',
         b'_' => b'/',
@@ -217,14 +219,16 @@ fn from_base64(run: &str) -> Vec<u8> {
 }
 
 /// The text without the escapes and soft line breaks of MIME, if a header names them.
-fn from_quoted_printable(text: &str) -> Option<String> {
+fn decode_quoted_printable(text: &str) -> Option<String> {
     let has_name_at = |at: usize| {
         let here = text.as_bytes().get(at..).unwrap_or_default();
         [b"quoted-printable", b"Quoted-Printable", b"QUOTED-PRINTABLE"].iter().any(|name| here.starts_with(*name))
     };
+
     memchr::memchr2_iter(b'q', b'Q', text.as_bytes()).find(|at| has_name_at(*at))?;
     let joined = text.replace("=\r\n", "").replace("=\n", "");
-    let (mut bytes, mut rest) = (Vec::with_capacity(joined.len()), joined.as_bytes());
+    let mut bytes = Vec::with_capacity(joined.len());
+    let mut rest = joined.as_bytes();
     while let Some((first, tail)) = rest.split_first() {
         let escaped = tail.split_at_checked(2).filter(|_| *first == b'=');
         match escaped.and_then(|(digits, behind)| Some((hex::decode(digits).ok()?, behind))) {
@@ -244,13 +248,13 @@ fn is_compressed(bytes: &[u8]) -> bool {
 }
 
 struct Inflated {
-    /// Of a damaged stream, what comes before the damage.
+    /// The output, up to the first error if the stream is corrupt.
     bytes: Vec<u8>,
     is_complete: bool,
 }
 
-fn inflate(compressed: &[u8], most_bytes: usize) -> Result<Inflated, BeyondLimits> {
-    let limit = most_bytes.min(MAX_INFLATED);
+fn inflate(compressed: &[u8], max_bytes: usize) -> Result<Inflated, BeyondLimits> {
+    let limit = max_bytes.min(MAX_INFLATED_BYTES);
     let decoder: Box<dyn Read> = match is_gzip(compressed) {
         true => Box::new(MultiGzDecoder::new(compressed)),
         false => Box::new(ZlibDecoder::new(compressed)),
@@ -261,7 +265,7 @@ fn inflate(compressed: &[u8], most_bytes: usize) -> Result<Inflated, BeyondLimit
 }
 
 /// Whether a text in UTF-8 or UTF-16 can begin with these bytes. The last character may be incomplete.
-fn begins_text(bytes: &[u8]) -> bool {
+fn is_text_prefix(bytes: &[u8]) -> bool {
     let bytes = bytes.strip_prefix(&[0xff, 0xfe]).unwrap_or(bytes);
     is_utf8_prefix(bytes) && !bytes.iter().any(is_binary)
 }
@@ -279,8 +283,8 @@ fn parts(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_ascii_alphanumeric())
 }
 
-fn is_hex(part: &str, least: usize) -> bool {
-    part.len() >= least && part.bytes().all(|byte| byte.is_ascii_hexdigit())
+fn is_hex(part: &str, min_chars: usize) -> bool {
+    part.len() >= min_chars && part.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 /// Whether a run is base64, base32 or hex of at least a digest, and no name. `cluster-XN6ZTJ4QW5BPLM2KDRC7HVAGEY` is a name.
@@ -288,6 +292,7 @@ fn is_encoding(run: &str) -> bool {
     let has_both_cases = |part: &str| {
         part.bytes().any(|byte| byte.is_ascii_uppercase()) && part.bytes().any(|byte| byte.is_ascii_lowercase())
     };
+
     let is_base64 = |part: &str| has_both_cases(part) && part.len() >= 10 && is_random(part);
     let is_padded = run.ends_with('=') && run.len().is_multiple_of(4) && has_both_cases(run);
     let is_base32 = |part: &str| {
@@ -297,8 +302,9 @@ fn is_encoding(run: &str) -> bool {
             && !has_both_cases(part)
             && part.bytes().all(|byte| byte.is_ascii_alphabetic() || matches!(byte, b'2'..=b'7'))
     };
-    run.len() >= DIGEST_IN_BASE64
-        && (is_padded || parts(run).any(|part| is_hex(part, DIGEST_IN_HEX) || is_base64(part) || is_base32(part)))
+    run.len() >= MIN_DIGEST_BASE64_CHARS
+        && (is_padded
+            || parts(run).any(|part| is_hex(part, MIN_DIGEST_HEX_CHARS) || is_base64(part) || is_base32(part)))
 }
 
 /// Whether `text` has base64 or hex of at least the length of a digest. It is much faster than reading the layers.

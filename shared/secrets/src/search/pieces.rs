@@ -17,34 +17,33 @@ pub(crate) struct Piece<'t> {
     pub(crate) text: &'t str,
     /// The key of the value: in JSON, or at the start of a line. `None` for the keys and the punctuation of JSON.
     pub(crate) label: Option<&'t str>,
-    pub(crate) is_hidden: bool,
+    pub(crate) is_redacted: bool,
 }
 
-/// The location of a copy.
-struct Span {
+struct CopySpan {
     range: Range<usize>,
     /// The range of an encoded copy may cover only its beginning.
     is_encoded: bool,
 }
 
 impl SecretSearch {
-    /// The pieces of `text`, and whether it is JSON. `None` in doubt: then all of it has to be hidden.
+    /// Splits `text`, and returns whether it is JSON. Returns `None` if in doubt: then all of it must be redacted.
     pub(crate) fn pieces<'t>(&self, text: &'t str) -> Option<(Vec<Piece<'t>>, bool)> {
         let is_json = Value::of_document(text).is_some();
-        let mut pieces = if is_json { scalars(text)? } else { lines(text) };
+        let mut pieces = if is_json { split_json(text)? } else { split_lines(text) };
         self.mark(&mut pieces, is_json)?;
         Some((pieces, is_json))
     }
 
-    /// `text` with `mask` in place of each line that a copy touches.
+    /// Replaces each line that a copy touches by `mask`.
     #[must_use]
     pub fn redact_lines(&self, text: &str, mask: &str) -> String {
         if !self.is_in_by_own_rules(text) {
             return text.to_owned();
         }
-        let mut pieces = lines(text);
+        let mut pieces = split_lines(text);
         let in_doubt = self.mark(&mut pieces, false).is_none();
-        let shown = pieces.iter().flat_map(|piece| match piece.is_hidden || in_doubt {
+        let shown = pieces.iter().flat_map(|piece| match piece.is_redacted || in_doubt {
             true => [mask, if piece.text.ends_with('\n') { "\n" } else { "" }],
             false => [piece.text, ""],
         });
@@ -57,31 +56,33 @@ impl SecretSearch {
         for block in pieces.chunk_by_mut(|line, next| !is_json && is_wrapped(line.text, next.text)) {
             let is_encoded = block.len() > 1
                 && self.is_encoded_in(&unwrap_lines(&block.iter().map(|piece| piece.text).collect::<String>()));
-            block.iter_mut().for_each(|piece| piece.is_hidden = is_encoded || self.is_in_by_own_rules(piece.text));
+            block.iter_mut().for_each(|piece| piece.is_redacted = is_encoded || self.is_in_by_own_rules(piece.text));
             blocks.extend(std::iter::repeat_n(blocks.len()..blocks.len() + block.len(), block.len()));
         }
+
         if self.rules >= RulesVersion::V4 && !is_json {
             self.mark_wrapped(pieces);
         }
         for without_escapes in [false, true] {
-            let (mut joined, mut ends) = (String::new(), Vec::new());
+            let mut joined = String::new();
+            let mut ends = Vec::new();
             for piece in &*pieces {
                 let plain = without_escapes.then(|| unescape(piece.text)).flatten();
                 joined.extend(plain.as_deref().unwrap_or(piece.text).split_ascii_whitespace());
                 ends.push(joined.len());
             }
-            for Span { range, is_encoded } in self.find_spans(&joined)? {
+            for CopySpan { range, is_encoded } in self.find_spans(&joined)? {
                 let first = ends.partition_point(|end| *end <= range.start);
                 let last = ends.partition_point(|end| *end < range.end);
                 if is_encoded && !blocks.get(first)?.contains(&last) {
                     return None;
                 }
-                pieces.get_mut(first..=last)?.iter_mut().for_each(|piece| piece.is_hidden = true);
+                pieces.get_mut(first..=last)?.iter_mut().for_each(|piece| piece.is_redacted = true);
             }
         }
-        let rest: String = pieces.iter().map(|piece| if piece.is_hidden { "\0" } else { piece.text }).collect();
-        let hides_structure = pieces.iter().any(|piece| piece.is_hidden && piece.label.is_none());
-        (!hides_structure && !self.is_in_by_own_rules(&rest)).then_some(())
+        let rest: String = pieces.iter().map(|piece| if piece.is_redacted { "\0" } else { piece.text }).collect();
+        let redacts_structure = pieces.iter().any(|piece| piece.is_redacted && piece.label.is_none());
+        (!redacts_structure && !self.is_in_by_own_rules(&rest)).then_some(())
     }
 
     /// Whether the characters of an encoding are a secret themselves. Then its content is one too.
@@ -96,7 +97,7 @@ impl SecretSearch {
     }
 
     /// Locates long copies in a text without whitespace. Returns `None` if they overlap too often to do that in linear time.
-    fn find_spans(&self, text: &str) -> Option<Vec<Span>> {
+    fn find_spans(&self, text: &str) -> Option<Vec<CopySpan>> {
         let mut spans = Vec::new();
         let mut budget = 16 * text.len();
 
@@ -109,14 +110,15 @@ impl SecretSearch {
 
             let length = plain.max(found.len());
             budget = budget.checked_sub(length)?;
-            spans.push(Span { range: found.start..found.start + length, is_encoded: plain < found.len() });
+            spans.push(CopySpan { range: found.start..found.start + length, is_encoded: plain < found.len() });
         }
         Some(spans)
     }
 
-    /// Hides all lines of a wrapped encoding with a copy. Of a compressed one, any line can have a part of the secret.
+    /// Redacts all lines of a wrapped encoding with a copy. Of a compressed one, any line can have a part of the secret.
     fn mark_wrapped(&self, lines: &mut [Piece<'_>]) {
-        let (mut text, mut ends) = (String::new(), Vec::with_capacity(lines.len()));
+        let mut text = String::new();
+        let mut ends = Vec::with_capacity(lines.len());
         for line in &*lines {
             text.push_str(line.text);
             ends.push(text.len());
@@ -125,22 +127,22 @@ impl SecretSearch {
             let first = ends.partition_point(|end| *end <= run.start);
             let last = ends.partition_point(|end| *end < run.end);
             if first < last && self.is_in_layers(text.get(run).unwrap_or_default()) {
-                lines.iter_mut().take(last + 1).skip(first).for_each(|line| line.is_hidden = true);
+                lines.iter_mut().take(last + 1).skip(first).for_each(|line| line.is_redacted = true);
             }
         }
     }
 }
 
-fn lines(text: &str) -> Vec<Piece<'_>> {
+fn split_lines(text: &str) -> Vec<Piece<'_>> {
     let pieces = text.split_inclusive('\n').map(|line| {
         let label = line.split_once([':', '=']).map_or("", |(label, _)| label.trim());
-        Piece { text: line, label: Some(label), is_hidden: false }
+        Piece { text: line, label: Some(label), is_redacted: false }
     });
     pieces.collect()
 }
 
 /// The pieces of a valid JSON document.
-fn scalars(text: &str) -> Option<Vec<Piece<'_>>> {
+fn split_json(text: &str) -> Option<Vec<Piece<'_>>> {
     fn find<'t>(reader: &mut Reader<'t>, key: &'t str, found: &mut Vec<(Range<usize>, &'t str)>) -> ReadResult<()> {
         match reader.kind()? {
             JsonKind::Object => reader.object(|r, key| match key {
@@ -157,8 +159,9 @@ fn scalars(text: &str) -> Option<Vec<Piece<'_>>> {
     }
     let mut found = Vec::new();
     find(&mut Reader::of(text), "", &mut found).ok()?;
-    let piece = |range: Range<usize>, label| Some(Piece { text: text.get(range)?, label, is_hidden: false });
-    let (mut pieces, mut end) = (Vec::new(), 0);
+    let piece = |range: Range<usize>, label| Some(Piece { text: text.get(range)?, label, is_redacted: false });
+    let mut pieces = Vec::new();
+    let mut end = 0;
     for (range, key) in found {
         pieces.push(piece(end..range.start, None)?);
         end = range.end;

@@ -9,7 +9,7 @@ pub(crate) fn is_user_data(path: &str) -> bool {
     ["user_data", "user-data", "userdata", "custom_data"].iter().any(|known| name.eq_ignore_ascii_case(known))
 }
 
-/// The script in `text`, if the value at `path` is user data in base64, with or without gzip.
+/// Decodes the script in `text`, if the value at `path` is user data in base64, with or without gzip.
 #[must_use]
 pub fn decode_user_data(path: &str, text: &str) -> Option<String> {
     is_user_data(path).then(|| layers::decode_whole(text)).flatten()

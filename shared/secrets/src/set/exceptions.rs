@@ -6,7 +6,7 @@ use plangate_plan::value::Value;
 const MIN_CHARS: usize = 4;
 
 /// Constants, and the default users, engines and stages that stand beside a password in a marked object.
-const WORDS: [&str; 21] = [
+const COMMON_WORDS: [&str; 21] = [
     "true",
     "false",
     "null",
@@ -29,8 +29,8 @@ const WORDS: [&str; 21] = [
     "development",
     "test",
 ];
-const AREAS: [&str; 11] = ["af", "ap", "ca", "cn", "eu", "il", "me", "mx", "sa", "us", "us-gov"];
-const DIRECTIONS: [&str; 9] =
+const REGION_AREAS: [&str; 11] = ["af", "ap", "ca", "cn", "eu", "il", "me", "mx", "sa", "us", "us-gov"];
+const REGION_DIRECTIONS: [&str; 9] =
     ["central", "east", "north", "northeast", "northwest", "south", "southeast", "southwest", "west"];
 const ID_PREFIXES: [&str; 30] = [
     "acl",
@@ -72,7 +72,7 @@ pub(crate) fn is_too_short(text: &str) -> bool {
 
 /// Whether the whole of `text` is one of the exceptions that hold in every plan.
 pub(crate) fn is_exempt(text: &str) -> bool {
-    is_too_short(text) || WORDS.contains(&text) || is_region(text) || is_resource_id(text) || is_arn(text)
+    is_too_short(text) || COMMON_WORDS.contains(&text) || is_region(text) || is_resource_id(text) || is_arn(text)
 }
 
 /// Whether a resource of the type `kind` is a parameter of type `String` on all its `sides`. The provider marks the value of
@@ -82,12 +82,12 @@ pub(crate) fn is_plain_parameter<'v, 'd: 'v>(kind: &str, sides: impl IntoIterato
         && sides.into_iter().all(|side| side.field("type").and_then(Value::text) == Some("String"))
 }
 
-/// `eu-west-1`, or its zone `eu-west-1a`.
+/// Whether `text` is a region such as `eu-west-1`, or a zone such as `eu-west-1a`.
 fn is_region(text: &str) -> bool {
     let mut parts = text.rsplitn(3, '-');
     parts.next().is_some_and(|number| matches!(number.as_bytes(), [b'1'..=b'9'] | [b'1'..=b'9', b'a'..=b'f']))
-        && parts.next().is_some_and(|direction| DIRECTIONS.contains(&direction))
-        && parts.next().is_some_and(|area| AREAS.contains(&area))
+        && parts.next().is_some_and(|direction| REGION_DIRECTIONS.contains(&direction))
+        && parts.next().is_some_and(|area| REGION_AREAS.contains(&area))
 }
 
 fn is_resource_id(text: &str) -> bool {
@@ -98,7 +98,7 @@ fn is_resource_id(text: &str) -> bool {
     })
 }
 
-/// One ARN with nothing behind it.
+/// Whether `text` is exactly one ARN.
 pub(crate) fn is_arn(text: &str) -> bool {
     let Some(rest) = text.strip_prefix("arn:") else { return false };
     let mut parts = rest.splitn(5, ':');

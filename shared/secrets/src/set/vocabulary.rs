@@ -68,7 +68,7 @@ fn is_operator(text: &str) -> bool {
 
 fn is_listed(text: &str) -> bool {
     has_name(text, |listed, name| match name.strip_suffix('*') {
-        Some(beginning) => listed.starts_with(beginning),
+        Some(prefix) => listed.starts_with(prefix),
         None => listed == name,
     })
 }

@@ -1,4 +1,4 @@
-//! Credentials that nothing marks. They are found by their form or by their name, and only hide more. Rules 4 depend on every detail.
+//! Credentials that nothing marks. They are found by their form or by their name, and only redact more. Rules 4 depend on every detail.
 
 mod forms;
 mod names;
@@ -16,16 +16,16 @@ use crate::search::layers::{self, Layer};
 use crate::search::memo::Memo;
 use crate::set::SecretCause;
 
-/// What tells that a text is a credential.
+/// The evidence that a text is a credential.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Sign {
-    /// It is a well-known token, a private key, the password of a URL or the address of a webhook.
+    /// A well-known token, a private key, the password of a URL or a webhook URL.
     Form,
-    /// Only its name tells, such as `DB_PASSWORD`.
+    /// Only a name such as `DB_PASSWORD`.
     Name,
-    /// Only a name such as `DB_SECRET` tells, which can also mean where a secret is.
+    /// Only a name such as `DB_SECRET`, which can also mean the location of a secret.
     AmbiguousName,
-    /// It cannot be decoded within the limits, so it can have anything.
+    /// The text cannot be decoded within the limits, so it can contain anything.
     Undecodable,
 }
 
@@ -43,8 +43,8 @@ impl Sign {
     }
 }
 
-/// Gets each credential of a text.
-type Found<'f> = &'f mut dyn FnMut(&str, Sign);
+/// A callback for each credential in a text.
+type OnCredential<'f> = &'f mut dyn FnMut(&str, Sign);
 
 /// Scans many values, and each distinct text about once.
 pub(crate) struct CredentialScanner {
@@ -73,7 +73,7 @@ impl CredentialScanner {
 
             // Under all other names, a text has the same result.
             if name.len() >= "key".len()
-                && self.names.search(name, || names::may_name_credential(name) || forms::says_hook(name))
+                && self.names.search(name, || names::may_name_credential(name) || forms::mentions_hook(name))
             {
                 scan();
             } else if text.len() >= MIN_BASE64_CHARS || classify(text) & !BASE64_DIGIT != 0 {
@@ -83,7 +83,7 @@ impl CredentialScanner {
     }
 }
 
-/// The credentials in a text of a log.
+/// Finds the credentials in log text.
 #[must_use]
 pub fn find_credentials(text: &str) -> Vec<String> {
     let mut all = Vec::new();
@@ -115,7 +115,7 @@ fn visit(name: &str, value: &Value<'_>, mut path: Option<&mut String>, scan: &mu
     for (step, child) in value.children() {
         let name = if let PathStep::Key(key) = step {
             scan(path.as_ref().map_or("", |path| path), "", key);
-            name_of_field(value, key)
+            setting_name(value, key)
         } else {
             let flag = child.text().filter(|text| text.starts_with("--"));
             let previous = std::mem::replace(&mut option, flag.filter(|flag| !flag.contains('=')));
@@ -130,7 +130,7 @@ fn visit(name: &str, value: &Value<'_>, mut path: Option<&mut String>, scan: &mu
 }
 
 /// In a list of settings, the field `name` names the field `value`.
-fn name_of_field<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
+fn setting_name<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
     let names: &[&str] = match key {
         "value" => &["name", "key"],
         "Value" => &["Name", "Key"],
@@ -143,11 +143,11 @@ fn name_of_field<'v>(object: &'v Value<'_>, key: &'v str) -> &'v str {
     names.iter().find_map(|name| object.field(name)?.text()).unwrap_or(key)
 }
 
-fn scan_text(name: &str, text: &str, rules: RulesVersion, found: Found<'_>) {
-    in_layer(name, text, found);
+fn scan_text(name: &str, text: &str, rules: RulesVersion, found: OnCredential<'_>) {
+    scan_layer(name, text, found);
     let read = layers::decode_all(text, rules, &mut |layer| {
         if let Layer::Text(decoded) = layer {
-            in_layer("", decoded, found);
+            scan_layer("", decoded, found);
         }
     });
     if read.is_err() {
@@ -155,12 +155,12 @@ fn scan_text(name: &str, text: &str, rules: RulesVersion, found: Found<'_>) {
     }
 }
 
-fn in_layer(name: &str, text: &str, found: Found<'_>) {
-    if let Some(sign) = names::sign_of(name, text.trim()) {
+fn scan_layer(name: &str, text: &str, found: OnCredential<'_>) {
+    if let Some(sign) = names::classify(name, text.trim()) {
         found(text.trim(), sign);
     }
     match Value::of_document(text) {
-        Some(document) => visit("", &document, None, &mut |_, name, text| in_layer(name, text, found)),
+        Some(document) => visit("", &document, None, &mut |_, name, text| scan_layer(name, text, found)),
         None => {
             forms::find(name, text, found);
             settings::find(text, found);

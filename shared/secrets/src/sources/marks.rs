@@ -27,7 +27,7 @@ pub(crate) struct Owner<'o> {
     is_plain_parameter: bool,
 }
 
-/// Calls `visit` with the owner, the path and the cause of each such value.
+/// Calls `visit` with the owner, the path and the cause of each marked or withheld value.
 pub(crate) struct MarkVisitor<'p, F> {
     rules: RulesVersion,
     policy: &'p RedactionPolicy,
@@ -49,6 +49,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
             let owner = Owner { address: action.address.as_deref().unwrap_or_default(), ..Owner::default() };
             self.visit_node(owner, DiffNode::from_change(&action.change()), &mut String::new());
         }
+
         for output in &plan.planned().outputs {
             if !output.after_sensitive.is_clear() || (since_v2 && output.is_masked()) {
                 let values = output.before.iter().filter(|_| since_v2).chain(&output.after);
@@ -139,6 +140,7 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
             }
             None => self.policy.secret_variables.iter().map(String::as_str).collect(),
         };
+
         for (name, value) in &plan.sources().variables() {
             if workspace_secrets.contains(&name.as_ref()) {
                 self.visit_named("var", name, value, SecretCause::Withheld);

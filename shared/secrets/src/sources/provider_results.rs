@@ -1,4 +1,4 @@
-//! What a provider computes from a secret and plangate cannot read: digests, cipher texts, archives.
+//! Finds unreadable values that a provider computes from a secret: digests, ciphertexts, archives.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -17,7 +17,7 @@ use crate::set::{SecretCause, SecretSet};
 use crate::sources::objects::ScannedObject;
 
 /// The digests of code, which no secret of a function's settings enters. `tags_all` has only what people have set.
-const INDEPENDENT: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
+const INDEPENDENT_ATTRIBUTES: [&str; 3] = ["code_sha256", "source_code_hash", "tags_all"];
 /// The providers whose results are known to be names, settings, copies or encodings, so that their form can decide. Any other one
 /// can return any function of a secret, as `external` does.
 const KNOWN_PROVIDERS: [&str; 12] = [
@@ -34,22 +34,22 @@ const KNOWN_PROVIDERS: [&str; 12] = [
     "template",
     "terraform",
 ];
-/// It is in the names of attributes such as `checksum_crc32`, whose values are too short to look encoded.
+/// A part of attribute names such as `checksum_crc32`, whose values are too short to look encoded.
 const SHORT_CHECKSUM: &str = "crc";
 /// The shortest word that can count as scrambled: twelve bytes in base85.
-const MIN_SCRAMBLED: usize = 15;
+const MIN_SCRAMBLED_BYTES: usize = 15;
 /// The longest generated part of a name in AWS.
-const MAX_GENERATED: usize = 26;
+const MAX_GENERATED_BYTES: usize = 26;
 
-/// Adds these values. Only the configuration of a `document` tells inputs from computed values. Without it, each value counts as both.
+/// Adds the results computed from secrets. Only a `plan` distinguishes inputs from results; without one, each value counts as both.
 pub(super) fn add(
     objects: &[ScannedObject<'_>],
-    document: Option<&PlanDocument<'_>>,
+    plan: Option<&PlanDocument<'_>>,
     search: &SecretSearch,
     set: &mut SecretSet<'_>,
 ) {
-    let arguments = LazyLock::new(|| document.map(|plan| plan.sources().arguments()).unwrap_or_default());
-    let dynamic_blocks = document.and_then(|plan| plan.setup()?.dynamic_blocks.as_ref());
+    let arguments = LazyLock::new(|| plan.map(|plan| plan.sources().arguments()).unwrap_or_default());
+    let dynamic_blocks = plan.and_then(|plan| plan.setup()?.dynamic_blocks.as_ref());
 
     let results = parallel::map_halves(objects, |objects| {
         let mut scanner = ResultScanner { search, found: BTreeMap::new(), examined: Memo::default() };
@@ -83,9 +83,10 @@ impl<'s> ResultScanner<'s> {
             let text = Reader::of(&quoted).string().unwrap_or_default();
             find_unreadable(&text, rules).iter().any(|part| !self.found.contains_key(part))
         };
-        let mut strings = object.sources().flat_map(strings_of).filter(|text| !is_plainly_readable(text));
+
+        let mut strings = object.sources().flat_map(json_strings).filter(|text| !is_plainly_readable(text));
         let looks_encoded = |json| {
-            layers::has_encoding(json, rules) || strings_of(json).flat_map(str::split_whitespace).any(is_scrambled)
+            layers::has_encoding(json, rules) || json_strings(json).flat_map(str::split_whitespace).any(is_scrambled)
         };
 
         can_compute_anything(object.kind)
@@ -109,14 +110,14 @@ impl<'s> ResultScanner<'s> {
         }
 
         let expressions = expressions.and_then(|json| Value::read(&mut Reader::of(json)).ok());
-        let mut values = Values::default();
+        let mut values = ValuesByOrigin::default();
         // These results are redacted whatever their form.
         let mut opaque = Vec::new();
-        for (name, value) in attributes().filter(|(name, _)| !INDEPENDENT.contains(&name.as_ref())) {
+        for (name, value) in attributes().filter(|(name, _)| !INDEPENDENT_ATTRIBUTES.contains(&name.as_ref())) {
             let earlier = values.computed.len();
             match (&expressions, is_dynamic(name)) {
                 (Some(_), Some(true)) => values.inputs.push(value),
-                (Some(block), dynamic) => values.sort(value, &Vec::from_iter(block.field(name)), dynamic.is_none()),
+                (Some(block), dynamic) => values.classify(value, &Vec::from_iter(block.field(name)), dynamic.is_none()),
                 (None, _) => values.add_unknown(value),
             }
 
@@ -126,7 +127,7 @@ impl<'s> ResultScanner<'s> {
             };
             opaque.extend(values.computed.iter().skip(earlier).filter(|_| is_opaque).copied());
         }
-        if !values.inputs.iter().chain(&values.perhaps_inputs).any(|value| search.is_in_value(value)) {
+        if !values.inputs.iter().chain(&values.possible_inputs).any(|value| search.is_in_value(value)) {
             return;
         }
 
@@ -136,6 +137,7 @@ impl<'s> ResultScanner<'s> {
         if !secrets.is_empty() {
             secrets = &secrets - &values.inputs.iter().flat_map(unreadable).collect();
         }
+
         // A result with a copy of a secret is redacted in part, like any other copy.
         if !opaque.is_empty() {
             secrets.extend((&leaves(&opaque) - &leaves(&values.inputs)).into_iter().filter(|text| !search.is_in(text)));
@@ -162,18 +164,17 @@ fn leaves(values: &[&Value<'_>]) -> BTreeSet<String> {
     values.iter().flat_map(|value| value.scalars()).map(str::to_owned).collect()
 }
 
-/// The values of an object, by where they come from.
 #[derive(Default)]
-struct Values<'v, 'd> {
+struct ValuesByOrigin<'v, 'd> {
     inputs: Vec<&'v Value<'d>>,
     computed: Vec<&'v Value<'d>>,
-    /// These are among the computed ones too.
-    perhaps_inputs: Vec<&'v Value<'d>>,
+    /// Values of unknown origin, which are also in `computed`.
+    possible_inputs: Vec<&'v Value<'d>>,
 }
 
-impl<'v, 'd> Values<'v, 'd> {
-    /// Adds a value for which the configuration has these `expressions`. A plan document leaves out `dynamic` blocks.
-    fn sort(&mut self, value: &'v Value<'d>, expressions: &[&Value<'_>], may_be_dynamic: bool) {
+impl<'v, 'd> ValuesByOrigin<'v, 'd> {
+    /// Adds a value for which the configuration has these `expressions`. Plan JSON leaves out `dynamic` blocks.
+    fn classify(&mut self, value: &'v Value<'d>, expressions: &[&Value<'_>], may_be_dynamic: bool) {
         let is_block = |value: &Value<'_>| value.elements().iter().any(|element| !element.fields().is_empty());
         if expressions.is_empty() && may_be_dynamic && is_block(value) {
             self.add_unknown(value);
@@ -183,7 +184,7 @@ impl<'v, 'd> Values<'v, 'd> {
             for (name, field) in value.elements().iter().flat_map(Value::fields) {
                 let blocks = expressions.iter().flat_map(|expression| expression.elements());
                 // One block tells what the argument is.
-                self.sort(field, &Vec::from_iter(blocks.filter_map(|block| block.field(name)).take(8)), true);
+                self.classify(field, &Vec::from_iter(blocks.filter_map(|block| block.field(name)).take(8)), true);
             }
         } else {
             self.inputs.push(value);
@@ -192,7 +193,7 @@ impl<'v, 'd> Values<'v, 'd> {
 
     fn add_unknown(&mut self, value: &'v Value<'d>) {
         self.computed.push(value);
-        self.perhaps_inputs.push(value);
+        self.possible_inputs.push(value);
     }
 }
 
@@ -211,11 +212,11 @@ fn find_unreadable(text: &str, rules: RulesVersion) -> BTreeSet<String> {
 /// A prefilter: most strings are too short for a digest, or are ARNs.
 fn is_plainly_readable(text: &str) -> bool {
     let is_lowercase = || text.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.'));
-    text.len() < MIN_SCRAMBLED || (text.len() < layers::DIGEST_IN_BASE64 && is_lowercase()) || is_arn(text)
+    text.len() < MIN_SCRAMBLED_BYTES || (text.len() < layers::MIN_DIGEST_BASE64_CHARS && is_lowercase()) || is_arn(text)
 }
 
 /// Iterates over the keys and strings of valid JSON. They keep their escapes, which only makes a word look more scrambled.
-fn strings_of(mut json: &str) -> impl Iterator<Item = &str> {
+fn json_strings(mut json: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let start = json.bytes().position(|byte| byte == b'"')? + 1;
         let mut end = start + plain_length(json.as_bytes().get(start..)?);
@@ -232,17 +233,19 @@ fn strings_of(mut json: &str) -> impl Iterator<Item = &str> {
 /// The scrambled words of a text, or of the strings in it if it is JSON. Of several lines, only those with one word count, as in a
 /// wrapped encoding. The others are prose or a script.
 fn scrambled_words(text: &str) -> Vec<String> {
-    if text.len() < MIN_SCRAMBLED {
+    if text.len() < MIN_SCRAMBLED_BYTES {
         return Vec::new();
     }
+
     let is_json = text.starts_with(['{', '[']) && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok();
     let words: Vec<&str> = if is_json {
-        strings_of(text).flat_map(|string| string.split("\\\"")).flat_map(str::split_whitespace).collect()
+        json_strings(text).flat_map(|string| string.split("\\\"")).flat_map(str::split_whitespace).collect()
     } else if text.trim().contains('\n') {
         text.lines().map(str::trim).filter(|line| !line.contains(char::is_whitespace)).collect()
     } else {
         text.split_whitespace().collect()
     };
+
     // `layers` reads base64, and knows whether it is readable.
     let is_base64 = |word: &str| {
         let has_its_digits =
@@ -255,22 +258,24 @@ fn scrambled_words(text: &str) -> Vec<String> {
     words.into_iter().filter(|word| is_scrambled(word) && !is_base64(word)).map(str::to_owned).collect()
 }
 
-/// Whether a word is not known to be a name or an address, whatever its alphabet. `logs/2026-q4.tar` and `Ana@example.com` are
+/// Whether a word is not known to be a name, a URL or an email address, whatever its alphabet. `logs/2026-q4.tar` and `Ana@example.com` are
 /// known. `<~6tLFf@:O=r~>` has other characters, and `kL1m-aB3d.E5fG7hJ` is not made of words.
 fn is_scrambled(word: &str) -> bool {
     let is_usual = |byte: u8| byte.is_ascii_alphanumeric() || b"-_./:@,|=+*?&%".contains(&byte) || !byte.is_ascii();
-    if word.len() < MIN_SCRAMBLED || is_arn(word) {
+    if word.len() < MIN_SCRAMBLED_BYTES || is_arn(word) {
         return false;
     }
     if !word.bytes().all(is_usual) {
         return true;
     }
+
     let parts = || word.split(|character: char| !character.is_ascii_alphabetic()).filter(|part| !part.is_empty());
     let is_hump = |pair: &&[u8]| matches!(pair, [last, next] if last.is_ascii_lowercase() && next.is_ascii_uppercase());
     let humps: usize = parts().map(|part| part.as_bytes().windows(2).filter(is_hump).count()).sum();
     let letters: usize = parts().map(str::len).sum();
+
     // Letters and digits of one case, as in base36. The generated parts of AWS's names are shorter, and `layers` reads hex.
-    let is_one_long_part = word.len() > MAX_GENERATED && word.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    let is_one_long_part = word.len() > MAX_GENERATED_BYTES && word.bytes().all(|byte| byte.is_ascii_alphanumeric());
     let is_mixed = letters < word.len() && !word.bytes().all(|byte| byte.is_ascii_hexdigit());
     is_one_long_part && is_mixed && humps == 0 || humps > 0 && letters < (parts().count() + humps) * 3
 }

@@ -15,7 +15,7 @@ use crate::sources::objects::ScannedObject;
 const ARGUMENTS: [&str; 10] =
     ["byte_length", "input", "keepers", "length", "max", "min", "override_special", "prefix", "seed", "separator"];
 /// A shorter value can be inside a secret by chance.
-const MIN_INSIDE: usize = 8;
+const MIN_SUBSTRING_BYTES: usize = 8;
 
 /// Adds the random values of each resource with an attribute that is a secret, has one, or is inside one.
 pub(super) fn add(
@@ -56,7 +56,7 @@ fn random_values(resource: &ScannedObject<'_>) -> Vec<String> {
 fn find_inside_secrets(values: &[Vec<String>], names: &BTreeSet<String>, secrets: &[SensitiveText]) -> BTreeSet<usize> {
     let mut patterns = Vec::new();
     for (index, values) in values.iter().enumerate() {
-        for value in values.iter().filter(|value| value.len() >= MIN_INSIDE) {
+        for value in values.iter().filter(|value| value.len() >= MIN_SUBSTRING_BYTES) {
             let mut spellings = PatternList::from_iter([value]);
             base64_patterns(value.as_bytes(), &mut spellings);
             patterns.extend(spellings.iter().map(|pattern| (pattern.to_owned(), index)));

@@ -7,25 +7,27 @@ use plangate_plan::actions::Actions;
 use plangate_plan::document::PlanDocument;
 use plangate_plan::value::Value;
 
-use crate::change::outline::predecessors;
+use crate::change::outline::find_predecessors;
 use crate::rules::RulesVersion;
 use crate::search::SecretSearch;
 
 /// The texts before and after a change, by their keys. Positions do not count, because elements move.
-type Places<'v> = BTreeMap<Vec<&'v str>, [BTreeSet<&'v str>; 2]>;
+type TextsByKeys<'v> = BTreeMap<Vec<&'v str>, [BTreeSet<&'v str>; 2]>;
 
-/// What the secrets that `search` find may have replaced in a plan.
-pub(crate) fn find_replaced(document: &PlanDocument<'_>, search: &SecretSearch) -> Vec<String> {
+/// Finds the texts in a plan that a secret may have replaced.
+pub(crate) fn find_replaced(plan: &PlanDocument<'_>, search: &SecretSearch) -> Vec<String> {
     if search.is_empty() {
         return Vec::new();
     }
 
     let compare = |name: &str, before: Option<&Value<'_>>, after: &Value<'_>| match before {
-        Some(before) if before != after && search.is_in_attribute(name, after) => replaced(name, before, after, search),
+        Some(before) if before != after && search.is_in_attribute(name, after) => {
+            find_in_attribute(name, before, after, search)
+        }
         _ => Vec::new(),
     };
 
-    let rows = document.planned().rows.iter().chain(&document.additions().drift);
+    let rows = plan.planned().rows.iter().chain(&plan.additions().drift);
     let rows =
         Vec::from_iter(rows.filter(|row| !matches!(row.actions, Actions::NoOp | Actions::Create | Actions::Delete)));
     let in_rows = parallel::map(&rows, |row| {
@@ -35,47 +37,49 @@ pub(crate) fn find_replaced(document: &PlanDocument<'_>, search: &SecretSearch) 
         attributes.flat_map(|(name, after)| compare(name, before.field(name), after)).collect()
     });
 
-    let outputs = document.planned().outputs.iter();
+    let outputs = plan.planned().outputs.iter();
     let in_outputs = outputs.filter_map(|output| Some(compare("", output.before.as_ref(), output.after.as_ref()?)));
     in_outputs.chain(in_rows).flatten().collect()
 }
 
-/// What a new secret in `after` may have replaced in `before`. Both are the attribute `name`.
-fn replaced(name: &str, before: &Value<'_>, after: &Value<'_>, search: &SecretSearch) -> Vec<String> {
-    let mut places = Places::new();
-    add(before, false, &mut Vec::new(), &mut places);
-    add(after, true, &mut Vec::new(), &mut places);
+/// Finds the texts in `before` that a new secret in `after` may have replaced. Both are the attribute `name`.
+fn find_in_attribute(name: &str, before: &Value<'_>, after: &Value<'_>, search: &SecretSearch) -> Vec<String> {
+    let mut places = TextsByKeys::new();
+    collect_texts(before, false, &mut Vec::new(), &mut places);
+    collect_texts(after, true, &mut Vec::new(), &mut places);
     places.retain(|_, [old, new]| new.difference(old).any(|text| search.is_in(text)));
     let mut found = Vec::new();
     for (keys, sides) in &places {
         let name = if search.rules() >= RulesVersion::V4 { keys.last().copied().unwrap_or(name) } else { "" };
-        let [old, new] = sides.each_ref().map(|texts| readable(search, name, texts));
+        let [old, new] = sides.each_ref().map(|texts| decode_texts(search, name, texts));
         let [old, new] = [&old, &new].map(|texts| texts.iter().map(String::as_str).collect());
-        found.extend(predecessors(&old, &new, search));
+        found.extend(find_predecessors(&old, &new, search));
     }
     found
 }
 
-/// The texts under `name` as people read them.
-fn readable(search: &SecretSearch, name: &str, texts: &BTreeSet<&str>) -> Vec<String> {
+/// Decodes the texts if `name` is user data, and otherwise copies them.
+fn decode_texts(search: &SecretSearch, name: &str, texts: &BTreeSet<&str>) -> Vec<String> {
     texts.iter().map(|text| search.decode_user_data(name, text).unwrap_or_else(|| (*text).to_owned())).collect()
 }
 
-fn add<'v>(value: &'v Value<'_>, is_after: bool, keys: &mut Vec<&'v str>, places: &mut Places<'v>) {
+fn collect_texts<'v>(value: &'v Value<'_>, is_after: bool, keys: &mut Vec<&'v str>, places: &mut TextsByKeys<'v>) {
     let length = keys.len();
     if let Some(text) = value.scalar() {
         let [old, new] = places.entry(keys.clone()).or_default();
         if is_after { new } else { old }.insert(text);
     }
+
     for item in value.elements() {
         // In a list of settings, the name is the key.
         keys.extend(item.field("value").and(item.field("name")).and_then(Value::text));
-        add(item, is_after, keys, places);
+        collect_texts(item, is_after, keys, places);
         keys.truncate(length);
     }
+
     for (key, field) in value.fields() {
         keys.push(key);
-        add(field, is_after, keys, places);
+        collect_texts(field, is_after, keys, places);
         keys.truncate(length);
     }
 }

@@ -14,15 +14,15 @@ use crate::set::exceptions::is_exempt;
 use crate::set::{SecretCause, SecretSet};
 
 /// A shorter line, such as `done`, is in every script.
-const MIN_LINE: usize = 6;
+const MIN_LINE_BYTES: usize = 6;
 /// A word with letters and digits that is this long may be a key.
-const MIN_KEY: usize = 16;
+const MIN_KEY_BYTES: usize = 16;
 
-/// Hides the lines of former user data that lose a word, because nothing records whether it was the value of a secret. In a
-/// document of no runner, and without another secret in the script, the word has to look like a key.
-pub(super) fn add_unrecorded(document: &PlanDocument<'_>, secrets: &SecretSearch, set: &mut SecretSet<'_>) {
-    let planned = document.planned().rows.iter().filter(|row| !row.is_unchanged()).map(|row| (row, true));
-    let rows = Vec::from_iter(planned.chain(document.additions().drift.iter().map(|row| (row, false))));
+/// Redacts the lines of former user data that lose a word, because nothing records whether it was a secret. If no runner made the plan and
+/// the script has no other secret, the word must look like a key.
+pub(super) fn add_unrecorded(plan: &PlanDocument<'_>, secrets: &SecretSearch, set: &mut SecretSet<'_>) {
+    let planned = plan.planned().rows.iter().filter(|row| !row.is_unchanged()).map(|row| (row, true));
+    let rows = Vec::from_iter(planned.chain(plan.additions().drift.iter().map(|row| (row, false))));
 
     // Each distinct script comes with whether the configuration has it now, and with its first address.
     let scripts = parallel::map_halves(&rows, |rows| {
@@ -43,9 +43,11 @@ pub(super) fn add_unrecorded(document: &PlanDocument<'_>, secrets: &SecretSearch
     let (current, former): (Vec<_>, Vec<_>) = scripts.iter().partition(|(_, is_current, _)| *is_current);
     let kept: HashSet<&str> = current.iter().flat_map(|(script, ..)| words(script)).collect();
     for (script, _, address) in former {
-        let is_strict = document.origin().is_some() || secrets.is_in(script);
+        let is_strict = plan.origin().is_some() || secrets.is_in(script);
         let is_lost = |word: &str| !kept.contains(word) && !is_exempt(word) && (is_strict || looks_like_key(word));
-        for line in script.lines().map(str::trim).filter(|line| line.len() >= MIN_LINE && words(line).any(is_lost)) {
+        for line in
+            script.lines().map(str::trim).filter(|line| line.len() >= MIN_LINE_BYTES && words(line).any(is_lost))
+        {
             set.add((address, ""), line.to_owned(), SecretCause::Unrecorded);
         }
     }
@@ -71,7 +73,7 @@ fn words(script: &str) -> impl Iterator<Item = &str> {
 
 fn looks_like_key(word: &str) -> bool {
     let is_key = |part: &str| {
-        part.len() >= MIN_KEY && part.contains(|c: char| c.is_ascii_digit()) && part.contains(char::is_alphabetic)
+        part.len() >= MIN_KEY_BYTES && part.contains(|c: char| c.is_ascii_digit()) && part.contains(char::is_alphabetic)
     };
     word.split(['/', ':', '.', '@']).any(is_key)
 }

@@ -91,7 +91,7 @@ impl<'a> TaintScope<'a> {
     fn body_without(&self, body: &Body, ignored: &str) -> Taint {
         let attributes = body.attributes.iter().filter(|attribute| attribute.key != ignored);
         let attributes = attributes.map(|attribute| to_field(&attribute.key, self.attribute(attribute)));
-        attributes.chain(body.blocks.iter().map(|block| self.nested(block))).collect()
+        attributes.chain(body.blocks.iter().map(|block| self.nested_block(block))).collect()
     }
 
     pub(super) fn attribute(&self, attribute: &Attribute) -> Taint {
@@ -103,7 +103,7 @@ impl<'a> TaintScope<'a> {
         taint
     }
 
-    fn nested(&self, block: &Block) -> Taint {
+    fn nested_block(&self, block: &Block) -> Taint {
         let among_blocks = |one: Taint, kind: &str| one.below(TaintStep::Element).below_key(kind);
         match (block.kind.as_str(), block.label()) {
             ("_", None) => self.body(&block.body),
@@ -124,7 +124,7 @@ impl<'a> TaintScope<'a> {
     }
 
     pub(super) fn taint(&self, expression: &Expression) -> Taint {
-        let taint = self.result(expression);
+        let taint = self.evaluate(expression);
         if taint.is_transformed() {
             self.context.expose(Exposure::Computes);
         }
@@ -132,13 +132,13 @@ impl<'a> TaintScope<'a> {
     }
 
     /// Visits expressions that only choose. An error can repeat their values too.
-    fn choose_by<'e>(&self, expressions: impl IntoIterator<Item = &'e Expression>) {
+    fn visit_selectors<'e>(&self, expressions: impl IntoIterator<Item = &'e Expression>) {
         for expression in expressions {
             self.taint(expression);
         }
     }
 
-    fn result(&self, expression: &Expression) -> Taint {
+    fn evaluate(&self, expression: &Expression) -> Taint {
         let any_of = |parts: &[Expression]| parts.iter().map(|part| self.taint(part)).collect::<Taint>();
         match expression {
             Expression::Null | Expression::Bool(_) | Expression::Number(_) | Expression::String(_) => Taint::default(),
@@ -149,7 +149,7 @@ impl<'a> TaintScope<'a> {
             Expression::Object(fields) => fields.iter().map(|(key, value)| self.entry(key, value)).collect(),
             Expression::Variable(name) => self.reference(name, &[]),
             Expression::Traversal(start, keys, _) => {
-                self.choose_by(keys.iter().flatten());
+                self.visit_selectors(keys.iter().flatten());
                 match &**start {
                     Expression::Variable(name) => self.reference(name, keys),
                     start => self.traverse(self.taint(start), keys),
@@ -158,7 +158,7 @@ impl<'a> TaintScope<'a> {
             Expression::Call(call) => self.call(call),
             Expression::Conditional(parts) => {
                 let [condition, results @ ..] = &**parts;
-                self.choose_by([condition]);
+                self.visit_selectors([condition]);
                 any_of(results)
             }
             Expression::Operation(Operator::Other, operands) => any_of(operands).into_computed(),
@@ -166,7 +166,7 @@ impl<'a> TaintScope<'a> {
                 Operator::Or | Operator::And | Operator::Not | Operator::Equal | Operator::NotEqual,
                 operands,
             ) => {
-                self.choose_by(operands);
+                self.visit_selectors(operands);
                 Taint::default()
             }
             Expression::For(each) => self.for_loop(each),
@@ -187,6 +187,7 @@ impl<'a> TaintScope<'a> {
         if let Some(variables) = &self.template_variables {
             return self.traverse(variables.field(first), keys);
         }
+
         let (mut name, count) = match first {
             "resource" => (Vec::new(), 2),
             "data" | "ephemeral" => (vec![first], 2),
@@ -203,7 +204,7 @@ impl<'a> TaintScope<'a> {
         if let Some(name) = &each.key_name {
             scope = scope.bind(name, collection.keys());
         }
-        scope.choose_by(&each.condition);
+        scope.visit_selectors(&each.condition);
         let value = scope.taint(&each.value);
         let Some(key) = &each.key else { return value.below(TaintStep::Element) };
         let value = if each.groups { value.below(TaintStep::Element) } else { value };
@@ -220,17 +221,17 @@ impl<'a> TaintScope<'a> {
 
         let mut templates = self.context.templates.borrow_mut();
         let template = templates
-            .entry(self.path(path)?)
+            .entry(self.resolve_path(path)?)
             .or_insert_with_key(|path| (self.context.configuration.read_template)(path));
         let scope = Self { template_variables: Some(variables.clone()), ..Self::new(self.context, self.module) };
         Some(scope.taint(template.as_ref()?).into_text())
     }
 
-    /// A path like `"${path.module}/start.sh"`, from the planned folder.
-    fn path(&self, path: &Expression) -> Option<String> {
+    /// Resolves a path like `"${path.module}/start.sh"`, relative to the planned directory.
+    fn resolve_path(&self, path: &Expression) -> Option<String> {
         match (path, path.reference()) {
             (Expression::String(text), _) => Some(text.clone()),
-            (Expression::Template(parts), _) => parts.iter().map(|part| self.path(part)).collect(),
+            (Expression::Template(parts), _) => parts.iter().map(|part| self.resolve_path(part)).collect(),
             _ if self.bound.contains_key("path") => None,
             (_, Some(("path", "module"))) => Some(self.module.directory.clone()),
             (_, Some(("path", "root" | "cwd"))) => Some(".".to_owned()),

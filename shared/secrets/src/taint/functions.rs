@@ -29,7 +29,7 @@ fn apply(scope: &TaintScope<'_>, call: &FunctionCall, arguments: &[Taint]) -> Ta
         ("sensitive", _) if scope.context.follows_marks => all.or(scope.engine_mark()),
         // From here on the engine follows it.
         ("sensitive", _) => Taint::default(),
-        // The author declares it public. Copies of the secret stay hidden.
+        // The author declares it public. Copies of the secret stay redacted.
         ("nonsensitive", _) => first.only_copies(),
         ("alltrue" | "anytrue" | "can" | "contains" | "endswith" | "issensitive" | "startswith" | "strcontains", _) => {
             Taint::default()

@@ -8,17 +8,17 @@ use plangate_plan::path::PathStep;
 use plangate_plan::value::Value;
 use serde::{Deserialize, Serialize};
 
-/// Beyond these, a path is shortened, so that everything around its end counts.
+/// Beyond these limits, paths are truncated, which taints their parents as a whole.
 const MAX_PATH_STEPS: usize = 12;
 const MAX_PATHS: usize = 128;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum TaintKind {
-    /// It is exactly the secret, so the search can be told about its JSON fields. Older runners read it as a copy.
+    /// The value is exactly the secret, so the search can be told about its JSON fields. Older runners read it as a copy.
     #[serde(rename(serialize = "copy"))]
     Exact,
-    /// It contains the secret in a form that the search for copies finds.
+    /// The value contains the secret in a form that the search for copies finds.
     Copy,
     Computed,
 }
@@ -43,7 +43,7 @@ pub(super) enum TaintStep {
 #[serde(from = "Paths", into = "Paths")]
 pub(super) struct Taint(Arc<[(Vec<TaintStep>, TaintKind)]>);
 
-/// The stored form.
+/// The serialized form of a [`Taint`].
 type Paths = Vec<(Vec<TaintStep>, TaintKind)>;
 
 impl From<Paths> for Taint {
@@ -81,7 +81,7 @@ impl FromIterator<(Vec<TaintStep>, TaintKind)> for Taint {
     }
 }
 
-/// A value that can be any of them.
+/// Joins taints: the result covers a value that can be any of them.
 impl FromIterator<Self> for Taint {
     fn from_iter<I: IntoIterator<Item = Self>>(taints: I) -> Self {
         let mut taints = Vec::from_iter(taints.into_iter().filter(|taint| !taint.is_empty()));
@@ -107,7 +107,7 @@ impl Taint {
         self.0.is_empty()
     }
 
-    /// The worst that any part has.
+    /// Returns the most severe kind of any part.
     pub(super) fn kind(&self) -> Option<TaintKind> {
         self.0.iter().map(|(_, kind)| *kind).max()
     }
@@ -137,24 +137,24 @@ impl Taint {
         if self.is_empty() { self } else { self.below(TaintStep::Key(key.to_owned())) }
     }
 
-    /// A text that contains this value.
+    /// Returns the taint of a text that contains this value.
     pub(super) fn into_text(self) -> Self {
         self.kind().map(|kind| Self::whole(kind.max(TaintKind::Copy))).unwrap_or_default()
     }
 
-    /// Any function of this value.
+    /// Returns the taint of an arbitrary function of this value.
     pub(super) fn into_computed(self) -> Self {
         self.kind().map(|_| Self::whole(TaintKind::Computed)).unwrap_or_default()
     }
 
-    /// The same for each field by itself.
+    /// Marks each tainted top-level field as computed.
     pub(super) fn into_computed_fields(self) -> Self {
         let field =
             |path: Vec<TaintStep>| path.into_iter().filter(|step| *step != TaintStep::Element).take(1).collect();
         self.paths().map(|(path, _)| (field(path), TaintKind::Computed)).collect()
     }
 
-    /// This value if what is computed in it is public.
+    /// Drops the computed paths.
     pub(super) fn only_copies(self) -> Self {
         self.paths().filter(|(_, kind)| *kind < TaintKind::Computed).collect()
     }
@@ -169,7 +169,7 @@ impl Taint {
         self.paths().map(|(path, kind)| ([step.clone()].into_iter().chain(path).collect(), kind)).collect()
     }
 
-    /// `value.name`
+    /// Returns the taint of `value.name`.
     pub(super) fn field(&self, name: &str) -> Self {
         self.select(|path| match without_elements(path).split_first() {
             None => vec![&[]],
@@ -179,7 +179,7 @@ impl Taint {
         })
     }
 
-    /// `value[index]`
+    /// Returns the taint of `value[index]`.
     pub(super) fn any_item(&self) -> Self {
         self.select(|path| match path.split_first() {
             None => vec![path],
@@ -190,7 +190,7 @@ impl Taint {
         })
     }
 
-    /// One key of a map or a set.
+    /// Returns the taint of any key of a map or a set.
     pub(super) fn keys(&self) -> Self {
         self.select(|path| match path.split_first() {
             None => vec![path],
@@ -199,12 +199,12 @@ impl Taint {
         })
     }
 
-    /// What holds for the value itself, and not only for a part of it.
+    /// Returns the taint of the value as a whole, ignoring that of its parts.
     pub(super) fn top(&self) -> Self {
         self.select(|path| if path.is_empty() { vec![path] } else { Vec::new() })
     }
 
-    /// `each` in a block with this `for_each`.
+    /// Returns the taint of `each` in a block with this `for_each`.
     pub(super) fn iterator(&self) -> Self {
         let key = self.keys().below_key("key");
         key.or(self.any_item().below_key("value"))
@@ -217,7 +217,7 @@ impl Taint {
     /// Marks the computed parts of a real value.
     pub(super) fn to_mask<'d>(&self, value: &Value<'d>) -> Mask<'d> {
         let computed = self.0.iter().filter(|(_, kind)| *kind == TaintKind::Computed);
-        mask(&Vec::from_iter(computed.map(|(path, _)| path.as_slice())), value)
+        build_mask(&Vec::from_iter(computed.map(|(path, _)| path.as_slice())), value)
     }
 }
 
@@ -228,7 +228,7 @@ fn without_elements(mut path: &[TaintStep]) -> &[TaintStep] {
     path
 }
 
-fn mask<'d>(paths: &[&[TaintStep]], value: &Value<'d>) -> Mask<'d> {
+fn build_mask<'d>(paths: &[&[TaintStep]], value: &Value<'d>) -> Mask<'d> {
     let is_whole = match value {
         _ if paths.is_empty() => return Mask::Clear,
         Value::Null => false,
@@ -250,6 +250,6 @@ fn mask<'d>(paths: &[&[TaintStep]], value: &Value<'d>) -> Mask<'d> {
             (PathStep::Key(_), _, [TaintStep::AnyKey | TaintStep::JsonField, rest @ ..]) => vec![rest],
             (PathStep::Key(_), ..) => Vec::new(),
         });
-        mask(&Vec::from_iter(inside), child)
+        build_mask(&Vec::from_iter(inside), child)
     })
 }

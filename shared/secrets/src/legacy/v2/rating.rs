@@ -1,20 +1,20 @@
-//! How release 0.2 guessed which masked strings are secrets. The guess misses chosen passwords, and decides nothing today.
+//! How release 0.2 guessed which sensitive strings are secrets. The guess misses chosen passwords, and decides nothing today.
 
 use std::collections::HashSet;
 use std::sync::LazyLock;
 
-/// How copies of a masked string are searched for.
+/// How copies of a sensitive string are searched for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Secrecy {
-    /// An ordinary word. Its copies are hidden only where a password belongs.
+    /// An ordinary word. Its copies are redacted only where a password belongs.
     Ordinary,
-    /// A short secret or a single word that is a password. It is hidden where no letter or digit touches it.
+    /// A short secret or a single word that is a password. It is redacted where no letter or digit touches it.
     Delimited,
-    /// A secret that is hidden anywhere inside a text.
+    /// A secret that is redacted anywhere inside a text.
     Anywhere,
 }
 
-/// What the name of an attribute reveals about its value.
+/// The kind of value that an attribute's name suggests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Naming {
     /// `password`, `client_secret`
@@ -25,7 +25,7 @@ pub(super) enum Naming {
     Value,
     /// Any other name.
     Other,
-    /// The policy withholds the value, whatever its name is. Then all copies are hidden, those of ordinary words too.
+    /// The policy withholds the value, whatever its name is. Then all copies are redacted, those of ordinary words too.
     Withheld,
 }
 
@@ -100,26 +100,26 @@ const LETTER_PAIRS: [&[u8; 27]; 27] = [
 ];
 /// The average rarity of the pairs in a word, in half bits. Nine of ten English words are below it, and 3 % of random texts
 /// of eight letters.
-const MOST_RARITY: usize = 9;
+const MAX_RARITY_HALF_BITS: usize = 9;
 
-fn listed(list: &str, word: &str) -> bool {
+fn is_listed(list: &str, word: &str) -> bool {
     list.split_ascii_whitespace().any(|one| one.eq_ignore_ascii_case(word))
 }
 
-/// Whether a word is in [`VOCABULARY`]. A document may have many masked strings, so the list is a set here.
+/// Whether a word is in [`VOCABULARY`]. A document may have many sensitive strings, so the list is a set here.
 fn is_common(word: &str) -> bool {
     static WORDS: LazyLock<HashSet<&str>> = LazyLock::new(|| VOCABULARY.split_ascii_whitespace().collect());
     WORDS.contains(word.to_ascii_lowercase().as_str())
 }
 
 impl Naming {
-    /// What the name of an attribute reveals.
-    pub(super) fn of_attribute(name: &str) -> Self {
+    /// Classifies the name of an attribute.
+    pub(super) fn from_attribute(name: &str) -> Self {
         let words: Vec<&str> = words(name).collect();
-        let is_last = |list| words.last().is_some_and(|last| listed(list, last));
+        let is_last = |list| words.last().is_some_and(|last| is_listed(list, last));
         if is_last(ORDINARY_NAMES) {
             Self::Name
-        } else if words.iter().any(|word| listed(SECRET_NAMES, word)) {
+        } else if words.iter().any(|word| is_listed(SECRET_NAMES, word)) {
             Self::Secret
         } else if is_last(VALUE_NAMES) {
             Self::Value
@@ -128,14 +128,14 @@ impl Naming {
         }
     }
 
-    /// What the type of a resource or the name of an output reveals about a value, if the name of the value reveals nothing.
-    pub(super) fn of_container(name: &str) -> Self {
-        if words(name).any(|word| listed(SECRET_NAMES, word)) { Self::Secret } else { Self::Other }
+    /// Classifies a resource type or an output name, for values whose own names reveal nothing.
+    pub(super) fn from_container(name: &str) -> Self {
+        if words(name).any(|word| is_listed(SECRET_NAMES, word)) { Self::Secret } else { Self::Other }
     }
 
     /// The naming of an attribute inside a container with this one.
     pub(super) fn inside(self, name: &str) -> Self {
-        match Self::of_attribute(name) {
+        match Self::from_attribute(name) {
             _ if self == Self::Withheld => self,
             Self::Value => self,
             own => own,
@@ -178,12 +178,12 @@ fn is_pronounceable(word: &str) -> bool {
     let columns = letters().map(place).chain([26]);
     let rarity = |(row, column)| LETTER_PAIRS.get::<usize>(row).and_then(|row| row.get::<usize>(column)).copied();
     let sum: usize = rows.zip(columns).filter_map(rarity).map(place).sum();
-    sum <= MOST_RARITY * (word.len() + 1)
+    sum <= MAX_RARITY_HALF_BITS * (word.len() + 1)
 }
 
-/// What the tokens of a string are.
+/// The number of tokens of each kind in a string.
 #[derive(Default)]
-struct Tokens {
+struct TokenCounts {
     /// Words of [`VOCABULARY`].
     common: usize,
     /// Other words.
@@ -194,7 +194,7 @@ struct Tokens {
     random: usize,
 }
 
-impl Tokens {
+impl TokenCounts {
     fn add(&mut self, token: &str, naming: Naming) {
         let digits = token.chars().filter(char::is_ascii_digit).count();
         let length = token.chars().count();
@@ -228,6 +228,7 @@ impl Tokens {
             self.random += 1;
             return;
         }
+
         for word in camel_words(token) {
             let kind = if is_common(word) {
                 &mut self.common
@@ -256,7 +257,7 @@ fn is_phrase(text: &str) -> bool {
     first.is_none_or(|first| !"./:".contains(first) && separators.all(|c| c == first))
 }
 
-/// Rates a masked string without white space around it. `naming` belongs to its attribute.
+/// Rates a sensitive string without whitespace around it. `naming` belongs to its attribute.
 pub(super) fn secrecy(text: &str, naming: Naming) -> Secrecy {
     if naming == Naming::Withheld {
         return match text.chars().take(MIN_ANYWHERE_CHARS).count() {
@@ -265,6 +266,7 @@ pub(super) fn secrecy(text: &str, naming: Naming) -> Secrecy {
             _ => Secrecy::Ordinary,
         };
     }
+
     let length = text.chars().take(MIN_ANYWHERE_CHARS).count();
     if length < MIN_CHARS {
         return Secrecy::Ordinary;
@@ -272,11 +274,13 @@ pub(super) fn secrecy(text: &str, naming: Naming) -> Secrecy {
     if text.contains('\n') {
         return Secrecy::Anywhere;
     }
-    let mut tokens = Tokens::default();
+
+    let mut tokens = TokenCounts::default();
     text.split(|c: char| !c.is_alphanumeric()).filter(|token| !token.is_empty()).for_each(|token| {
         tokens.add(token, naming);
     });
-    let Tokens { common, words, codes, random } = tokens;
+
+    let TokenCounts { common, words, codes, random } = tokens;
     let is_random = random > 0
         || (codes > 1 && common + words == 0)
         || (naming != Naming::Name && has_password_mark(text))
@@ -365,9 +369,9 @@ mod tests {
             ("value", Naming::Value),
             ("ami", Naming::Other),
         ] {
-            assert_eq!(Naming::of_attribute(name), naming, "{name}");
+            assert_eq!(Naming::from_attribute(name), naming, "{name}");
         }
-        assert_eq!(Naming::of_container("random_password").inside("result"), Naming::Secret);
+        assert_eq!(Naming::from_container("random_password").inside("result"), Naming::Secret);
         assert_eq!(Naming::Secret.inside("host"), Naming::Name);
     }
 }

@@ -90,7 +90,7 @@ fn only_an_encoding_that_is_read_to_its_end_is_decoded_for_people() {
 #[test]
 fn a_bomb_and_too_many_layers_end_the_reading() {
     let once = gzip(vec![b'a'; 4 << 20]);
-    let deep = (0..=MAX_DEPTH).fold(SCRIPT.to_owned(), |text, _| STANDARD.encode(text));
+    let deep = (0..=MAX_LAYER_DEPTH).fold(SCRIPT.to_owned(), |text, _| STANDARD.encode(text));
     for text in [STANDARD.encode(&once), STANDARD.encode(gzip(once.repeat(100))), deep] {
         assert_eq!(texts(&text), Err(BeyondLimits));
         assert!(unreadable(&text).contains(&text));

@@ -1,4 +1,4 @@
-//! Credentials that tell by their form what they are.
+//! Recognizes credentials by their format.
 
 use std::sync::LazyLock;
 
@@ -7,53 +7,62 @@ use aho_corasick::{AhoCorasick, MatchKind};
 use crate::search::encodings::{truncate, unescape};
 use crate::search::layers::decode_whole;
 use crate::sources::credentials::names::is_placeholder;
-use crate::sources::credentials::{Found, Sign};
+use crate::sources::credentials::{OnCredential, Sign};
 
-/// How tokens begin. `docs/decisions/copies-of-secrets.md` says where each issuer documents that.
-const PREFIXES: &str = "\
+/// Well-known token prefixes. `docs/decisions/copies-of-secrets.md` says where each issuer documents them.
+const TOKEN_PREFIXES: &str = "\
     AGE-SECRET-KEY- AIza NRAK SG. bedrock-api-key- dapi dckr_pat_ doo_v1_ dop_v1_ dor_v1_ \
     dp.audit. dp.ct. dp.pt. dp.sa. dp.said. dp.scim. dp.st. gho_ ghp_ ghr_ ghs_ ghu_ github_pat_ \
     glagent- glcbt- gldt- glffct- glft- glimt- gloas- glpat- glptt- glrt- glrtr- glsoat- glwt- glsa_ \
     hf_ hvb. hvr. hvs. npm_ npms_ pul- pypi- rk_live_ rk_test_ sk_live_ sk_test_ whsec_ shpat_ shpca_ shppa_ shpss_ \
     sk-ant- sk-proj- sntrya_ sntryi_ sntrym_ sntrys_ sntryu_ tskey- xapp- xoxb- xoxe- xoxe. xoxp-";
-/// Stands in the middle of a token of HCP Terraform.
-const TERRAFORM: &str = ".atlasv1.";
-/// How the JSON in the first two parts of a JSON Web Token begins.
-const WEB_TOKEN: &str = "eyJ";
+/// The middle of an HCP Terraform token.
+const TERRAFORM_INFIX: &str = ".atlasv1.";
+/// The start of each of the first two parts of a JSON Web Token.
+const JWT_PREFIX: &str = "eyJ";
 const BEARER: &str = "Bearer ";
 const BASIC: &str = "Basic ";
 const KEY_BEGIN: &str = "-----BEGIN ";
-const URL: &str = "://";
-/// Their addresses have a key, and do not say that they are webhooks.
-const HOSTS_OF_HOOKS: [&str; 3] = ["chat.googleapis.com", "events.pagerduty.com", "events.eu.pagerduty.com"];
+const SCHEME_END: &str = "://";
+/// Hosts whose webhook URLs contain a key, but not the word `hook`.
+const WEBHOOK_HOSTS: [&str; 3] = ["chat.googleapis.com", "events.pagerduty.com", "events.eu.pagerduty.com"];
 
 /// A token has at least this many characters behind its prefix.
-const MIN_TOKEN: usize = 16;
+const MIN_TOKEN_BYTES: usize = 16;
 
 /// The body of a private key begins within this many bytes.
-const KEY_HEAD: usize = 256;
+const MAX_KEY_HEAD_BYTES: usize = 256;
 /// Of a longer URL, only this many bytes are read.
-const MAX_URL: usize = 2048;
+const MAX_URL_BYTES: usize = 2048;
 
-/// Finds them in `text`, which stands under `name`.
-pub(super) fn find(name: &str, text: &str, found: Found<'_>) {
+/// Finds the credentials in `text`, which is the value of `name`.
+pub(super) fn find(name: &str, text: &str, found: OnCredential<'_>) {
     static STARTS: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
-        let starts = PREFIXES.split_whitespace().chain([TERRAFORM, WEB_TOKEN, BEARER, BASIC, KEY_BEGIN, URL]);
+        let starts = TOKEN_PREFIXES.split_whitespace().chain([
+            TERRAFORM_INFIX,
+            JWT_PREFIX,
+            BEARER,
+            BASIC,
+            KEY_BEGIN,
+            SCHEME_END,
+        ]);
         AhoCorasick::builder().match_kind(MatchKind::LeftmostLongest).build(starts).ok()
     });
+
     // Each byte is read once as a part of a token, and once as a part of a URL.
-    let (mut end_of_token, mut end_of_url) = (0, 0);
+    let mut end_of_token = 0;
+    let mut end_of_url = 0;
     for hit in STARTS.iter().flat_map(|starts| starts.find_iter(text)) {
         let (before, here) = text.split_at(hit.start());
         let (start, rest) = here.split_at(hit.len());
-        if start == URL && hit.start() >= end_of_url {
-            let address = leading(truncate(rest, MAX_URL), |c| !c.is_whitespace() && !"\"'<>`".contains(c));
+        if start == SCHEME_END && hit.start() >= end_of_url {
+            let url = leading(truncate(rest, MAX_URL_BYTES), |c| !c.is_whitespace() && !"\"'<>`".contains(c));
             // A list can have several URLs without a space between them.
-            let address = address.split_once(URL).map_or(address, |(first, _)| first);
-            end_of_url = hit.end() + address.len();
-            in_url(name, address, found);
-        } else if start != URL && hit.start() >= end_of_token {
-            let (token, length) = token(before, start, here);
+            let url = url.split_once(SCHEME_END).map_or(url, |(first, _)| first);
+            end_of_url = hit.end() + url.len();
+            scan_url(name, url, found);
+        } else if start != SCHEME_END && hit.start() >= end_of_token {
+            let (token, length) = parse_token(before, start, here);
             end_of_token = hit.start() + length;
             token.into_iter().for_each(|token| found(token, Sign::Form));
         }
@@ -61,14 +70,15 @@ pub(super) fn find(name: &str, text: &str, found: Found<'_>) {
 }
 
 /// The credential at the beginning of `here`, and how many bytes were read for it.
-fn token<'t>(before: &str, start: &str, here: &'t str) -> (Option<&'t str>, usize) {
+fn parse_token<'t>(before: &str, start: &str, here: &'t str) -> (Option<&'t str>, usize) {
     let rest = here.get(start.len()..).unwrap_or_default();
     if start == KEY_BEGIN {
-        return private_key(here);
+        return parse_private_key(here);
     }
-    if start != TERRAFORM && before.ends_with(|c: char| c.is_ascii_alphanumeric()) && !before.ends_with("\\n") {
+    if start != TERRAFORM_INFIX && before.ends_with(|c: char| c.is_ascii_alphanumeric()) && !before.ends_with("\\n") {
         return (None, 0);
     }
+
     // These tokens are in standard base64.
     let others = if matches!(start, BEARER | BASIC | "sntrys_" | "bedrock-api-key-") { "_-.+/=" } else { "_-." };
     let body = leading(rest, |c| c.is_ascii_alphanumeric() || others.contains(c)).trim_end_matches('.');
@@ -76,7 +86,7 @@ fn token<'t>(before: &str, start: &str, here: &'t str) -> (Option<&'t str>, usiz
     let token = match start {
         BASIC => decode_whole(body).filter(|login| login.contains(':')).map(|_| body),
         BEARER => is_generated(body).then_some(body),
-        WEB_TOKEN => here.get(..length).filter(|_| body.matches('.').count() >= 2 && body.contains(".eyJ")),
+        JWT_PREFIX => here.get(..length).filter(|_| body.matches('.').count() >= 2 && body.contains(".eyJ")),
         _ => here.get(..length).filter(|_| is_generated(body)),
     };
     (token, length)
@@ -87,22 +97,24 @@ fn is_generated(text: &str) -> bool {
     let is_no_word = |part: &str| part.len() >= 10 && !part.bytes().all(|byte| byte.is_ascii_lowercase());
     let is_too_long_for_a_word = |part: &str| part.len() >= 20;
     let mut parts = text.split(|c: char| !c.is_ascii_alphanumeric());
-    text.len() >= MIN_TOKEN && parts.any(|part| is_no_word(part) || is_too_long_for_a_word(part))
+    text.len() >= MIN_TOKEN_BYTES && parts.any(|part| is_no_word(part) || is_too_long_for_a_word(part))
 }
 
 /// A private key in PEM, up to its last line or to the end of the text.
-fn private_key(here: &str) -> (Option<&str>, usize) {
-    let label =
-        leading(truncate(here, KEY_HEAD).trim_start_matches(KEY_BEGIN), |c| c.is_ascii_alphanumeric() || c == ' ');
+fn parse_private_key(here: &str) -> (Option<&str>, usize) {
+    let label = leading(truncate(here, MAX_KEY_HEAD_BYTES).trim_start_matches(KEY_BEGIN), |c| {
+        c.is_ascii_alphanumeric() || c == ' '
+    });
     if !label.contains("PRIVATE KEY") {
         return (None, 0);
     }
+
     let footer = format!("-----END {label}-----");
     // A script can name the first line alone, to recognize a key.
-    let beginning = truncate(here, KEY_HEAD);
+    let beginning = truncate(here, MAX_KEY_HEAD_BYTES);
     let has_body = beginning
         .split(|c: char| !c.is_ascii_alphanumeric() && !"+/".contains(c))
-        .any(|part| part.len() >= 2 * MIN_TOKEN);
+        .any(|part| part.len() >= 2 * MIN_TOKEN_BYTES);
     if !has_body && !beginning.contains(&footer) {
         return (None, 0);
     }
@@ -110,30 +122,32 @@ fn private_key(here: &str) -> (Option<&str>, usize) {
     (here.get(..end), end)
 }
 
-/// `address` is a URL without its scheme.
-fn in_url(name: &str, address: &str, found: Found<'_>) {
-    let (authority, path) = address.split_at(address.find(['/', '?', '#']).unwrap_or(address.len()));
+/// Finds the credentials in a URL without its scheme.
+fn scan_url(name: &str, url: &str, found: OnCredential<'_>) {
+    let (authority, path) = url.split_at(url.find(['/', '?', '#']).unwrap_or(url.len()));
     // People also write a password with `#`, `?` or `/` as it is.
-    let login = authority.rsplit_once('@').or_else(|| address.split_once('@').filter(|_| has_no_port(authority)));
+    let login = authority.rsplit_once('@').or_else(|| url.split_once('@').filter(|_| has_no_port(authority)));
     if let Some((_, password)) = login.and_then(|(login, _)| login.split_once(':'))
         && !is_placeholder(password)
     {
         found(&unescape(password).unwrap_or_else(|| password.to_owned()), Sign::Form);
     }
+
     // A token can stand in the place of the user.
     if let Some((user, _)) = authority.rsplit_once('@').filter(|(user, _)| !user.contains(':') && is_generated(user)) {
         found(user, Sign::Form);
     }
+
     let has_key = path.split(|c: char| !c.is_ascii_alphanumeric()).any(|part| part.len() >= 12 && is_no_word(part));
     let is_for_hooks = authority.starts_with("hooks.") && path.matches('/').count() >= 3;
-    if is_for_hooks || (has_key && (says_hook(address) || HOSTS_OF_HOOKS.contains(&authority))) {
-        found(address, Sign::Form);
-    } else if has_key && says_hook(name) {
-        found(address, Sign::Name);
+    if is_for_hooks || (has_key && (mentions_hook(url) || WEBHOOK_HOSTS.contains(&authority))) {
+        found(url, Sign::Form);
+    } else if has_key && mentions_hook(name) {
+        found(url, Sign::Name);
     }
 }
 
-pub(super) fn says_hook(text: &str) -> bool {
+pub(super) fn mentions_hook(text: &str) -> bool {
     text.as_bytes().windows(4).any(|here| here.eq_ignore_ascii_case(b"hook"))
 }
 

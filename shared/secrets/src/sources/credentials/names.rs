@@ -8,10 +8,9 @@ use crate::search::layers::{has_encoding, has_random_part};
 use crate::set::exceptions::is_exempt;
 use crate::sources::credentials::Sign;
 
-/// The longest name, in bytes.
-const MAX_NAME: usize = 100;
+const MAX_NAME_BYTES: usize = 100;
 /// The most digits of a number that is a setting, such as a lifetime in seconds.
-const MAX_DIGITS: usize = 6;
+const MAX_SETTING_DIGITS: usize = 6;
 
 /// A name that ends in one of these is about a credential: `DB_SECRET_NAME`, `password_policy`.
 const DESCRIPTIONS: &str = "\
@@ -19,8 +18,7 @@ const DESCRIPTIONS: &str = "\
     ids kind label length location manager message mode name names namespace param parameter path policy prefix provider ref region \
     required rotation selector source stage stages status stdin store suffix template ttl type uri url var version";
 /// These words before `key` make it a credential. Other keys belong to maps, tags and objects.
-const KINDS_OF_KEYS: [&str; 9] =
-    ["access", "api", "app", "auth", "encryption", "license", "master", "private", "signing"];
+const KEY_KINDS: [&str; 9] = ["access", "api", "app", "auth", "encryption", "license", "master", "private", "signing"];
 /// These attributes and settings only sound like credentials.
 const HARMLESS_NAMES: [&str; 13] = [
     "change_token",
@@ -41,12 +39,12 @@ const HARMLESS_NAMES: [&str; 13] = [
 const HARMLESS_VALUES: &str = "\
     active api_key auto days disabled enabled hours minutes none optional password required seconds secret string token undefined";
 
-/// What `name` says about the `value` under it.
-pub(super) fn sign_of(name: &str, value: &str) -> Option<Sign> {
-    may_name_credential(name).then(|| sign_of_words(name, value))?.filter(|_| value != name && !is_harmless(value))
+/// Returns the sign if `name` suggests that its `value` is a credential.
+pub(super) fn classify(name: &str, value: &str) -> Option<Sign> {
+    may_name_credential(name).then(|| classify_words(name, value))?.filter(|_| value != name && !is_harmless(value))
 }
 
-fn sign_of_words(name: &str, value: &str) -> Option<Sign> {
+fn classify_words(name: &str, value: &str) -> Option<Sign> {
     let spaced = separate_words(name);
     let words = Vec::from_iter(spaced.split_ascii_whitespace());
     let has = |endings: &[&str]| words.iter().any(|word| endings.iter().any(|ending| word.ends_with(ending)));
@@ -58,10 +56,12 @@ fn sign_of_words(name: &str, value: &str) -> Option<Sign> {
         let is_credential = || has_encoding(value, RulesVersion::V4) || (last == "id" && has(&["vault", "approle"]));
         return ((is_password || is_secret) && is_credential()).then_some(Sign::Name);
     }
-    let is_key = KINDS_OF_KEYS.iter().any(|kind| match last.strip_suffix("key") {
+
+    let is_key = KEY_KINDS.iter().any(|kind| match last.strip_suffix("key") {
         Some("") => others.last().is_some_and(|word| word == kind),
         beginning => beginning == Some(kind),
     });
+
     let is_short_for_password = matches!(last, "pass" | "pwd") && (!others.is_empty() || !value.starts_with('/'));
     if is_password || is_short_for_password || last.ends_with("token") || (is_key && !has(&["kms"])) {
         Some(Sign::Name)
@@ -75,7 +75,7 @@ fn is_description(word: &str) -> bool {
     ALL.contains(word)
 }
 
-/// A quick test, which most names fail.
+/// A prefilter, which most names fail.
 pub(super) fn may_name_credential(name: &str) -> bool {
     let has_word_at = |at: usize| {
         let here = name.as_bytes().get(at..).unwrap_or_default();
@@ -88,14 +88,15 @@ pub(super) fn may_name_credential(name: &str) -> bool {
             _ => false,
         }
     };
-    name.len() <= MAX_NAME
+    name.len() <= MAX_NAME_BYTES
         && (0..name.len()).any(has_word_at)
         && !HARMLESS_NAMES.contains(&name.rsplit('.').next().unwrap_or(name))
 }
 
 /// The words of `dbPassword2` or `DB_PASSWORD_2`, in lower case and without numbers.
 fn separate_words(name: &str) -> String {
-    let (mut spaced, mut last) = (String::with_capacity(name.len() + 4), ' ');
+    let mut spaced = String::with_capacity(name.len() + 4);
+    let mut last = ' ';
     for letter in name.chars() {
         if last.is_ascii_lowercase() && letter.is_ascii_uppercase() {
             spaced.push(' ');
@@ -108,7 +109,7 @@ fn separate_words(name: &str) -> String {
 
 fn is_harmless(value: &str) -> bool {
     static SETTINGS: LazyLock<Vec<&str>> = LazyLock::new(|| HARMLESS_VALUES.split_whitespace().collect());
-    let is_short_number = value.len() <= MAX_DIGITS && value.bytes().all(|byte| byte.is_ascii_digit());
+    let is_short_number = value.len() <= MAX_SETTING_DIGITS && value.bytes().all(|byte| byte.is_ascii_digit());
     let is_setting = SETTINGS.iter().any(|word| word.eq_ignore_ascii_case(value));
     is_short_number
         || is_setting

@@ -6,22 +6,23 @@ use aho_corasick::AhoCorasick;
 
 use crate::search::encodings::truncate;
 use crate::sources::credentials::forms::leading;
-use crate::sources::credentials::names::sign_of;
-use crate::sources::credentials::{Found, Sign};
+use crate::sources::credentials::names::classify;
+use crate::sources::credentials::{OnCredential, Sign};
 
 const QUOTES: [char; 2] = ['"', '\''];
 const SPACES: [char; 2] = [' ', '\t'];
-/// Of a longer value, only this many bytes are read. That hides its line all the same.
-const MAX_VALUE: usize = 1024;
+/// Only this many bytes of a value are read. Its whole line is still redacted.
+const MAX_VALUE_BYTES: usize = 1024;
 
-/// Finds the credentials among them.
-pub(super) fn find(text: &str, found: Found<'_>) {
+/// Finds the credentials among the settings in `text`.
+pub(super) fn find(text: &str, found: OnCredential<'_>) {
     static WORDS: LazyLock<Option<AhoCorasick>> = LazyLock::new(|| {
         AhoCorasick::builder().ascii_case_insensitive(true).build(["pass", "pwd", "secret", "token", "key"]).ok()
     });
     if !text.contains(['=', ':', ' ', '>', ',']) {
         return;
     }
+
     let is_in_name = |c: char| c.is_ascii_alphanumeric() || "_-.".contains(c);
     let mut end = 0;
     for hit in WORDS.iter().flat_map(|words| words.find_iter(text)) {
@@ -32,14 +33,14 @@ pub(super) fn find(text: &str, found: Found<'_>) {
         let before = before.trim_end_matches(is_in_name);
         end = hit.start() + leading(here, is_in_name).len();
         let (Some(name), Some(rest)) = (text.get(before.len()..end), text.get(end..)) else { continue };
-        if let Some((sign, block)) = block_below(before, name, rest) {
+        if let Some((sign, block)) = parse_block_scalar(before, name, rest) {
             found(block.trim(), sign);
             end += block.len();
             continue;
         }
-        let rest = truncate(rest, MAX_VALUE);
-        if let Some(value) = value_of(before, name, rest)
-            && let Some(sign) = sign_of(name, value)
+        let rest = truncate(rest, MAX_VALUE_BYTES);
+        if let Some(value) = parse_value(before, name, rest)
+            && let Some(sign) = classify(name, value)
         {
             found(value, sign);
         }
@@ -47,11 +48,11 @@ pub(super) fn find(text: &str, found: Found<'_>) {
 }
 
 /// The lines below `name: |` in YAML that are indented more than the name, if they are a credential.
-fn block_below<'t>(before: &str, name: &str, rest: &'t str) -> Option<(Sign, &'t str)> {
+fn parse_block_scalar<'t>(before: &str, name: &str, rest: &'t str) -> Option<(Sign, &'t str)> {
     let header = rest.strip_prefix(": |").or_else(|| rest.strip_prefix(": >"))?;
     let lines = header.trim_start_matches(['-', '+', '\r']).strip_prefix('\n')?;
     let indent = before.len() - before.trim_end_matches([' ', '-']).len();
-    let sign = sign_of(name, indented(truncate(lines, MAX_VALUE), indent).trim())?;
+    let sign = classify(name, indented(truncate(lines, MAX_VALUE_BYTES), indent).trim())?;
     Some((sign, indented(lines, indent)))
 }
 
@@ -63,7 +64,7 @@ fn indented(lines: &str, indent: usize) -> &str {
 }
 
 /// The value in the syntaxes that have neither `=` nor `: ` behind the name.
-fn value_by_position<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
+fn parse_positional_value<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
     if before.ends_with('<') {
         return Some(leading(rest.strip_prefix('>')?, |c| c != '<').trim()); // <password>…</password>
     }
@@ -71,10 +72,12 @@ fn value_by_position<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t 
         let default = rest.strip_prefix(":-").or_else(|| rest.strip_prefix(":="))?;
         return Some(leading(default, |c| c != '}').trim_matches(QUOTES)); // ${PASSWORD:-…}
     }
+
     if before.ends_with("('") || before.ends_with("(\"") {
         let argument = rest.strip_prefix(QUOTES)?.strip_prefix(',')?;
         return quoted(argument.trim_start_matches(SPACES)); // define('PASSWORD', '…')
     }
+
     let argument = rest.strip_prefix(' ')?;
     if before.ends_with("ENV ") {
         return Some(quoted(argument).unwrap_or(word(argument))); // ENV PASSWORD …
@@ -83,10 +86,11 @@ fn value_by_position<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t 
 }
 
 /// The value of the setting `name`, which stands between `before` and `rest`.
-fn value_of<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
-    if let Some(value) = value_by_position(before, name, rest) {
+fn parse_value<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
+    if let Some(value) = parse_positional_value(before, name, rest) {
         return Some(value);
     }
+
     let is_quoted = rest.starts_with(QUOTES);
     let rest = rest.trim_start_matches(QUOTES);
     // `name: DB_PASSWORD`, and its `value: …` in the next line.
@@ -103,6 +107,7 @@ fn value_of<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
             before.chars().next_back().map(|c| if c == '?' { '&' } else { c }).filter(|c| "&;".contains(*c));
         return quoted(assigned).or(Some(leading(word(assigned), |c| Some(c) != separator)));
     }
+
     if let Some(value) = spaced.strip_prefix(':').filter(|value| is_quoted || value.starts_with(SPACES)) {
         // A sentence can end in `the token: expired`.
         let indented = before.trim_end_matches([' ', '\t', '-']);
@@ -114,13 +119,14 @@ fn value_of<'t>(before: &str, name: &str, rest: &'t str) -> Option<&'t str> {
         let is_value = !plain.contains(SPACES) && !plain.ends_with(',') && !plain.ends_with("...");
         return quoted(value).or(is_value.then_some(plain));
     }
+
     let spaced = spaced.strip_prefix("\\\n").map_or(spaced, |next_line| next_line.trim_start_matches(SPACES));
     let is_switch = ["--no-", "--with-", "--ask-", "--use-"].iter().any(|start| name.starts_with(start));
     let is_argument = name.starts_with("--") && !is_switch && spaced.len() < rest.len() && !spaced.starts_with('-');
     is_argument.then(|| quoted(spaced).unwrap_or(word(spaced)))
 }
 
-/// What stands between the quotes at the beginning of `text`.
+/// Returns the content of the quoted string at the start of `text`.
 fn quoted(text: &str) -> Option<&str> {
     let quote = text.chars().next().filter(|c| QUOTES.contains(c))?;
     Some(leading(text.get(1..)?, |c| c != quote && c != '\n'))
