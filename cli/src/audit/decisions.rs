@@ -154,7 +154,7 @@ impl Decision {
             also_approved_by: agreed.into_iter().collect(),
             facts: RunFacts::of(events),
             resources: Vec::new(),
-            stored: workspace.and_then(|workspace| StoredProjection::from_plan(workspace, run, events, None)),
+            stored: workspace.and_then(|workspace| StoredProjection::of(workspace, run, events, None)),
         })
     }
 }

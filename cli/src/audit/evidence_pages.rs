@@ -59,7 +59,7 @@ impl RunEvidence<'_> {
     /// The projection that was shown for the decision, or without one that of the plan.
     pub(super) fn projection(&self) -> Option<StoredProjection> {
         let named = self.decisions().last().map(|decision| decision.projection);
-        StoredProjection::from_plan(self.workspace, self.run, &self.events, named)
+        StoredProjection::of(self.workspace, self.run, &self.events, named)
     }
 
     fn heading(&self) -> String {

@@ -8,7 +8,7 @@ use plangate_overview::{Overview, redaction_notes};
 use plangate_page::Page;
 use plangate_projection::{FORMAT, Projection};
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
-use plangate_secrets::{Explainer, RedactionPolicy};
+use plangate_secrets::RedactionPolicy;
 
 use crate::args::offline::Project;
 use crate::error::CliError;
@@ -37,7 +37,7 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
     };
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
     let format = if console.json && !args.plan_json { args.format } else { FORMAT };
-    let projected = Projection::new(&search, format, &document, &redactions).without_search();
+    let projected = Projection::new(&search, format, &document, &redactions);
     if args.plan_json {
         change::print_plan_json(console, &projection::view(projected.bytes())?)?;
         return Ok(Exit::Success);
@@ -47,16 +47,15 @@ pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliErro
         return Ok(Exit::Success);
     }
 
-    // A large plan needs less than twice its size in memory only if each part is freed as early as possible.
+    // The plan is freed before the overview is built, which keeps memory below twice its size.
     let targets = providers::targets_without(&search, &document, None);
-    drop(search);
-    let (view, digest) = parallel::join(projected.bytes().len() / 1024, || projected.view(), || projected.digest());
-    let view = view.map_err(|error| CliError::Projection(error.to_string()))?;
-    let notes = redaction_notes(&view, &Explainer::new(&document, &redactions, projected.addresses()), MAX_NOTES);
+    let notes = redaction_notes(&projected, &document, &redactions, MAX_NOTES);
     drop(document);
     drop(file);
 
-    let mut overview = Overview::of(&view).with_redaction_notes(&notes);
+    let build = || projected.view().map(|view| (Overview::of(&view).with_redaction_notes(&notes), view));
+    let (built, digest) = parallel::join(projected.bytes().len() / 1024, build, || projected.digest());
+    let (mut overview, view) = built.map_err(|error| CliError::Projection(error.to_string()))?;
     overview.notes.extend(overview.unreadable_changes().filter(|_| notes.is_empty()));
     overview.notes.extend(overview.unreviewable_warning().map(|warning| warning.to_note()));
     overview.notes.extend(overview.unreadable_access().map(|note| format!("Warning: {note}")));

@@ -73,7 +73,7 @@ impl Overview {
         let losses = losses::of(&view.resources);
         let resources = Vec::from_iter(view.resources.iter().zip(&losses));
         let planned = parallel::map(&resources, |(one, loss)| resource::planned(one, loss.as_ref(), &found));
-        let gaps = || (unreadable::of(view), UnknownValues::from_plan(view));
+        let gaps = || (unreadable::rank(&view.redacted_changes()).collect(), UnknownValues::from_plan(view));
         let (groups, (unreadable, unknown)) = parallel::join(planned.len(), || group::group(planned.into_iter()), gaps);
         Self {
             summary: summary(view),

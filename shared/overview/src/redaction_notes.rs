@@ -1,8 +1,9 @@
 //! Says why changed values are redacted, and how to make them readable.
 
 use plangate_base::display::inert;
-use plangate_projection::ProjectionView;
-use plangate_secrets::{Explainer, RedactionNote};
+use plangate_plan::document::PlanDocument;
+use plangate_projection::Projection;
+use plangate_secrets::{Explainer, RedactionNote, RedactionPolicy};
 
 use crate::group::split;
 use crate::model::Overview;
@@ -13,8 +14,15 @@ const MAX_PLACE_CHARS: usize = 200;
 
 /// Explains the first `limit` redacted changes of a plan. Those about access come first.
 #[must_use]
-pub fn redaction_notes(view: &ProjectionView<'_>, explainer: &Explainer<'_>, limit: usize) -> Vec<RedactionNote> {
-    let notes = unreadable::of(view).into_iter().take(limit).filter_map(|change| {
+pub fn redaction_notes(
+    projection: &Projection,
+    plan: &PlanDocument<'_>,
+    policy: &RedactionPolicy,
+    limit: usize,
+) -> Vec<RedactionNote> {
+    let explainer =
+        Explainer { plan, policy, search: &projection.secrets(plan, policy), addresses: projection.addresses() };
+    let notes = unreadable::rank(projection.redacted_changes()).take(limit).filter_map(|change| {
         let reason = explainer.explain(change.address.as_deref(), &change.path)?;
         Some(RedactionNote { place: change.place().chars().take(MAX_PLACE_CHARS).collect(), reason })
     });

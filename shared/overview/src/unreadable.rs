@@ -1,12 +1,11 @@
 //! The changes of hidden values. An approver has to know that something changes which nobody can read.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 use plangate_base::display::inert;
 use plangate_guardrails::is_about_access;
-use plangate_plan::value::Value;
-use plangate_projection::{Attribute, ProjectionView, Shown};
+use plangate_projection::RedactedChanges;
 
 use crate::model::{Overview, Unreadable};
 use crate::places::{attribute_place, list_places};
@@ -22,63 +21,27 @@ impl Unreadable {
     }
 }
 
-/// Those of a projection, first those about access.
-pub(super) fn of(view: &ProjectionView<'_>) -> Vec<Unreadable> {
-    let mut found = Vec::new();
+/// Sorts redacted changes: first those about access, last the outputs.
+pub(super) fn rank(changes: &[RedactedChanges]) -> impl Iterator<Item = Unreadable> {
     // Resources of one type repeat their paths.
     let mut about_access = HashMap::<_, _, RandomState>::default();
-    let mut add = |address: &str, kind: &str, attributes: &[Attribute<Value<'_>>]| {
-        let hidden = attributes.iter().filter(|attribute| hides_change(attribute));
-        let paths: BTreeSet<&String> = hidden.map(|attribute| &attribute.path).collect();
-        let repeats_tag =
-            |path: &str| path.strip_prefix("tags_all").is_some_and(|key| paths.contains(&format!("tags{key}")));
-        for path in paths.iter().copied().filter(|path| !repeats_tag(path)) {
-            found.push(Unreadable {
-                address: Some(address.to_owned()),
-                path: path.clone(),
-                is_access: *about_access
-                    .entry([kind, " ", path].concat())
-                    .or_insert_with(|| is_about_access(kind, path)),
-            });
-        }
-    };
-    for resource in view.resources.iter().chain(&view.plan.drift) {
-        if resource.details.import == Some(Shown::Sensitive) {
-            add(
-                &resource.address,
-                "",
-                &[Attribute {
-                    path: "id".to_owned(),
-                    before: None,
-                    after: Some(Shown::Sensitive),
-                    outline: None,
-                    origin: None,
-                }],
-            );
-        }
-        add(&resource.address, &resource.kind, &resource.attributes);
-    }
-    for invocation in &view.plan.invocations {
-        add(&invocation.address, "", &invocation.config);
-    }
-    for output in view.outputs.iter().filter(|output| !output.actions.is_no_op()) {
-        if output.after == Shown::Sensitive || output.before == Some(Shown::Sensitive) {
-            found.push(Unreadable { address: None, path: output.name.to_string(), is_access: false });
+    let mut ranked = Vec::new();
+    for RedactedChanges { address, kind, paths } in changes {
+        for path in paths {
+            let is_access =
+                address.is_some() && *about_access.entry((kind, path)).or_insert_with(|| is_about_access(kind, path));
+            ranked.push((!is_access, address.is_none(), address, path));
         }
     }
+
     // Drift and the plan can have the same attribute.
-    found.sort_by(|one, other| order(one).cmp(&order(other)));
-    found.dedup();
-    found
-}
-
-fn order(one: &Unreadable) -> (bool, bool, &Option<String>, &String) {
-    (!one.is_access, one.address.is_none(), &one.address, &one.path)
-}
-
-fn hides_change(attribute: &Attribute<Value<'_>>) -> bool {
-    let is_hidden = attribute.before == Some(Shown::Sensitive) || attribute.after == Some(Shown::Sensitive);
-    is_hidden && attribute.outline.as_ref().is_none_or(|outline| outline.hides_change())
+    ranked.sort();
+    ranked.dedup();
+    ranked.into_iter().map(|(is_other, _, address, path)| Unreadable {
+        address: address.clone(),
+        path: path.clone(),
+        is_access: !is_other,
+    })
 }
 
 impl Overview {

@@ -39,6 +39,7 @@ mod origins;
 pub mod own_account;
 mod plan_json;
 mod publication;
+mod redacted_changes;
 mod rule_input;
 mod users;
 mod view;
@@ -67,6 +68,7 @@ pub use excerpts::{Excerpt, Excerpts};
 pub use plan_json::plan_json;
 pub use plangate_secrets::change::outline::Outline;
 pub use publication::redact_state;
+pub use redacted_changes::RedactedChanges;
 pub use rule_input::{rule_input, shape as rule_shape};
 pub use users::{NameSearch, Names};
 pub use view::{ProjectionView, ViewError};
@@ -77,6 +79,7 @@ pub struct Projection {
     bytes: Vec<u8>,
     counts: Counts,
     addresses: DisplayedAddresses,
+    redacted_changes: Vec<RedactedChanges>,
     /// The search that redacted the plan, if it follows the newest rules.
     secrets: Option<SecretSearch>,
 }
@@ -175,16 +178,23 @@ impl Projection {
         let plan_wide = if is_whole { assembler.plan_wide(plan, &parsed) } else { PlanWide::default() };
         let mut bytes = Vec::new();
         write::open(&mut bytes, if is_whole { FORMAT } else { 1 }, counts, &plan_wide);
-        let outputs = planned.outputs.iter().map(|output| project_output(output, search));
-        write::outputs(&mut bytes, outputs.map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }));
+        let outputs = Vec::from_iter(planned.outputs.iter().map(|output| project_output(output, search)));
+        let mut redacted_changes = RedactedChanges::from_rest(&plan_wide, &outputs);
+        write::outputs(
+            &mut bytes,
+            outputs.into_iter().map(|one| OutputChange { before: one.before.filter(|_| is_whole), ..one }),
+        );
+
         let is_left_out = |row: &Row<'_>| if is_whole { row.is_unchanged() } else { row.actions.is_no_op() };
         let changed = planned.rows.iter().enumerate().filter(|(_, row)| !is_left_out(row));
         let has_relations = is_whole && search.rules() >= RulesVersion::V4;
         let origins = Origins::new(plan, search, &addresses);
         let users = if has_relations { users::find(plan, assembler) } else { BTreeMap::new() };
 
-        let mut resources = parallel::map_halves(&Vec::from_iter(changed), |rows| {
-            let mut out = Vec::new();
+        let rows = Vec::from_iter(changed);
+        let (first, second) = rows.split_at(rows.len() / 2);
+        let append = |rows: &[(usize, &Row<'_>)], mut out: Vec<u8>| {
+            let mut redacted = Vec::new();
             for (position, row) in rows {
                 let change = row.change();
                 let mut resource = assembler.resource(row, &change);
@@ -192,17 +202,27 @@ impl Projection {
                     origins.add(row, &mut resource.attributes);
                     resource.details.users = users.get(position).cloned();
                 }
+                redacted.extend(RedactedChanges::from_resource(&resource));
                 write::resource(&mut out, &if is_whole { resource } else { resource.into_format_1() });
                 out.push(b',');
             }
-            out
-        });
+            (out, redacted)
+        };
 
-        resources.pop();
-        let mut bytes = write::with_resources(&bytes, resources);
+        // Growing step by step would copy the bytes, and leave the old ones in memory.
+        let estimate = 2 * rows.iter().flat_map(|(_, row)| row.sources()).map(str::len).sum::<usize>();
+        bytes.reserve(2 * estimate);
+        bytes.extend(write::RESOURCES_START);
+        let ((mut bytes, in_first), (rest, in_second)) =
+            parallel::join(rows.len(), || append(first, bytes), || append(second, Vec::with_capacity(estimate)));
+        bytes.extend(rest);
+        bytes.pop_if(|last| *last == b',');
+        bytes.push(b']');
+        redacted_changes.extend(in_first.into_iter().chain(in_second));
+
         write::close(&mut bytes, &plan_wide);
         let secrets = if search.rules() == RulesVersion::NEWEST { Some(search.clone()) } else { None };
-        Self { bytes, counts, addresses, secrets }
+        Self { bytes, counts, addresses, redacted_changes, secrets }
     }
 
     /// The search for the secrets of its `plan`, by the newest rules. Building it again would cost about as much as the projection.
@@ -225,10 +245,10 @@ impl Projection {
         ProjectionView::read(&self.bytes)
     }
 
-    /// Frees the search, which is large if the plan has many secrets.
+    /// Returns the redacted values that change, without the memory of a whole [`ProjectionView`].
     #[must_use]
-    pub fn without_search(self) -> Self {
-        Self { secrets: None, ..self }
+    pub fn redacted_changes(&self) -> &[RedactedChanges] {
+        &self.redacted_changes
     }
 
     /// The canonical bytes, without a copy.

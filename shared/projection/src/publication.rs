@@ -5,7 +5,7 @@ use plangate_base::outputs::{OUTPUTS_LIMIT, Output, Outputs, Withheld};
 use plangate_plan::address::{AddressParts, steps_of_address};
 use plangate_plan::state::State;
 use plangate_plan::value::Value;
-use plangate_secrets::SecretSearch;
+use plangate_secrets::{DisplayedAddresses, SecretSearch};
 
 const REDACTED_KEY: &str = "[\"(sensitive)\"]";
 
@@ -60,10 +60,15 @@ fn redact_address(address: &str, search: &SecretSearch) -> Option<String> {
     let has_secret = Value::of_document(key).is_some_and(|key| key.texts().any(|text| search.is_in(text)));
     let key = if has_secret { REDACTED_KEY } else { key };
     // The module path is searched as one text, so everything from its first key on is redacted.
-    Some(match module.split_once("[\"").filter(|_| search.is_in(module)) {
-        Some((first, _)) => [first, REDACTED_KEY, resource, key].concat(),
-        None => [module, resource, key].concat(),
-    })
+    Some(
+        match module
+            .split_once("[\"")
+            .filter(|_| search.is_in(module) || DisplayedAddresses::new([module].into_iter(), search).has_hidden())
+        {
+            Some((first, _)) => [first, REDACTED_KEY, resource, key].concat(),
+            None => [module, resource, key].concat(),
+        },
+    )
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ use crate::changes::{
     ActionInvocation, Attribute, DeferredChange, Details, FORMAT, Origin, OutputChange, PlanWide, ResourceChange,
     Shown, VariableValue, count,
 };
+use crate::redacted_changes::RedactedChanges;
 use crate::{origins, users, write};
 
 /// The bytes are not a projection.
@@ -93,6 +94,13 @@ impl<'a> ProjectionView<'a> {
             return Err(ViewError { problem: "counts that do not add up", offset: 0 });
         }
         Ok(view)
+    }
+
+    /// Lists the redacted values that change.
+    #[must_use]
+    pub fn redacted_changes(&self) -> Vec<RedactedChanges> {
+        let planned = self.resources.iter().flat_map(RedactedChanges::from_resource);
+        planned.chain(RedactedChanges::from_rest(&self.plan, &self.outputs)).collect()
     }
 
     fn to_bytes(&self, resource: fn(&mut Vec<u8>, &ResourceChange<'a, Value<'a>>)) -> Vec<u8> {

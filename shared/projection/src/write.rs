@@ -16,6 +16,8 @@ use crate::changes::{
 };
 use crate::{origins, users};
 
+pub(super) const RESOURCES_START: &[u8] = br#","resources":["#;
+
 /// Starts the document, up to the outputs.
 pub(super) fn open<'v, V: Borrow<Value<'v>>>(out: &mut Vec<u8>, format: u32, counts: Counts, plan: &PlanWide<'_, V>) {
     let Counts { create, update, delete, replace } = counts;
@@ -78,16 +80,9 @@ pub(super) fn outputs<'a, 'v, V: Borrow<Value<'v>>>(
 
 /// Writes the resources in document order. `write` writes one of them.
 pub(super) fn resources<T>(out: &mut Vec<u8>, resources: impl Iterator<Item = T>, write: impl FnMut(&mut Vec<u8>, T)) {
-    out.extend_from_slice(br#","resources":["#);
+    out.extend_from_slice(RESOURCES_START);
     write_list(out, resources, write);
     out.push(b']');
-}
-
-/// Puts the `start` of a document before its written `resources`, without a second copy of these.
-pub(super) fn with_resources(start: &[u8], mut resources: Vec<u8>) -> Vec<u8> {
-    resources.splice(..0, [start, br#","resources":["#].concat());
-    resources.push(b']');
-    resources
 }
 
 /// Ends the document.

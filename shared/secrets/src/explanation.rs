@@ -1,8 +1,6 @@
 //! Explains why a value is redacted, and how to avoid that. An explanation names places and never values.
 
-use std::cell::{OnceCell, RefCell};
-use std::collections::{BTreeMap, HashMap};
-use std::ops::Range;
+use std::collections::BTreeSet;
 
 use plangate_base::display::inert;
 use plangate_plan::address::block_of_address;
@@ -14,9 +12,9 @@ use serde::{Deserialize, Serialize};
 use crate::addresses::DisplayedAddresses;
 use crate::change::DiffNode;
 use crate::policy::{RedactionPolicy, is_withheld};
-use crate::search::{SecretSearch, SensitiveText};
+use crate::search::{SecretOrigin, SecretSearch};
 use crate::set::SecretCause;
-use crate::sources::SecretSources;
+use crate::sources::marks::MarkVisitor;
 
 /// A longer source is left out, so that a run's record stays small.
 const MAX_SOURCE_BYTES: usize = 200;
@@ -86,26 +84,17 @@ impl RedactionReason {
     }
 }
 
-/// The secrets that have one cause at one location.
-type SecretOrigin = ((SecretCause, String), Vec<SensitiveText>);
-
 /// Explains the redacted values of one plan.
 pub struct Explainer<'e> {
-    plan: &'e PlanDocument<'e>,
-    policy: &'e RedactionPolicy,
-    addresses: &'e DisplayedAddresses,
-    /// The origins, the plainest cause first, and the search for all of them. Only a copy needs this second pass over the plan.
-    origins: OnceCell<(Vec<SecretOrigin>, SecretSearch)>,
-    /// The searches for ranges of the origins. Most values are redacted for the same few.
-    searches: RefCell<HashMap<Range<usize>, SecretSearch>>,
+    pub plan: &'e PlanDocument<'e>,
+    pub policy: &'e RedactionPolicy,
+    /// The search for the secrets of the plan, by the newest rules.
+    pub search: &'e SecretSearch,
+    /// The addresses as the projection displays them.
+    pub addresses: &'e DisplayedAddresses,
 }
 
-impl<'e> Explainer<'e> {
-    /// Creates an explainer for the projection of `plan` that has these `addresses`.
-    pub fn new(plan: &'e PlanDocument<'e>, policy: &'e RedactionPolicy, addresses: &'e DisplayedAddresses) -> Self {
-        Self { plan, policy, addresses, origins: OnceCell::new(), searches: RefCell::default() }
-    }
-
+impl Explainer<'_> {
     /// Explains the attribute `path` of the resource with this displayed `address`, or without one the output `path`.
     #[must_use]
     pub fn explain(&self, address: Option<&str>, path: &str) -> Option<RedactionReason> {
@@ -132,42 +121,55 @@ impl<'e> Explainer<'e> {
         })
     }
 
-    /// Finds the first origin with a copy in `values` by bisection, because each search is expensive to build.
     fn explain_copy(&self, address: &str, path: &str, values: [Option<&Value<'_>>; 2]) -> Option<RedactionReason> {
-        let (origins, all_secrets) = self.origins.get_or_init(|| self.collect_origins());
-        let has_copy = |range: Range<usize>| {
-            let texts = origins.get(range.clone()).into_iter().flatten().flat_map(|(_, texts)| texts.clone());
-            let mut searches = self.searches.borrow_mut();
-            let search = searches.entry(range).or_insert_with(|| SecretSearch::from_texts(&Vec::from_iter(texts)));
-            values.iter().flatten().any(|value| search.is_in_value(value))
-        };
+        let (cause, location, secret) = self.find_origin(values)?;
 
-        let mut range = 0..origins.len();
-        while range.len() > 1 {
-            let middle = range.start + range.len() / 2;
-            range = if has_copy(range.start..middle) { range.start..middle } else { middle..range.end };
-        }
-        let ((cause, location), _) = origins.get(range.start).filter(|_| has_copy(range))?;
+        // For most marked values, only the resource is known so far.
+        let mut attribute = None;
+        let mut visitor = MarkVisitor::new(self.search.rules(), self.policy, |owner, path, value, _| {
+            if owner.address == location && !path.is_empty() && value.scalars().any(|text| text.contains(&secret.text))
+            {
+                attribute.get_or_insert_with(|| format!("{location}.{path}"));
+            }
+        });
+        visitor.only_address = Some(location);
+        visitor.visit_plan(self.plan);
+        let location = attribute.as_ref().unwrap_or(location);
 
         // A key in the location can be a secret itself.
         let mut sources = [location.clone(), block_of_address(location)].into_iter();
-        let source = sources.find(|source| source.len() <= MAX_SOURCE_BYTES && !all_secrets.is_in(source));
+        let has_secret = |source: &str| {
+            self.search.is_in(source) || DisplayedAddresses::new([source].into_iter(), self.search).has_hidden()
+        };
+        let source = sources.find(|source| source.len() <= MAX_SOURCE_BYTES && !has_secret(source));
         let source = (*location != format!("{address}.{path}")).then(|| source.unwrap_or_default());
         Some(RedactionReason { cause: *cause, source })
     }
 
-    fn collect_origins(&self) -> (Vec<SecretOrigin>, SecretSearch) {
-        let found =
-            SecretSources { keeps_locations: true, ..SecretSources::from_plan(self.plan, self.policy) }.collect();
+    /// Finds the secret in `values` that has the plainest cause.
+    fn find_origin(&self, values: [Option<&Value<'_>>; 2]) -> Option<&SecretOrigin> {
+        let texts = values.into_iter().flatten().flat_map(Value::scalars);
+        let literal = texts
+            .flat_map(|text| self.search.index.long.find_iter(text.as_bytes()).flatten().filter_map(|at| text.get(at)));
+        let literal = BTreeSet::from_iter(literal);
+        if let found @ Some(_) =
+            self.search.origins.iter().filter(|(.., secret)| literal.contains(secret.text.as_str())).min()
+        {
+            return found;
+        }
 
-        let mut origins = BTreeMap::<_, Vec<_>>::new();
-        found.set.visit(|part| {
-            let cause = if part.origin == SecretCause::Marked { part.cause } else { part.origin };
-            origins
-                .entry((cause, part.location.to_owned()))
-                .or_default()
-                .extend(part.is_searched.then(|| part.to_text()));
-        });
-        (origins.into_iter().collect(), found.search)
+        // An encoded copy is found by bisection, because each search is expensive to build.
+        let has_copy = |origins: &[&SecretOrigin]| {
+            let search = SecretSearch::from_texts(&Vec::from_iter(origins.iter().map(|(.., secret)| secret.clone())));
+            values.iter().flatten().any(|value| search.is_in_value(value))
+        };
+        let mut origins = Vec::from_iter(BTreeSet::from_iter(self.search.origins.iter()));
+        while origins.len() > 1 {
+            let rest = origins.split_off(origins.len() / 2);
+            if !has_copy(&origins) {
+                origins = rest;
+            }
+        }
+        origins.pop().filter(|origin| has_copy(&[origin]))
     }
 }

@@ -121,7 +121,6 @@ impl SecretInputs<'_, '_, '_> {
             workspace_secrets: self.workspace_secrets,
             account: self.account,
             only_certain: self.only_certain,
-            keeps_locations: false,
         }
     }
 

@@ -39,6 +39,7 @@
 #![allow(clippy::disallowed_methods, reason = "this crate redacts the values of a plan")]
 
 mod addresses;
+mod cause;
 pub mod change;
 mod explanation;
 mod find;

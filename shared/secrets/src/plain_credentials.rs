@@ -28,15 +28,15 @@ pub fn plain_credentials(plan: &PlanDocument<'_>, policy: &RedactionPolicy) -> V
     let sources = SecretSources::from_plan(plan, policy);
     let marked = LazyCell::new(|| sources.collect_marked().compile().1);
     let all = LazyCell::new(|| sources.collect());
-    let scanner = CredentialScanner::new(sources.rules, true);
+    let scanner = CredentialScanner::new(sources.rules);
 
     let mut found = Vec::new();
     let mut compare = |address: &str, name: &str, [before, after]: [Option<&Value<'_>>; 2], mask: &Mask<'_>| {
         let mut known = BTreeSet::new();
         if let Some(before) = before {
-            scanner.scan_value(name, before, &mut |_, text, _| known.extend([text.to_owned()]));
+            scanner.scan_value(name, before, None, &mut |_, text, _| known.extend([text.to_owned()]));
         }
-        scanner.scan_value(name, after.unwrap_or(&Value::Null), &mut |path, text, sign| {
+        scanner.scan_value(name, after.unwrap_or(&Value::Null), Some(&mut String::new()), &mut |path, text, sign| {
             let is_new = sign != Sign::Undecodable && !is_marked(mask, path) && known.insert(text.to_owned());
             if is_new && !marked.is_in(text) && all.set.is_searched(text, sign.cause()) {
                 let path = Some(path.to_owned()).filter(|path| name.is_empty() && !all.search.is_in(path));

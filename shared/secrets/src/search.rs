@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use plangate_plan::value::Value;
 
+use crate::cause::SecretCause;
 use crate::rules::RulesVersion;
 use encodings::{
     MIN_BASE64_CHARS, SPECIAL, base64_patterns, classify, decode_base64_runs, hex_patterns, is_simple, spellings,
@@ -48,6 +49,9 @@ impl SensitiveText {
         Self { text: text.into(), is_word: false }
     }
 }
+
+/// The cause and the location of a secret, and the secret.
+pub(crate) type SecretOrigin = (SecretCause, String, SensitiveText);
 
 /// The compiled patterns of a search.
 #[derive(Default)]
@@ -133,6 +137,8 @@ pub struct SecretSearch {
     pub(crate) index: Arc<SearchIndex>,
     /// A search by the newest rules, whose matches count too.
     pub(crate) newest: Option<Box<Self>>,
+    /// Only explanations need these.
+    pub(crate) origins: Arc<[SecretOrigin]>,
     memo: Memo,
 }
 
@@ -144,7 +150,7 @@ impl Default for SecretSearch {
 
 impl SecretSearch {
     pub(crate) fn new(rules: RulesVersion, index: SearchIndex) -> Self {
-        Self { rules, index: Arc::new(index), newest: None, memo: Memo::default() }
+        Self { rules, index: Arc::new(index), newest: None, origins: Arc::default(), memo: Memo::default() }
     }
 
     /// Builds the search for exactly these texts.

@@ -9,53 +9,14 @@ use std::collections::{BTreeSet, HashMap};
 
 use foldhash::fast::RandomState;
 use plangate_plan::value::Value;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
+pub use crate::cause::SecretCause;
 use crate::rules::RulesVersion;
 use crate::search::encodings::is_simple;
-use crate::search::{SearchIndex, SecretSearch, SensitiveText, layers};
+use crate::search::{SearchIndex, SecretOrigin, SecretSearch, SensitiveText, layers};
 use exceptions::{is_exempt, is_lambda_runtime, is_too_short};
 use parts::{is_word, split_parts};
 use vocabulary::{is_iam_grammar, is_iam_word, is_key_with_name};
-
-/// The reason why a text is a secret.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-#[schemars(inline)]
-pub enum SecretCause {
-    /// The policy withholds it, or it is a workspace secret. Only the minimum length applies as an exception.
-    Withheld,
-    /// It is marked as sensitive.
-    Marked,
-    /// It is part of a set, an object or a document that is marked as a whole.
-    Contained,
-    /// It was redacted at the last apply, or a secret replaces it.
-    Former,
-    /// It has the form or the name of a credential.
-    Credential,
-    /// It has a name such as `DB_SECRET`, which can also mean where a secret is stored.
-    CredentialOrName,
-    /// It belongs to a `random_*` resource that generates a secret.
-    Random,
-    /// A provider computes it from a secret.
-    Computed,
-    /// It exceeds the limits of decoding.
-    Undecodable,
-    /// It may have been redacted at the last apply, of which there is no record.
-    Unrecorded,
-}
-
-impl SecretCause {
-    /// Whether the lines and JSON strings of such a text are also searched for alone.
-    fn has_parts(self, text: &str) -> bool {
-        match self {
-            Self::Withheld | Self::Marked | Self::Contained | Self::Former => true,
-            Self::Credential | Self::CredentialOrName => text.starts_with("-----"),
-            Self::Random | Self::Computed | Self::Undecodable | Self::Unrecorded => false,
-        }
-    }
-}
 
 /// The address and the path at which a secret was found. Either can be empty.
 pub(crate) type Location<'l> = (&'l str, &'l str);
@@ -64,9 +25,8 @@ pub(crate) const NOWHERE: Location<'static> = ("", "");
 /// The secrets of a plan or a state, by rules 4 and later.
 pub(crate) struct SecretSet<'d> {
     pub(crate) rules: RulesVersion,
-    /// Each secret has its first location, if `keeps_locations` is set.
+    /// Each secret has its first location.
     secrets: HashMap<(Cow<'d, str>, SecretCause), String, RandomState>,
-    pub(crate) keeps_locations: bool,
     public_values: &'d [String],
     /// The names of the AWS resources.
     pub(crate) resource_names: BTreeSet<String>,
@@ -81,7 +41,6 @@ impl<'d> SecretSet<'d> {
         Self {
             rules,
             secrets: HashMap::default(),
-            keeps_locations: false,
             public_values,
             resource_names: BTreeSet::new(),
             accounts: Vec::new(),
@@ -108,7 +67,7 @@ impl<'d> SecretSet<'d> {
         }
 
         let separator = if path.is_empty() || path.starts_with('[') { "" } else { "." };
-        let location = || if self.keeps_locations { [address, separator, path].concat() } else { String::new() };
+        let location = || [address, separator, path].concat();
         self.secrets.entry((text, cause)).or_insert_with(location);
     }
 
@@ -171,7 +130,7 @@ impl<'d> SecretSet<'d> {
     }
 
     /// Visits each secret, and the parts of those that are searched for.
-    pub(crate) fn visit(&self, mut visit: impl FnMut(SecretPart<'_>)) {
+    fn visit(&self, mut visit: impl FnMut(SecretPart<'_>)) {
         for ((text, origin), location) in &self.secrets {
             let mut report = |text: &str, cause| {
                 let is_searched = self.is_searched(text, cause);
@@ -199,6 +158,16 @@ impl<'d> SecretSet<'d> {
                 }
             }
         }
+    }
+
+    /// Lists the texts that are searched for, with their causes and locations.
+    pub(crate) fn origins(&self) -> Vec<SecretOrigin> {
+        let mut origins = Vec::new();
+        self.visit(|part| {
+            let cause = if part.origin == SecretCause::Marked { part.cause } else { part.origin };
+            origins.extend(part.is_searched.then(|| (cause, part.location.to_owned(), part.to_text())));
+        });
+        origins
     }
 
     /// Returns the texts that are searched for, sorted, and the search for them.
@@ -234,17 +203,17 @@ impl<'d> SecretSet<'d> {
 }
 
 /// A secret, or a part of one.
-pub(crate) struct SecretPart<'s> {
-    pub(crate) text: &'s str,
-    pub(crate) cause: SecretCause,
+struct SecretPart<'s> {
+    text: &'s str,
+    cause: SecretCause,
     /// The cause of the whole secret.
-    pub(crate) origin: SecretCause,
-    pub(crate) location: &'s str,
-    pub(crate) is_searched: bool,
+    origin: SecretCause,
+    location: &'s str,
+    is_searched: bool,
 }
 
 impl SecretPart<'_> {
-    pub(crate) fn to_text(&self) -> SensitiveText {
+    fn to_text(&self) -> SensitiveText {
         SensitiveText { text: self.text.to_owned(), is_word: self.cause != SecretCause::Withheld && is_word(self.text) }
     }
 }

@@ -20,7 +20,7 @@ use crate::policy::RedactionPolicy;
 use crate::rules::RulesVersion;
 use crate::search::{SecretSearch, SensitiveText};
 use crate::set::{NOWHERE, SecretCause, SecretSet};
-use credentials::CredentialScanner;
+use credentials::{CredentialScanner, Sign};
 use marks::MarkVisitor;
 use objects::ScannedObject;
 
@@ -36,7 +36,6 @@ pub(crate) struct SecretSources<'s> {
     pub(crate) workspace_secrets: &'s [SensitiveText],
     pub(crate) account: Option<&'s str>,
     pub(crate) only_certain: bool,
-    pub(crate) keeps_locations: bool,
 }
 
 /// The result of one pass.
@@ -72,7 +71,6 @@ impl<'s> SecretSources<'s> {
             workspace_secrets: &[],
             account: None,
             only_certain: false,
-            keeps_locations: false,
         }
     }
 
@@ -127,18 +125,16 @@ impl<'s> SecretSources<'s> {
             }
             found.extend(|found| provider_results::add(&objects, self.plan, &found.search, &mut found.set));
         }
+        found.search.origins = found.set.origins().into();
         found
     }
 
     /// Collects only the marked and the withheld values.
     pub(crate) fn collect_marked(&self) -> SecretSet<'s> {
         let mut set = SecretSet::new(self.rules, &self.policy.public_values);
-        set.keeps_locations = self.keeps_locations;
-
         let mut visitor = MarkVisitor::new(self.rules, self.policy, |owner, path, value, cause| {
             set.add_value((owner.address, path), value, cause);
         });
-        visitor.needs_paths = self.keeps_locations;
         self.plan.into_iter().for_each(|plan| visitor.visit_plan(plan));
         self.state.into_iter().for_each(|state| visitor.visit_state(state));
         set
@@ -157,14 +153,21 @@ impl<'s> SecretSources<'s> {
     }
 
     fn add_credentials(&self, objects: &[ScannedObject<'_>], set: &mut SecretSet<'s>) {
-        let scanner = CredentialScanner::new(self.rules, self.keeps_locations);
+        let scanner = CredentialScanner::new(self.rules);
         let scan = |found: &mut Vec<_>, address: &str, name: &str, value: &Value<'_>| {
-            scanner.scan_value(name, value, &mut |path, text, sign| {
-                let is_known = sign.cause() == SecretCause::Credential && set.is_marked(text);
-                if !(is_known || (self.only_certain && sign.is_name())) {
-                    found.push(([address, path, text].map(str::to_owned), sign.cause()));
-                }
-            });
+            let is_new = |text: &str, sign: Sign| {
+                !((sign.cause() == SecretCause::Credential && set.is_marked(text))
+                    || (self.only_certain && sign.is_name()))
+            };
+
+            // Few values have a new credential, and only they need paths.
+            let mut has_new = false;
+            scanner.scan_value(name, value, None, &mut |_, text, sign| has_new |= is_new(text, sign));
+            if has_new {
+                scanner.scan_value(name, value, Some(&mut String::new()), &mut |path, text, sign| {
+                    found.extend(is_new(text, sign).then(|| ([address, path, text].map(str::to_owned), sign.cause())));
+                });
+            }
         };
 
         let mut found = parallel::map_halves(objects, |objects| {

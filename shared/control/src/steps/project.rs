@@ -19,7 +19,7 @@ use plangate_records::failure::FailureReason;
 use plangate_records::protocol::receipt::PhaseFailure;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, PinnedWorkspace, PlanRecord, Run, failure};
-use plangate_secrets::{Explainer, RedactionNote, RedactionPolicy, RulesVersion};
+use plangate_secrets::{RedactionNote, RedactionPolicy, RulesVersion};
 
 use crate::context::StepContext;
 use crate::documents::pinned_policy;
@@ -245,9 +245,7 @@ async fn render(
     let view = ProjectionView::parse(projection.bytes())
         .map_err(|error| Error::RecordInvalid { what: "a projection", error: error.to_string() })?;
     let notes = match &parsed {
-        Ok(document) if explains => {
-            redaction_notes(&view, &Explainer::new(document, &withhold, projection.addresses()), MAX_REDACTION_NOTES)
-        }
+        Ok(document) if explains => redaction_notes(&projection, document, &withhold, MAX_REDACTION_NOTES),
         _ => Vec::new(),
     };
     let format_1 = match view.format {

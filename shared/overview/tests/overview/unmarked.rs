@@ -398,7 +398,12 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     parsed(&plan, |document| {
         let redactions = RedactionPolicy::default();
         let projection = Projection::from_plan(document, &redactions);
-        let explainer = Explainer::new(document, &redactions, projection.addresses());
+        let explainer = Explainer {
+            plan: document,
+            policy: &redactions,
+            search: &projection.secrets(document, &redactions),
+            addresses: projection.addresses(),
+        };
         let copy = RedactionReason { cause: SecretCause::Marked, source: Some("db.a.password".to_owned()) };
         assert_eq!(explainer.explain(Some("aws_iam_role.a"), "assume_role_policy"), Some(copy));
         assert_eq!(

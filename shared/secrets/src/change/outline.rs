@@ -136,6 +136,9 @@ impl Outline {
         if self.before == self.after {
             return false;
         }
+        if self.after.as_ref().and_then(Value::text) == Some(CHANGED) {
+            return true;
+        }
 
         let [before, after] = [&self.before, &self.after].map(|side| {
             let texts = side.iter().flat_map(Value::texts);

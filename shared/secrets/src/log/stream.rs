@@ -28,7 +28,7 @@ impl StreamMasker {
     /// Redacts and returns the bytes up to `cut`. Every secret that begins before it lies wholly in `pending`.
     fn advance(&mut self, masker: &Masker, mut cut: usize) -> Vec<u8> {
         // A character is never printed in halves.
-        while self.pending.get(cut).is_some_and(|byte| byte & 0b1100_0000 == 0b1000_0000) {
+        while cut > 0 && self.pending.get(cut).is_some_and(|byte| byte & 0b1100_0000 == 0b1000_0000) {
             cut -= 1;
         }
         if cut == 0 {

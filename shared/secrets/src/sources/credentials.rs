@@ -49,19 +49,24 @@ type OnCredential<'f> = &'f mut dyn FnMut(&str, Sign);
 /// Scans many values, and each distinct text about once.
 pub(crate) struct CredentialScanner {
     rules: RulesVersion,
-    needs_paths: bool,
     texts: Memo,
     names: Memo,
 }
 
 impl CredentialScanner {
-    pub(crate) fn new(rules: RulesVersion, needs_paths: bool) -> Self {
-        Self { rules, needs_paths, texts: Memo::default(), names: Memo::default() }
+    pub(crate) fn new(rules: RulesVersion) -> Self {
+        Self { rules, texts: Memo::default(), names: Memo::default() }
     }
 
     /// Calls `found` with the path, the text and the sign of each credential in `value`. `name` is its attribute or variable.
-    pub(crate) fn scan_value(&self, name: &str, value: &Value<'_>, found: &mut dyn FnMut(&str, &str, Sign)) {
-        visit(name, value, self.needs_paths.then(String::new).as_mut(), &mut |path, name, text| {
+    pub(crate) fn scan_value(
+        &self,
+        name: &str,
+        value: &Value<'_>,
+        path: Option<&mut String>,
+        found: &mut dyn FnMut(&str, &str, Sign),
+    ) {
+        visit(name, value, path, &mut |path, name, text| {
             let mut scan = || {
                 let mut is_found = false;
                 scan_text(name, text, self.rules, &mut |credential, sign| {

@@ -31,14 +31,14 @@ pub(crate) struct Owner<'o> {
 pub(crate) struct MarkVisitor<'p, F> {
     rules: RulesVersion,
     policy: &'p RedactionPolicy,
-    /// Without paths, the values around a marked one need not be parsed.
-    pub(crate) needs_paths: bool,
+    /// If this is set, other resources are skipped. Otherwise most paths are left out, so that only marked values are parsed.
+    pub(crate) only_address: Option<&'p str>,
     visit: F,
 }
 
 impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p, F> {
     pub(crate) fn new(rules: RulesVersion, policy: &'p RedactionPolicy, visit: F) -> Self {
-        Self { rules, policy, needs_paths: rules < RulesVersion::V3, visit }
+        Self { rules, policy, only_address: None, visit }
     }
 
     pub(crate) fn visit_plan(&mut self, plan: &PlanDocument<'d>) {
@@ -89,21 +89,29 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
     }
 
     fn visit_resources(&mut self, plan: &PlanDocument<'d>) {
-        let Self { rules, policy, needs_paths, .. } = *self;
+        let Self { rules, policy, only_address, .. } = *self;
+        let is_wanted = |address: &str| only_address.is_none_or(|only| only == address);
         let withholds = |kind: &str| !policy.paths_for(kind).is_empty();
-        let needs_paths = |kind: &str| needs_paths || withholds(kind) || is_plain_parameter(kind, []);
+        let needs_paths = |kind: &str| {
+            rules < RulesVersion::V3 || only_address.is_some() || withholds(kind) || is_plain_parameter(kind, [])
+        };
         let secret_parameters = LazyCell::new(|| plan.sources().parameters_of_secrets());
 
         let rows =
             plan.planned().rows.iter().chain(plan.additions().drift.iter().filter(|_| rules >= RulesVersion::V2));
-        let rows = Vec::from_iter(rows.filter(|row| row.is_masked() || withholds(&row.kind)));
-        let stored = Vec::from_iter(plan.sources().masked_objects().filter(|_| rules >= RulesVersion::V3));
+        let rows =
+            Vec::from_iter(rows.filter(|row| is_wanted(&row.address) && (row.is_masked() || withholds(&row.kind))));
+        let stored = Vec::from_iter(
+            plan.sources().masked_objects().filter(|object| is_wanted(&object.address) && rules >= RulesVersion::V3),
+        );
 
         for (row, values) in
             rows.iter().zip(parallel::map(&rows, |row| (!needs_paths(&row.kind)).then(|| row.marked_values())?))
         {
             if let Some(values) = values {
-                values.iter().for_each(|value| self.visit_marked(Owner::default(), "", value));
+                values.iter().for_each(|value| {
+                    self.visit_marked(Owner { address: &row.address, ..Owner::default() }, "", value)
+                });
                 continue;
             }
 
@@ -117,7 +125,9 @@ impl<'p, 'd, F: FnMut(Owner<'_>, &str, &Value<'d>, SecretCause)> MarkVisitor<'p,
         let marked = parallel::map(&stored, |object| (!needs_paths(&object.kind)).then(|| object.marked_values())?);
         for (object, values) in stored.iter().zip(marked) {
             if let Some(values) = values {
-                values.iter().for_each(|value| self.visit_marked(Owner::default(), "", value));
+                values.iter().for_each(|value| {
+                    self.visit_marked(Owner { address: &object.address, ..Owner::default() }, "", value)
+                });
             } else {
                 let is_whole = withholds(&object.kind);
                 self.visit_change(&object.address, &object.kind, &object.change(|_| is_whole), false);

@@ -164,3 +164,10 @@ fn ten_thousand_secrets_are_found_at_once() {
 fn what_is_too_short_to_be_a_secret_stays() {
     assert_eq!(masker(&["abc", ""]).mask("abc YWJj"), "abc YWJj");
 }
+
+#[test]
+fn a_stream_of_continuation_bytes_is_passed_on() {
+    let masker = masker(&["hunter2"]);
+    let mut stream = StreamMasker::default();
+    assert_eq!([stream.push(&masker, &[0x80; 40]), stream.finish(&masker)].concat(), [0x80; 40]);
+}
