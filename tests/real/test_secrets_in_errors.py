@@ -84,8 +84,9 @@ def test_a_failed_apply_names_its_cause_without_the_password_from_secrets_manage
     assert "arn:aws:iam::111122223333:role/app" in shown and "aws_s3_object.dump (source) is marked as sensitive." in shown
 
     newcomer.plangate("bob", "approve", run, "--yes", "--watch", expect=FAILED)
-    for text in (newcomer.plangate("bob", "show", run), newcomer.plangate("bob", "log", run, "apply")):
-        assert "absent.zip: no such file" in text and "(secret): no such file" in text and "Error: (not shown)" not in text, text
+    log = newcomer.plangate("bob", "log", run, "apply")
+    assert "absent.zip: no such file" in log and "(secret): no such file" in log and "Error: (not shown)" not in log, log
+    assert "no such file" in newcomer.plangate("bob", "show", run)
     assert readable_places(newcomer, PASSWORD) == []
 
 

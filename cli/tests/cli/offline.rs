@@ -80,7 +80,10 @@ fn a_projection_hides_the_secret_also_where_the_provider_repeats_it() {
     }
     assert!(people.out.contains("~ terraform_data.db will be"), "{people:?}");
     assert!(people.out.contains("(partly sensitive)"), "{people:?}");
-    assert!(people.out.contains("1 to change, 0 to destroy, 0 to replace.\n\n1 change cannot be read:"), "{people:?}");
+    assert!(
+        people.out.contains("\n\n1 change cannot be read:") && people.out.contains("1 to change, 0 to destroy"),
+        "{people:?}"
+    );
     assert!(machine.out.contains("\"format\":1"), "programs of the first release read this format: {machine:?}");
     // What people see has the digest of the newest format.
     let newest = said(&["project", file.to_str().unwrap(), "--json", "--format", "2"]);

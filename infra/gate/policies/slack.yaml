@@ -12,14 +12,14 @@
   Resource: !GetAtt MainTable.Arn
   Condition:
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-    ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [ChecksWholeTransactions, ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", "DOC#workspace#*"], ["WS#*"]]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [ChecksWholeTransactions, ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers", "DOC#workspace#*"], ["WS#*"]]}
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: HoldTheWorkspacesDocumentAndLock
   Effect: Allow
   Action: dynamodb:ConditionCheckItem
   Resource: !GetAtt MainTable.Arn
   Condition:
-    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["DOC#workspace#*", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*"]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: ["DOC#workspace#*", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers"]}
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: AppendAuditOfRunsAndWorkspaces
   Effect: Allow

@@ -349,7 +349,7 @@ fn a_long_policy_in_a_new_element_is_unfolded() {
 #[test]
 fn a_plan_with_an_unknown_action_is_not_said_to_destroy_nothing() {
     let examples = include_str!("../../../docs/schemas/examples/run.v1.json");
-    let mut run = serde_json::from_str::<Vec<plangate_records::run::Run>>(examples).unwrap().remove(0);
+    let mut run = serde_json::from_str::<Vec<Run>>(examples).unwrap().remove(0);
     run.status = plangate_records::run::lifecycle::Status::AwaitingApproval;
     for (action, is_said) in [("update", true), ("dance", false)] {
         let document = plan(&update("y", "{}", "{}").replace("update", action));

@@ -97,6 +97,7 @@ fn hostile() -> Overview {
         drift: vec![group(Effect::Update, 1)],
         deferred: vec![text()],
         redactions: vec![text()],
+        unknown: Default::default(),
         variables: lines.clone(),
         unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
         refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],

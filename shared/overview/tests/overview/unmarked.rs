@@ -342,7 +342,7 @@ fn a_marked_container_makes_no_secret_of_the_words_of_iam() {
     reads(&plan(&[container(SECRET), role.clone()]), &["\"repo:acme/shop:*\" -> \"repo:*\""], &[SECRET]);
     // As the value of a condition, on its own, in a secret of the workspace, or withheld.
     reads(&plan(&[container("sts:AssumeRole"), role.clone()]), &[], &["sts:AssumeRole"]);
-    reads(&plan(&[container(SECRET), source("StringEquals"), role.clone()]), &[], &["StringEquals"]);
+    reads(&plan(&[container(SECRET), source("sts:ExternalId"), role.clone()]), &[], &["sts:ExternalId"]);
     let mut of_workspace = plan(std::slice::from_ref(&role));
     of_workspace["plangate_plan"]["copies"] = json!([json!(["StringEquals"]).to_string()]);
     reads(&of_workspace, &[], &["StringEquals"]);
