@@ -49,6 +49,10 @@ impl RedactionReason {
         let source = inert(self.source.as_deref().filter(|source| !source.is_empty()).unwrap_or("another value"));
         match (self.cause, self.source.is_some()) {
             (SecretCause::Withheld, false) => "is withheld by the policy".to_owned(),
+            // The runner passes on what it finds without a place.
+            (SecretCause::Withheld, true) if self.source.as_deref() == Some("") => {
+                "contains a secret, a field of one, or a value that is computed from one".to_owned()
+            }
             (SecretCause::Withheld, true) => format!("contains {source}, which is withheld or a workspace secret"),
             (SecretCause::Marked, false) => "is marked as sensitive".to_owned(),
             (SecretCause::Marked, true) => format!("contains {source}, which is marked as sensitive"),
@@ -79,7 +83,7 @@ impl RedactionReason {
             (SecretCause::Unrecorded, _) => {
                 "Such lines are shown once plangate has applied the workspace and recorded its secrets."
             }
-            _ => "Keep the secret in SecretSearch Manager or Parameter Store, and write its ARN or path here.",
+            _ => "Keep the secret in Secrets Manager or Parameter Store, and write its ARN or path here.",
         }
     }
 }
@@ -146,15 +150,14 @@ impl Explainer<'_> {
         Some(RedactionReason { cause: *cause, source })
     }
 
-    /// Finds the secret in `values` that has the plainest cause.
+    /// Finds the secret in `values` that has the plainest cause, and prefers one with a known location.
     fn find_origin(&self, values: [Option<&Value<'_>>; 2]) -> Option<&SecretOrigin> {
         let texts = values.into_iter().flatten().flat_map(Value::scalars);
         let literal = texts
             .flat_map(|text| self.search.index.long.find_iter(text.as_bytes()).flatten().filter_map(|at| text.get(at)));
         let literal = BTreeSet::from_iter(literal);
-        if let found @ Some(_) =
-            self.search.origins.iter().filter(|(.., secret)| literal.contains(secret.text.as_str())).min()
-        {
+        let copied = self.search.origins.iter().filter(|(.., secret)| literal.contains(secret.text.as_str()));
+        if let found @ Some(_) = copied.min_by_key(|(cause, location, _)| (location.is_empty(), cause, location)) {
             return found;
         }
 

@@ -67,8 +67,10 @@ impl<'d> SecretSet<'d> {
         }
 
         let separator = if path.is_empty() || path.starts_with('[') { "" } else { "." };
-        let location = || [address, separator, path].concat();
-        self.secrets.entry((text, cause)).or_insert_with(location);
+        let location = self.secrets.entry((text, cause)).or_default();
+        if location.is_empty() {
+            *location = [address, separator, path].concat();
+        }
     }
 
     pub(crate) fn is_marked(&self, text: &str) -> bool {
@@ -164,7 +166,8 @@ impl<'d> SecretSet<'d> {
     pub(crate) fn origins(&self) -> Vec<SecretOrigin> {
         let mut origins = Vec::new();
         self.visit(|part| {
-            let cause = if part.origin == SecretCause::Marked { part.cause } else { part.origin };
+            let is_part_of_marked = part.origin == SecretCause::Marked && !self.is_marked(part.text);
+            let cause = if is_part_of_marked { SecretCause::Contained } else { part.origin };
             origins.extend(part.is_searched.then(|| (cause, part.location.to_owned(), part.to_text())));
         });
         origins
