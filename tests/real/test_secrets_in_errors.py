@@ -59,6 +59,12 @@ def newcomer(request, mirror):
             yield Newcomer(stack, mirror)
 
 
+@pytest.fixture
+def search(newcomer):
+    """It covers what is written from now on."""
+    return Search(newcomer.stack)
+
+
 def add_workspace(newcomer, directory, blocks):
     directory.mkdir()
     (directory / "main.tf").write_text(PROVIDER + blocks)
@@ -66,16 +72,16 @@ def add_workspace(newcomer, directory, blocks):
     return directory
 
 
-def readable_places(newcomer, secret):
+def readable_places(newcomer, search, secret):
     """Returns where the secret is, outside states, plans and its own parameter."""
     with urllib.request.urlopen(json.loads((newcomer.stack.directory / "gate.json").read_text())["slack"]) as page:
-        found = Search(newcomer.stack).places([secret, secret.upper()], [*newcomer.printed, ("Slack", page.read())])
+        found = search.places([secret, secret.upper()], [*newcomer.printed, ("Slack", page.read())])
     assert found[secret], "the search finds the secret where it is"
     sealed = r"s3://plangate-ws-[^/]+/(state/terraform.tfstate|artifacts/)\S*|s3://[^/]+/documents/ws-\S+|ssm:///\S+"
     return [place for places in found.values() for place in places if not re.fullmatch(sealed, place)]
 
 
-def test_a_failed_apply_names_its_cause_without_the_password_from_secrets_manager(newcomer, tmp_path):
+def test_a_failed_apply_names_its_cause_without_the_password_from_secrets_manager(newcomer, search, tmp_path):
     settings = {"DB_PASSWORD": PASSWORD, "account": "111122223333"}
     newcomer.stack.client("secretsmanager").create_secret(Name="tickets/settings", SecretString=json.dumps(settings))
     run = newcomer.propose(add_workspace(newcomer, tmp_path / "tickets", MISSING_ARCHIVE))
@@ -87,13 +93,13 @@ def test_a_failed_apply_names_its_cause_without_the_password_from_secrets_manage
     log = newcomer.plangate("bob", "log", run, "apply")
     assert "absent.zip: no such file" in log and "(secret): no such file" in log and "Error: (not shown)" not in log, log
     assert "no such file" in newcomer.plangate("bob", "show", run)
-    assert readable_places(newcomer, PASSWORD) == []
+    assert readable_places(newcomer, search, PASSWORD) == []
 
 
-def test_a_failed_plan_repeats_neither_a_parameter_nor_a_function_of_it(newcomer, tmp_path):
+def test_a_failed_plan_repeats_neither_a_parameter_nor_a_function_of_it(newcomer, search, tmp_path):
     newcomer.stack.client("ssm").put_parameter(Name="/tickets/range", Type="SecureString", Value=PARAMETER)
     run = newcomer.propose(add_workspace(newcomer, tmp_path / "ranges", INVALID_VALUES), expect=FAILED)
 
     log = newcomer.plangate("bob", "log", run, "plan")
     assert "invalid CIDR address: (secret)" in log and "Error: Error in function call\n  in main.tf line 4\n" in log, log
-    assert readable_places(newcomer, PARAMETER) == []
+    assert readable_places(newcomer, search, PARAMETER) == []
