@@ -16,6 +16,22 @@ pub enum PathStep<'a> {
     Position(usize),
 }
 
+impl Value<'_> {
+    /// Returns a field or an element.
+    pub fn child(&self, step: PathStep<'_>) -> Option<&Self> {
+        match step {
+            PathStep::Key(key) => self.field(key),
+            PathStep::Position(position) => self.element(position),
+        }
+    }
+
+    /// Iterates over the fields of an object or the elements of a list.
+    pub fn children(&self) -> impl Iterator<Item = (PathStep<'_>, &Self)> {
+        let fields = self.fields().iter().map(|(key, field)| (PathStep::Key(key), field));
+        fields.chain(self.elements().iter().enumerate().map(|(position, item)| (PathStep::Position(position), item)))
+    }
+}
+
 /// Appends `step` to `path`. The path of the resource itself is empty.
 pub fn push(path: &mut String, step: PathStep<'_>) {
     match step {

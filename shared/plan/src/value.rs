@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::fmt;
 
 use crate::json::{JsonKind, MAX_DEPTH, ReadResult, Reader, key_order};
-use crate::path::PathStep;
 
 /// The value of an attribute or an output.
 #[derive(Clone, PartialEq, Eq)]
@@ -196,20 +195,6 @@ impl<'a> Value<'a> {
             Self::Array(items) => items.get(position),
             _ => None,
         }
-    }
-
-    /// Returns a field or an element.
-    pub fn child(&self, step: PathStep<'_>) -> Option<&Self> {
-        match step {
-            PathStep::Key(key) => self.field(key),
-            PathStep::Position(position) => self.element(position),
-        }
-    }
-
-    /// Iterates over the fields of an object or the elements of a list.
-    pub fn children(&self) -> impl Iterator<Item = (PathStep<'_>, &Self)> {
-        let fields = self.fields().iter().map(|(key, field)| (PathStep::Key(key), field));
-        fields.chain(self.elements().iter().enumerate().map(|(position, item)| (PathStep::Position(position), item)))
     }
 
     /// Returns the text of a string, or the digits of a number.
