@@ -399,7 +399,7 @@ class Story:
         self.github.review(pull, "bob")
         self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
         self.github.comment(pull, "alice", "/plangate apply")
-        self.shows(pull, "waits for approval")
+        self.shows(pull, "awaiting approval")
         self.narrator.tell("", "(the last apply is not in this repository, so the pull request could undo it, and a person decides)")
         self.bob.does("approve", "--pull-request", str(pull.number), "--yes")
         self.shows(pull, ": applied")

@@ -42,7 +42,7 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
 
         fetch(page, action="review", person="bob")
         fetch(page, action="merge", person="alice")
-        examples.comment("waiting", showing(f"{page}.md", "waits for approval"))
+        examples.comment("waiting", showing(f"{page}.md", "awaiting approval"))
         examples.console("approve", bob.become("bob"), bob.run("plangate approve --pull-request 1", answers=[("[y/N]", "y")]))
         examples.comment("applied", showing(f"{page}.md", ": applied"))
     assert "terraform_data.queue" in bob.output("plangate state list orders")

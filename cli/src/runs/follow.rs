@@ -109,7 +109,7 @@ fn how_to_continue(run: &Run) -> String {
     if run.status == Status::Applying {
         format!("the apply of {id} continues; follow it with `plangate watch {id}`")
     } else {
-        format!("{id} continues; follow it with `plangate watch {id}`, or withdraw it with `plangate cancel {id}`")
+        format!("{id} continues; follow it with `plangate watch {id}`, or cancel it with `plangate cancel {id}`")
     }
 }
 
@@ -229,8 +229,8 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     // The engine's own message is printed above, so the next step is not the log.
     let next = match either(&view.next_steps) {
         _ if error.is_none() => view.next_step.as_deref().map(inert),
-        Some(steps) => Some(format!("correct the cause and propose again; without a correction: {steps}")),
-        None => Some("correct the cause and propose again".to_owned()),
+        Some(steps) => Some(format!("fix the error and propose again; to continue without a fix: {steps}")),
+        None => Some("fix the error and propose again".to_owned()),
     };
     if let Some(next) = next {
         console.out(&format!("next: {next}\n"))?;
@@ -249,7 +249,7 @@ fn is_not_current(api: &Api<'_>, run: &Run) -> bool {
 fn ended(run: &Run, paint: Paint) -> Option<String> {
     let status = paint.tone(Tone::of(run.status), &run.qualified(run.status.as_str()));
     Some(match run.status {
-        Status::Applied if run.unlocks() => format!("{status}: the state is not locked any more"),
+        Status::Applied if run.unlocks() => format!("{status}: the state is unlocked"),
         Status::Applied => {
             let apply = run.apply.as_ref()?;
             let serial = |state: &Option<StateIdentity>| match state {
@@ -260,7 +260,7 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
         }
         Status::NoChanges if run.options.is_partial() => {
             format!(
-                "{status}: only a part was planned. The engine ignores an address that does not exist, so check the spelling"
+                "{status}: this was a partial plan. Resource addresses that do not exist are ignored, so check the spelling"
             )
         }
         Status::NoChanges => format!("{status}: the infrastructure matches the configuration"),
@@ -278,8 +278,9 @@ fn ended(run: &Run, paint: Paint) -> Option<String> {
         },
         Status::Expired => {
             let plan = run.plan.as_ref()?;
-            let cause = plan.expires_with.as_ref().map(|source| format!(", when the token of {} ended", inert(source)));
-            format!("{status}: no decision before {}{}", moment(plan.expires_at), cause.unwrap_or_default())
+            let cause =
+                plan.expires_with.as_ref().map(|source| format!(", when the token of {} expired", inert(source)));
+            format!("{status}: not approved before {}{}", moment(plan.expires_at), cause.unwrap_or_default())
         }
         _ => return None,
     })

@@ -12,7 +12,7 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
     let freeze = |freeze| format!("frozen: {}", format::freeze(freeze));
     let mut lines: Vec<String> = view.frozen.iter().map(freeze).collect();
     let earlier = view.run.awaited().iter();
-    lines.extend(earlier.map(|one| format!("is planned when {} of {} has succeeded", one.run, inert(&one.name))));
+    lines.extend(earlier.map(|one| format!("will be planned after {} in {} succeeds", one.run, inert(&one.name))));
     lines.extend(hours(view));
     lines.extend(capacity(view));
     let Some(queue) = &view.queue else { return lines };
@@ -25,12 +25,16 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
         ));
     }
     if let Some(holder) = &queue.holder {
-        lines.push(format!("waits for {}", holder_text(holder, now)));
-        lines.extend(either(&view.next_steps).map(|step| format!("that run keeps the lock; to free it: {step}")));
+        lines.push(format!("waiting for {}", holder_text(holder, now)));
+        lines.extend(either(&view.next_steps).map(|step| format!("that run holds the lock; to release it: {step}")));
     }
     lines.extend(position(queue).map(|position| format!("position {position} in the queue")));
     if view.run.status == Status::AwaitingApproval && queue.length > 0 {
-        let runs = if queue.length == 1 { "1 run waits".to_owned() } else { format!("{} runs wait", queue.length) };
+        let runs = if queue.length == 1 {
+            "1 run is waiting".to_owned()
+        } else {
+            format!("{} runs are waiting", queue.length)
+        };
         lines.push(format!("{runs} for this decision"));
     }
     lines
@@ -38,7 +42,7 @@ pub(crate) fn causes(view: &RunView, now: Timestamp) -> Vec<String> {
 
 /// That ECS has refused the task of a run, and why.
 pub(crate) fn capacity(view: &RunView) -> Option<String> {
-    view.run.waits_for_capacity.as_ref().map(|why| format!("waits for capacity of Fargate: {}", inert(why)))
+    view.run.waits_for_capacity.as_ref().map(|why| format!("waiting for Fargate capacity: {}", inert(why)))
 }
 
 /// What the hours of applies mean for a run. `None` if they do not affect it.
@@ -47,13 +51,13 @@ pub(crate) fn hours(view: &RunView) -> Option<String> {
     match view.run.status {
         Status::Proposed | Status::Queued => {
             let from = moment(hours.plans_from?);
-            Some(format!("waits for the hours in which applies are allowed: it is planned from {from} on"))
+            Some(format!("waiting for the maintenance window: planning can start at {from}"))
         }
         Status::AwaitingApproval => {
             let (text, at) = hours.status().sentence(view.run.plan.as_ref()?.expires_at)?;
             Some(format!("{text} {}", moment(at)))
         }
-        Status::Approved if !hours.open => Some(format!("is not applied before {}", moment(hours.until?))),
+        Status::Approved if !hours.open => Some(format!("will not be applied before {}", moment(hours.until?))),
         _ => None,
     }
 }
@@ -67,5 +71,5 @@ pub(crate) fn position(queue: &QueueView) -> Option<String> {
 pub(crate) fn holder_text(holder: &LockHolder, now: Timestamp) -> String {
     let proposer = holder.on_behalf_of.as_ref().unwrap_or(&holder.proposer);
     let since = span(holder.since.seconds_until(now));
-    format!("{} of {proposer}, {} for {since}", holder.run, holder.status)
+    format!("{} by {proposer}, {} for {since}", holder.run, holder.status)
 }

@@ -23,7 +23,7 @@ fn adopt(text: &str) -> (Gate, Said) {
 fn the_request_has_the_identity_of_the_state_and_none_of_its_values() {
     let (gate, said) = adopt(STATE);
     assert_eq!(said.code, 3, "{said:?}");
-    assert!(said.err.contains("with serial 3; bring a state only into a workspace without a state"), "{said:?}");
+    assert!(said.err.contains("with serial 3; migrate state only into a workspace with no state"), "{said:?}");
     let request = gate.seen_at("POST", &format!("/v1/workspaces/{}/adopt", workspace_id())).pop().unwrap();
     let mut sent = request.json();
     sent.as_object_mut().unwrap().remove("request_id");

@@ -261,7 +261,7 @@ fn the_edited_text_is_kept_after_an_error() {
     for (editor, reason, error, next) in [
         ("sed -i s/team-pay/x/", Reason::InvalidDocument, "no such team", put),
         ("sed -i 's/owner: team-pay/ownr: x/'", Reason::InvalidDocument, "line 4: unknown field `ownr`", put),
-        ("sed -i s/team-pay/x/", Reason::EtagMismatch, "read the document again", again),
+        ("sed -i s/team-pay/x/", Reason::EtagMismatch, "fetch the latest version", again),
         ("sh -c 'sed -i s/team-pay/x/ \"$1\"; exit 1' sh", Reason::InvalidDocument, "has failed", put),
     ] {
         let gate = Gate::answering(move |request, _| match (request.method.as_str(), request.path()) {

@@ -183,10 +183,7 @@ fn the_hours_of_applies_are_shown_with_the_time_at_which_they_change() {
     });
     let said = watch(&gate, &[]);
     for (text, part) in [
-        (
-            &said.err,
-            "waits for the hours in which applies are allowed: it is planned from 2026-12-01 08:00:00 UTC on\n",
-        ),
+        (&said.err, "waiting for the maintenance window: planning can start at 2026-12-01 08:00:00 UTC\n"),
         (&said.err, "can be applied until 2026-11-30 05:30:00 UTC\n"),
         (&said.out, "apply hours    can be applied until 2026-11-30 05:30:00 UTC\n"),
     ] {
@@ -225,9 +222,9 @@ fn a_queued_run_names_what_it_waits_for_once_for_each_change() {
         said.err,
         "\
 05:00:05  queued
-          waits for run-01maba7k3qaaaaaaaaaaaaaaaa of ben, awaiting_approval for 2 h 30 min
+          waiting for run-01maba7k3qaaaaaaaaaaaaaaaa by ben, awaiting_approval for 2 h 30 min
           position 2 of 2 in the queue
-          waits for run-01maba7k3qaaaaaaaaaaaaaaaa of ben, applying for 2 h 30 min
+          waiting for run-01maba7k3qaaaaaaaaaaaaaaaa by ben, applying for 2 h 30 min
           position 1 of 2 in the queue
 05:00:05  canceled
 "
@@ -272,7 +269,7 @@ fn ctrl_c_reports_that_the_run_continues_and_ends_as_the_signal_does() {
     // A shell shows 130 for a program that the signal has ended.
     assert_eq!(code, None, "{shown}");
     let report =
-        format!("{id} continues; follow it with `plangate watch {id}`, or withdraw it with `plangate cancel {id}`\n");
+        format!("{id} continues; follow it with `plangate watch {id}`, or cancel it with `plangate cancel {id}`\n");
     assert!(shown.ends_with(&report), "{shown}");
 }
 
@@ -317,7 +314,7 @@ fn times_have_the_time_zone_of_the_reader() {
     let zone = [("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")];
     let said = crate::gate::run(Some(&gate.address()), &["watch", run_id().as_str()], &zone);
     assert_eq!(said.err, "06:00:05  expired\n");
-    assert!(said.out.starts_with("expired: no decision before 2026-11-30 07:00:00 CET"), "{said:?}");
+    assert!(said.out.starts_with("expired: not approved before 2026-11-30 07:00:00 CET"), "{said:?}");
     let said = crate::gate::run(Some(&gate.address()), &["watch", run_id().as_str()], &[("TZ", "Nowhere/Else")]);
     assert!(said.out.contains("06:00:00 UTC"), "{said:?}");
 }

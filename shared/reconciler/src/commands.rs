@@ -25,15 +25,15 @@ use crate::situation::{Situation, is_open};
 const MAX_COMMAND_AGE_SECONDS: u32 = 15 * 60;
 
 /// Why pull requests from forks are not planned.
-pub(crate) const FORK: &str = "Pull requests from forks get no plan, because a plan runs their code with access to the infrastructure. \
-                               Somebody who may write to this repository can push the branch here and open a pull request from it.";
+pub(crate) const FORK: &str = "Pull requests from forks are not planned, because a plan runs their code with access to the infrastructure. \
+                               Someone with write access to this repository can push the branch here and open a pull request from it.";
 
-const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the newest commit, and `/plangate cancel` \
-                    cancels that. `/plangate apply --urgent REASON` comes first in the queue, and `/plangate renew` plans an expired \
+const HELP: &str = "`/plangate plan` makes a new plan, `/plangate apply` proposes to apply the latest commit, and `/plangate cancel` \
+                    cancels that. `/plangate apply --urgent REASON` moves to the front of the queue, and `/plangate renew` plans an expired \
                     apply again. `/plangate accept` proposes to make a commit without changes the current configuration, and \
                     `/plangate unlock` frees workspaces that are reserved for this pull request. \
-                    `plan` and `apply` take `--target ADDRESS` or `--exclude ADDRESS` for a part of one workspace. \
-                    Each of them takes names of workspaces, and means all affected ones without a name.";
+                    `plan` and `apply` take `--target ADDRESS` or `--exclude ADDRESS` for a partial plan of one workspace. \
+                    Commands run in all affected workspaces unless you name some: `/plangate plan WORKSPACE`.";
 
 /// A comment or a pressed button that is a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -127,16 +127,18 @@ impl CommandInterpreter<'_> {
         let newest = self.situation.facts.newest_commit();
         if message.is_edited {
             return Err(
-                "The comment was edited, and other people can do that. Write the command in a new one.".to_owned()
+                "The comment was edited, possibly by someone else. Post the command in a new comment.".to_owned()
             );
         }
         if message.at.seconds_until(self.situation.now) > MAX_COMMAND_AGE_SECONDS {
-            return Err("plangate has read this command only after more than 15 minutes. Repeat it.".to_owned());
+            return Err(
+                "This command expired: it took more than 15 minutes to reach plangate. Post it again.".to_owned()
+            );
         }
         // After the merge, the buttons are still those of the last commit before it.
         let is_current = |commit: &CommitId| commit == newest || *commit == self.situation.facts.head;
         if !message.commit.as_ref().is_none_or(is_current) {
-            return Err(format!("This button belongs to an older commit. The newest one is `{}`.", newest.short()));
+            return Err(format!("This button belongs to an older commit. The latest commit is `{}`.", newest.short()));
         }
         let command = Command::parse(&message.line)?;
         if matches!(command.verb, Verb::Plan | Verb::Apply) && has_credential_key(&message.line) {
@@ -173,7 +175,7 @@ impl CommandInterpreter<'_> {
                 let (workspace, reason) = command.rejection(&known)?;
                 let run = self.decidable(workspace.id)?;
                 let projection = run.projection.as_ref().map(|projection| projection.object.digest);
-                let projection = projection.ok_or("Its run has no plan to reject yet.")?;
+                let projection = projection.ok_or("The run has no plan to reject yet.")?;
                 Ok(one(&workspace, Action::Reject { run: run.id.clone(), projection, reason }))
             }
             _ => {
@@ -193,7 +195,7 @@ impl CommandInterpreter<'_> {
         let meant: Vec<&Named<'_>> =
             if named.is_empty() { known.iter().filter(is_affected).collect() } else { named.iter().collect() };
         if command.options.is_partial() && meant.len() > 1 {
-            return CommandResponse::refuse("Addresses belong to one workspace. Name it before the options.");
+            return CommandResponse::refuse("A partial plan needs a single workspace. Name it before the options.");
         }
         let mut actions = BTreeMap::new();
         let (mut refused, mut done) = (BTreeMap::<String, Vec<String>>::new(), BTreeMap::new());
@@ -225,7 +227,7 @@ impl CommandInterpreter<'_> {
 
     fn nothing_affected(&self) -> String {
         let commit = self.situation.facts.newest_commit().short();
-        format!("The newest commit `{commit}` affects no workspace.")
+        format!("The latest commit `{commit}` affects no workspace.")
     }
 
     fn in_workspace(&self, caller: &Caller, command: &Command, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
@@ -241,23 +243,29 @@ impl CommandInterpreter<'_> {
             return self.renewal(workspace);
         }
         if !caller.may(Permission::Propose, Some(workspace)) {
-            let text = format!("`{}` may not propose runs. An administrator can grant it.", caller.person());
+            let text = format!(
+                "`{}` is not allowed to propose runs. Ask an administrator for the `propose` permission.",
+                caller.person()
+            );
             return Err(text.into());
         }
-        let rules = self.situation.rules(workspace).ok_or("Its document does not name this repository any more.")?;
+        let rules =
+            self.situation.rules(workspace).ok_or("The workspace is no longer connected to this repository.")?;
         if verb == Verb::Unlock {
             return match self.situation.holder(workspace) {
                 Some(_) if self.situation.holds(workspace) => Ok(Action::Unlock {}),
-                Some(holder) => Err(format!("It is reserved for #{}. Write the command there.", holder.number).into()),
-                None => Err(nothing_to_do("It is not reserved. `/plangate cancel` cancels an apply.")),
+                Some(holder) => {
+                    Err(format!("The workspace is reserved for #{}. Post the command there.", holder.number).into())
+                }
+                None => Err(nothing_to_do("The workspace is not reserved. To cancel an apply: `/plangate cancel`.")),
             };
         }
         if let Some(by) = self.situation.survey.reverted.get(workspace).filter(|_| verb != Verb::Plan) {
-            return Err(nothing_to_do(&format!("It was reverted by {by}.")));
+            return Err(nothing_to_do(&format!("This change was reverted by {by}.")));
         }
         if let Some(other) = self.situation.survey.applied_with.get(workspace).filter(|_| verb != Verb::Plan) {
             return Err(nothing_to_do(&format!(
-                "It was applied with {}, and this older commit would undo that.",
+                "This change was applied with {}, and this older commit would undo that.",
                 other.short_name()
             )));
         }
@@ -267,14 +275,12 @@ impl CommandInterpreter<'_> {
             return Err(text.into());
         }
         if open_apply.is_some() {
-            return Err(
-                "Its apply is proposed already. `/plangate cancel` cancels it, as long as nothing has changed.".into(),
-            );
+            return Err("An apply is already proposed. To cancel it before it starts: `/plangate cancel`.".into());
         }
         let planned = self.planned(workspace)?;
         let newest = newest.unwrap_or(planned);
         if newest.kind == Kind::PlanOnly && is_open(newest) {
-            return Err("Its plan is still being made. Wait for it.".into());
+            return Err("The plan is still running. Try again when it finishes.".into());
         }
         if verb == Verb::Plan {
             return Ok(Action::Plan { bundle_of: planned.id.clone() });
@@ -283,24 +289,26 @@ impl CommandInterpreter<'_> {
             _ if command.options.is_partial() => &planned.id,
             // In other programs, `apply` applies the last plan. So its author may not mean the whole change.
             (Kind::PlanOnly, _) if newest.options.is_partial() => {
-                return Err("Its newest plan is partial. Repeat the options of that plan, or make a full one with `/plangate plan`.".into());
+                return Err(
+                    "The latest plan is partial. Repeat its options, or run a full plan with `/plangate plan`.".into(),
+                );
             }
             _ if verb == Verb::Apply && newest.options.is_partial() => match planned.status {
                 Status::Planned | Status::NoChanges => &planned.id,
-                _ => return Err("It has no successful full plan. `/plangate plan` makes a new one.".into()),
+                _ => return Err("There is no successful full plan. To plan again: `/plangate plan`.".into()),
             },
             (Kind::PlanOnly, Status::NoChanges) if verb == Verb::Accept => &newest.id,
             _ if verb == Verb::Accept => {
-                return Err("Only a plan without changes can be accepted. `/plangate plan` makes a new one.".into());
+                return Err("Only a plan without changes can be accepted. To plan again: `/plangate plan`.".into());
             }
             (Kind::PlanOnly, Status::NoChanges) if self.situation.is_unapplied(workspace) => &newest.id,
-            (_, Status::NoChanges) => return Err(nothing_to_do("Its plan has no changes.")),
+            (_, Status::NoChanges) => return Err(nothing_to_do("The plan has no changes.")),
             (_, Status::Applied) if !self.situation.is_unapplied(workspace) => {
-                return Err(nothing_to_do("It is applied already."));
+                return Err(nothing_to_do("This change is already applied."));
             }
             _ if newest.lacks_outputs() && self.situation.is_unapplied(workspace) => &newest.id,
             (Kind::PlanOnly, Status::Planned) => &newest.id,
-            (Kind::PlanOnly, _) => return Err("It has no successful plan. `/plangate plan` makes a new one.".into()),
+            (Kind::PlanOnly, _) => return Err("There is no successful plan. To plan again: `/plangate plan`.".into()),
             // An earlier apply has failed, for example.
             (Kind::Applicable, _) if newest.bundle.digest != planned.bundle.digest => &planned.id,
             (Kind::Applicable, _) => newest.derived_from.as_ref().unwrap_or(&planned.id),
@@ -316,7 +324,7 @@ impl CommandInterpreter<'_> {
     fn renewal(&self, workspace: &WorkspaceId) -> Result<Action, Obstacle> {
         let has_ended_badly = |run: &&Run| run.kind == Kind::Applicable && self.situation.is_unapplied(&run.workspace);
         let run = self.situation.newest_run(workspace).filter(has_ended_badly);
-        let run = run.ok_or_else(|| nothing_to_do("It has no expired apply."))?;
+        let run = run.ok_or_else(|| nothing_to_do("There is no expired apply to renew."))?;
         let obstacles = self.situation.obstacles(workspace);
         if obstacles.is_empty() { Ok(Action::Renew { run: run.id.clone() }) } else { Err(obstacles.join(" ").into()) }
     }
@@ -329,10 +337,10 @@ impl CommandInterpreter<'_> {
         let commit = self.situation.facts.newest_commit().short();
         match self.situation.reported(workspace).map(|one| &one.result) {
             Some(ReportedResult::Planned { run }) => {
-                self.situation.runs.get(run).ok_or_else(|| "Its plan is missing. Run the pipeline again.".into())
+                self.situation.runs.get(run).ok_or_else(|| "The plan is missing. Run the pipeline again.".into())
             }
             Some(ReportedResult::Unaffected {}) => {
-                Err(nothing_to_do(&format!("The newest commit `{commit}` does not affect it.")))
+                Err(nothing_to_do(&format!("The latest commit `{commit}` does not affect this workspace.")))
             }
             // The merge has proposed its apply without a plan-only run. Each later run has that bundle.
             Some(ReportedResult::Uploaded { bundle, .. })
@@ -341,14 +349,14 @@ impl CommandInterpreter<'_> {
                 Ok(run)
             }
             Some(ReportedResult::Waiting {} | ReportedResult::Uploaded { .. }) => {
-                Err(format!("The pipeline has not planned the newest commit `{commit}` yet. Wait for it.").into())
+                Err(format!("The pipeline has not planned the latest commit `{commit}` yet. Wait for it.").into())
             }
             Some(ReportedResult::Failed { .. }) => {
-                Err("The pipeline could not plan it. Correct what its section reports, and push again.".into())
+                Err("The pipeline could not plan this workspace. Fix the error in plangate's comment, then push again.".into())
             }
-            None if self.situation.report.is_some() => Err("`plangate.yaml` gives it no folder.".into()),
+            None if self.situation.report.is_some() => Err("The workspace has no directory in `plangate.yaml`.".into()),
             None => Err(format!(
-                "The pipeline has not reported the newest commit `{commit}` yet. Wait for it, or check that it runs `plangate repo plan`."
+                "The pipeline has not reported the latest commit `{commit}` yet. Wait for it, or check that it runs `plangate repo plan`."
             )
             .into()),
         }
@@ -362,10 +370,10 @@ impl CommandInterpreter<'_> {
             let is_signed = newest.is_some_and(|run| run.approvers().is_some());
             let slack = if is_signed { "" } else { ", or a button in Slack" };
             return Err(format!(
-                "Nobody decides about this workspace in pull requests. `plangate approve {id}` does{slack}."
+                "This workspace does not allow approving or rejecting in pull requests. Use `plangate approve {id}`{slack}."
             ));
         }
-        newest.ok_or_else(|| "No run of this workspace waits for approval.".to_owned())
+        newest.ok_or_else(|| "No run in this workspace is awaiting approval.".to_owned())
     }
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn is_report_due(record: &PullRequestRecord, now: Timestamp) -> bool 
 /// The status for all workspaces together, and what those of the workspaces begin with.
 const OVERALL: &str = "plangate";
 
-const UNREPORTED: &str = "The pipeline has not reported this commit. It has to run `plangate repo plan`";
+const UNREPORTED: &str = "The pipeline has not reported this commit. Check that it runs `plangate repo plan`";
 
 /// A workspace in the pull request.
 #[derive(Debug)]
@@ -146,10 +146,10 @@ impl<'a> PullRequestView<'a> {
         let notice = match stage {
             _ if is_from_fork => Some(FORK.to_owned()),
             Stage::Closed => {
-                Some("The pull request was closed without a merge, so its waiting runs have ended.".to_owned())
+                Some("The pull request was closed without merging, so its pending runs were canceled.".to_owned())
             }
             _ if !unknown.is_empty() => Some(format!(
-                "No workspace exists for {}. Create it, or give a renamed folder its old workspace in `plangate.yaml`.",
+                "No workspace exists for {}. Create it, or map a renamed directory to its old workspace in `plangate.yaml`.",
                 listed(&unknown)
             )),
             Stage::Open | Stage::Merged if !is_reported && has_waited && mismatch.is_none() => {
@@ -158,9 +158,9 @@ impl<'a> PullRequestView<'a> {
             Stage::Open | Stage::Merged => mismatch.map(|mismatch| mismatch.explain(&situation.facts)),
         };
         let overall = if is_from_fork && situation.is_reviewed() {
-            Summary::new(State::Passed, "A reviewed pull request from a fork: it is planned after the merge")
+            Summary::new(State::Passed, "Reviewed pull request from a fork: will be planned after the merge")
         } else if is_from_fork {
-            Summary::new(State::Waiting, "Pull requests from forks get no plan, and pass with a review")
+            Summary::new(State::Waiting, "Needs a review. Pull requests from forks are not planned")
         } else if !unknown.is_empty() {
             Summary::new(State::Failed, format!("No workspace: {}", unknown.join(", ")))
         } else if let Some(mismatch) = mismatch {
@@ -170,7 +170,7 @@ impl<'a> PullRequestView<'a> {
         } else if has_waited {
             Summary::new(State::Waiting, UNREPORTED)
         } else {
-            Summary::new(State::Running, "Waits for the pipeline")
+            Summary::new(State::Running, "Waiting for the pipeline")
         };
         let (commit, answers) = (situation.facts.newest_commit(), record.answers.as_slice());
         let takes_commands = allowed.commands && !is_from_fork && stage != Stage::Closed;

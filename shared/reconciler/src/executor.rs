@@ -82,8 +82,10 @@ impl CommandExecutor<'_> {
             let Some(action) = command.actions.get(workspace) else { continue };
             let name = situation.name(workspace).to_owned();
             if let Some(missing) = earlier.iter().find(|earlier| situation.awaitable(earlier).is_none()) {
-                let text =
-                    format!("It comes after {}, which has to be applied first.", listed(&[situation.name(missing)]));
+                let text = format!(
+                    "The workspace depends on {}, which must be applied first.",
+                    listed(&[situation.name(missing)])
+                );
                 refused.entry(text).or_default().push(name);
                 continue;
             }
@@ -113,7 +115,7 @@ impl CommandExecutor<'_> {
                 Err(error) => {
                     tracing::error!(%workspace, %error, "an action of a command has failed");
                     refused
-                        .entry("It failed. An administrator finds the reason in the log.".to_owned())
+                        .entry("The command failed. Ask an administrator to check the log.".to_owned())
                         .or_default()
                         .push(name);
                 }
@@ -314,10 +316,10 @@ fn uploaded(situation: &Situation, workspace: &WorkspaceId, bundle: Digest) -> B
 /// What an action has done.
 const fn text(action: &Action) -> &'static str {
     match action {
-        Action::Plan { .. } => "A new plan is being made.",
-        Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It begins with a plan of its own.",
-        Action::Renew { .. } => "The apply is planned again. A person decides on it.",
-        Action::Unlock {} => "It is no longer reserved. What was applied remains until the next apply.",
+        Action::Plan { .. } => "Started a new plan.",
+        Action::Apply { .. } | Action::ApplyUpload { .. } => "An apply was proposed. It starts with a fresh plan.",
+        Action::Renew { .. } => "Planning the apply again. It will require manual approval.",
+        Action::Unlock {} => "The workspace is no longer reserved. Applied changes stay live until the next apply.",
         Action::Cancel { .. } => "The apply was canceled.",
         Action::Approve { .. } => "The run was approved.",
         Action::Reject { .. } => "The run was rejected.",

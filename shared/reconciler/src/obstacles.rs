@@ -28,7 +28,7 @@ impl Situation {
         found.extend(self.unmet(&requirements).running);
         found.extend(self.survey.lacks_approvers.get(workspace).map(|merge| {
             let why = match merge.unknown_person {
-                true => "needs two approvers, because an account behind it has no principal. Add that account or another approver",
+                true => "needs two approvers, because a contributor's account has no principal. Add that account or another approver",
                 false => "no remaining approver is allowed to approve. Add an approver",
             };
             format!("The apply includes {0}, which {why}, or revert {0}.", merge.name)
@@ -65,10 +65,10 @@ impl Situation {
     /// The reasons to end an apply that was proposed. Checks that run again, and merges elsewhere in the repository, are none.
     pub(crate) fn lapses(&self, workspace: &WorkspaceId) -> Vec<String> {
         if let Some(by) = self.survey.reverted.get(workspace) {
-            return vec![format!("It was reverted by {by}.")];
+            return vec![format!("This change was reverted by {by}.")];
         }
         if let Some(other) = self.survey.applied_with.get(workspace) {
-            return vec![format!("It was applied with {}.", other.short_name())];
+            return vec![format!("This change was applied with {}.", other.short_name())];
         }
         // Slack and the command line renew a run without the forge, so the checks of a proposal come here.
         let is_renewal = self.newest_run(workspace).is_some_and(|run| run.renewal().is_some());
@@ -86,7 +86,7 @@ impl Situation {
             self.holder(workspace).filter(|_| !self.holds(workspace) && self.enforces_reservation(workspace))
         {
             let number = holder.number;
-            found.push(format!("It is reserved for #{number}, which was applied and is not merged. Merge that, or write `/plangate unlock` there."));
+            found.push(format!("The workspace is reserved for #{number}, which is applied but not merged. Merge it, or comment `/plangate unlock` there."));
         }
         found.extend(self.unmet(requirements).missed);
         if self.facts.is_open && rules.apply == ApplyTime::BeforeMerge {
@@ -98,12 +98,15 @@ impl Situation {
     /// The reasons against an apply that the merge takes away.
     fn until_merge(&self, require: &[Requirement]) -> Vec<String> {
         let mut found = Vec::from_iter(self.facts.stacked_on.iter().map(|below| {
-            format!("It is stacked on {}, whose changes its diff does not show. Merge that first.", listed(&[below]))
+            format!(
+                "This pull request is stacked on {}, whose changes are not in its diff. Merge that first.",
+                listed(&[below])
+            )
         }));
         let is_unknown = matches!(&self.survey.reviews, Some(Ok(state)) if state.readiness.reviewers_unknown);
         if is_unknown && require.contains(&Requirement::ApprovedReview) {
             found.push(
-                "A ruleset requires teams or code owners, and the forge does not tell whether they have approved. It enforces that at the \
+                "A ruleset requires reviews from teams or code owners, which plangate cannot verify. They are enforced only at the \
                  merge, so an administrator has to set `pull_requests.apply` to `after-merge`."
                     .to_owned(),
             );
@@ -119,7 +122,7 @@ impl Situation {
         let named = self.rules(workspace)?.branch.as_ref().map(|branch| branch.as_str());
         let (wanted, target) = (named.or(self.survey.default_branch.as_deref())?, self.facts.target_branch.as_str());
         (wanted != target).then(|| {
-            format!("The target is {}, and the branch of the workspace is {}.", listed(&[target]), listed(&[wanted]))
+            format!("This pull request targets {}, but the workspace tracks {}.", listed(&[target]), listed(&[wanted]))
         })
     }
 
@@ -131,11 +134,11 @@ impl Situation {
     pub(crate) fn advice(&self, workspace: &WorkspaceId) -> Vec<String> {
         let (mut advice, stage) = (Vec::new(), self.stage());
         if let Some(ahead) = self.survey.ahead.get(workspace) {
-            advice.push(format!("It waits for {} by `{}`.", ahead.short_name(), ahead.proposer.person));
+            advice.push(format!("Waiting for {} by `{}`.", ahead.short_name(), ahead.proposer.person));
         }
         advice.extend(self.survey.awaited.get(workspace).map(|change| match change.arrival {
-            Arrival::ChecksRunning => format!("The apply waits for the CI jobs of {change}."),
-            _ => format!("The apply waits for the plan of the later {change}, which may revert it."),
+            Arrival::ChecksRunning => format!("The apply is waiting for the CI jobs of {change}."),
+            _ => format!("The apply is waiting for the plan of the later {change}, which may revert it."),
         }));
         if let Some(spec) = self.workspaces.get(workspace).filter(|_| self.survey.quarantined.contains(workspace)) {
             let inspect = Adviser::of(workspace, spec).inspect();
@@ -146,12 +149,12 @@ impl Situation {
         if self.holds(workspace) {
             advice.push(String::from(match (stage, self.outcome(workspace)) {
                 (Stage::Closed, _) => {
-                    "What was applied remains, and the target branch lacks it. Open the pull request again and merge it, or write \
+                    "The applied change is still live, but is not on the target branch. Reopen and merge the pull request, or comment \
                      `/plangate unlock`: the next apply then undoes it."
                 }
-                (_, Outcome::Expected) => "It runs an earlier commit of this pull request, so pipelines with release 0.3 plan it again. If the job has ended, repeat it or write `/plangate unlock`.",
-                _ if !self.enforces_reservation(workspace) => "Until the merge, another apply can undo it.",
-                _ => "It is reserved for this pull request until the merge or `/plangate unlock`.",
+                (_, Outcome::Expected) => "The workspace runs an earlier commit of this pull request, so pipelines on release 0.3 plan it again. If the job has finished, rerun it or comment `/plangate unlock`.",
+                _ if !self.enforces_reservation(workspace) => "Until the merge, another apply can undo this change.",
+                _ => "The workspace is reserved for this pull request until the merge or `/plangate unlock`.",
             }));
         }
         if stage == Stage::Closed || !self.is_unapplied(workspace) {
@@ -161,44 +164,46 @@ impl Situation {
             advice.push("The branch still has this change. If it is not wanted, merge a revert.".to_owned());
         }
         if self.survey.overtaken.contains(workspace) {
-            advice.push("An earlier merge was applied after this plan, so there can be changes now.".to_owned());
+            advice.push("An earlier merge was applied after this plan, so the plan may be out of date.".to_owned());
         }
         if let (Some(sources), Outcome::Run(plan)) = (self.survey.deferred.get(workspace), self.outcome(workspace))
             && plan.status == Status::NoChanges
         {
-            advice.push(format!("It reads outputs of {sources}, so there can be changes after that apply."));
+            advice.push(format!("The workspace reads outputs of {sources}, so its plan may change after that apply."));
         }
         let mut findings = self.newest_run(workspace).into_iter().flat_map(|run| run.findings());
         if self.is_new(workspace) && findings.any(|finding| finding.reason == Reason::DestroyRequested.code()) {
-            advice.push("It destroys everything, so whoever proposes its apply needs the right `destroy`.".to_owned());
+            advice.push(
+                "This plan destroys every resource. Proposing the apply requires the `destroy` permission.".to_owned(),
+            );
         }
         let obstacles = self.obstacles(workspace);
         let is_later =
             stage == Stage::Open && self.rules(workspace).is_some_and(|rules| rules.apply == ApplyTime::AfterMerge);
         if is_later {
             let first = if obstacles.is_empty() { "" } else { " Before you merge:" };
-            advice.push(format!("It is applied after the merge.{first}"));
+            advice.push(format!("Will be applied after the merge.{first}"));
         }
         let is_stuck = stage == Stage::Merged && !self.against(workspace, &self.requirements(workspace)).is_empty();
         advice.extend(obstacles);
         advice.extend(is_stuck.then(|| "The apply of a later pull request also includes this one.".to_owned()));
         if let Some(text) = self.other_target(workspace).filter(|_| !self.insists_on_target(workspace)) {
-            advice.push(format!("{text} With `pull_requests.branch` in its document, this would be refused."));
+            advice.push(format!("{text} To block such applies, set `pull_requests.branch` on the workspace."));
         }
         if let Some(holder) =
             self.holder(workspace).filter(|_| !self.holds(workspace) && !self.enforces_reservation(workspace))
         {
             advice.push(format!(
-                "An apply can undo #{}, which is not merged. With `pull_requests.reserve` in its document, this would be refused.",
+                "An apply can undo #{}, which is not merged. To block such applies, set `pull_requests.reserve` on the workspace.",
                 holder.number
             ));
         }
         match self.survey.approvers.get(workspace).map(Vec::from_iter).as_deref() {
             Some([]) => advice.push(
-                "Nobody could approve its apply: each approver has written, pushed or merged the change.".to_owned(),
+                "Nobody can approve the apply: every approver authored, pushed or merged this change.".to_owned(),
             ),
             Some([one]) if is_later => {
-                advice.push(format!("Only `{one}` can approve its apply, so somebody else has to merge."))
+                advice.push(format!("Only `{one}` can approve the apply, so someone else must merge."))
             }
             _ => {}
         }

@@ -213,7 +213,7 @@ pub(crate) async fn renew(forge: &dyn Forge, facts: &PullRequestFacts, name: &st
     else {
         return Ok(());
     };
-    let summary = if state == State::Running { summary } else { "The command is being read".to_owned() };
+    let summary = if state == State::Running { summary } else { "Processing the command".to_owned() };
     forge.set_status(facts, &Status { name, state, summary, page: None, has_actions: true }, None).await
 }
 

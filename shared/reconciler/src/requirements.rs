@@ -66,7 +66,7 @@ impl<'a> Requirements<'a> {
     pub(crate) fn unmet(&self, state: Option<&Result<ReviewState, CallError>>) -> UnmetRequirements {
         let unreadable = |code: &str| {
             let text = format!(
-                "plangate cannot read the reviews and checks (`{}`). An administrator has to look at that.",
+                "plangate cannot read the reviews and checks (`{}`). Ask an administrator to investigate.",
                 inert(code)
             );
             UnmetRequirements { missed: vec![text], running: Vec::new() }
@@ -97,7 +97,7 @@ impl<'a> Requirements<'a> {
 
         if let Some(checks) = merge_checks.as_ref().filter(|_| self.counts_merge_checks()) {
             unmet.missed.extend(self.describe(checks, CheckState::Failed, "have failed"));
-            unmet.running.extend(self.describe(checks, CheckState::Pending, "are not done"));
+            unmet.running.extend(self.describe(checks, CheckState::Pending, "are pending"));
         }
         unmet
     }
@@ -119,7 +119,7 @@ impl<'a> Requirements<'a> {
 
         let why = match self.counts_all_checks {
             true => {
-                "All checks of the merged commit count, unless `pull_requests.merge_checks` lists those that should."
+                "All checks on the merged commit must pass. To require only some, list them in `pull_requests.merge_checks`."
             }
             false => "`pull_requests.merge_checks` requires them on the merged commit.",
         };

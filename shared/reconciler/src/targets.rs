@@ -39,7 +39,7 @@ impl ReportMismatch {
     /// The line of the status.
     pub(crate) const fn summary(&self) -> &'static str {
         match self {
-            Self::Target(_) => "The plans were made for another target. Push a commit",
+            Self::Target(_) => "The target branch changed. Push a commit to plan again",
             Self::Commit => "The merged commit is not known. The next merge applies it",
         }
     }
@@ -48,12 +48,12 @@ impl ReportMismatch {
     pub(crate) fn explain(&self, facts: &PullRequestFacts) -> String {
         match self {
             Self::Target(other) => format!(
-                "The plans were made for {}, and the target is {}. If no job has started since, push a commit.",
+                "The plans were made for {}, but the target branch is now {}. If no job has started since, push a commit.",
                 listed(&[other]),
                 listed(&[facts.base_branch()])
             ),
             Self::Commit => format!(
-                "The forge does not tell which commit the merge has made on {}, and the earlier plans can lack other merges. The apply of a \
+                "plangate cannot identify the merge commit on {}, and the earlier plans may be missing other merges. The apply of a \
                  later pull request includes this one.",
                 listed(&[&facts.target_branch])
             ),

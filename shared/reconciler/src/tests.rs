@@ -100,7 +100,7 @@ async fn a_merged_change_is_applied_from_the_merge_commit() {
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();
     let (done, text) = world.answer().await;
-    assert!(!done && text.contains("has not reported the newest commit `ffffffff`"), "{text}");
+    assert!(!done && text.contains("has not reported the latest commit `ffffffff`"), "{text}");
 
     world.wait(60);
     world.reports(&commit('f'), 1, 1).await;
@@ -133,7 +133,7 @@ async fn a_push_ends_the_runs_that_it_replaces_and_nothing_that_is_being_applied
         &commit('b'),
         &format!("plangate/{}", if applies[0].workspace == workspace(1) { "test" } else { "production" }),
     );
-    assert_eq!(shown, "Being applied");
+    assert_eq!(shown, "Applying");
 
     // The end of the pull request ends the plans of its newest commit, too.
     world.forge.page().facts.is_open = false;
@@ -179,7 +179,7 @@ async fn a_button_is_pressed_once_however_often_its_message_arrives() {
     put_press(&world.store, &id(), &press("two", 'a')).await.unwrap();
     world.reconcile().await.unwrap();
     let (done, text) = world.answer().await;
-    assert!(!done && text.contains("Its apply is proposed already"), "{text}");
+    assert!(!done && text.contains("An apply is already proposed"), "{text}");
     put_press(&world.store, &id(), &press("three", 'b')).await.unwrap();
     world.reconcile().await.unwrap();
     assert!(world.answer().await.1.contains("older commit"));

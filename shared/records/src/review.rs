@@ -29,15 +29,15 @@ coded_enum! {
     #[derive(JsonSchema)]
     #[schemars(rename = "common.v1.review_cause")]
     pub enum Cause {
-        /// The workspace's reviewer always asks a person.
+        /// The workspace always requires manual approval.
         AlwaysEscalate = "always-escalate",
-        /// The reviewer's verdict asks for a person.
+        /// The automated reviewer asked for manual approval.
         Escalated = "escalated",
         /// The model could not be reached, or it returned an error.
         Unavailable = "unavailable",
-        /// The model's provider is limiting the rate of requests.
+        /// The model's provider is rate-limiting requests.
         Throttled = "throttled",
-        /// The model did not answer within the time budget.
+        /// The model did not respond within the time budget.
         TimedOut = "timed-out",
         /// The model's provider refused the API key, the model id or the request.
         RequestRefused = "request-refused",
@@ -47,15 +47,15 @@ coded_enum! {
         TokenBudget = "token-budget",
         /// The prompt needs a random delimiter that does not occur in the plan, and none could be made.
         BoundaryInContent = "boundary-in-content",
-        /// The projection is not valid text, so it was not sent to the model.
+        /// The redacted plan is not valid text, so it was not sent to the model.
         SubmissionMalformed = "submission-malformed",
-        /// The model refused to answer, or a content filter blocked the answer.
+        /// The model refused to answer, or a content filter blocked the response.
         Refused = "refused",
-        /// The model's answer was cut off.
+        /// The model's response was truncated.
         CutOff = "cut-off",
-        /// The model's answer exceeds the size limit.
+        /// The model's response exceeds the size limit.
         AnswerTooLarge = "answer-too-large",
-        /// The model's answer does not have the format of the provider's API.
+        /// The model's response does not match the provider's API format.
         AnswerMalformed = "answer-malformed",
         /// The model answered without a verdict.
         NoCall = "no-call",
@@ -69,7 +69,7 @@ coded_enum! {
         VerdictMalformed = "verdict-malformed",
         /// A text or a list in the verdict exceeds its limit.
         VerdictTooLong = "verdict-too-long",
-        /// The verdict names a resource that is not in the projection.
+        /// The verdict names a resource that is not in the redacted plan.
         VerdictUnknownAddress = "verdict-unknown-address",
         /// The verdict approves the plan but reports a critical finding.
         VerdictContradictory = "verdict-contradictory",
@@ -81,26 +81,26 @@ coded_enum! {
         FunctionMalformed = "function-malformed",
         /// The workspace's review function belongs to another release, and uses a different prompt.
         PromptDiffers = "prompt-differs",
-        /// The workspace's review function reviewed a different projection.
+        /// The workspace's review function reviewed a different redacted plan.
         ProjectionDiffers = "projection-differs",
-        /// The reviewer had no objection, but a freeze blocks all approvals until it is lifted.
+        /// The automated reviewer had no objection, but a freeze blocks all approvals until it is lifted.
         Frozen = "frozen",
-        /// The reviewer had no objection, but the workspace's configuration has changed since the plan was made.
+        /// The automated reviewer had no objection, but the workspace's configuration has changed since the plan was made.
         ConfigurationChanged = "configuration-changed",
-        /// The reviewer had no objection, but automatic approval is off in this workspace.
+        /// The automated reviewer had no objection, but automatic approval is off in this workspace.
         AutomaticApprovalOff = "automatic-approval-off",
-        /// The reviewer had no objection, but the plan has expired.
+        /// The automated reviewer had no objection, but the plan has expired.
         PlanExpired = "plan-expired",
-        /// The reviewer had no objection, but a budget of automatic approvals is used up for this day (UTC): the workspace's, or the
+        /// The automated reviewer had no objection, but today's (UTC) auto-approval budget is used up: the workspace's, or the
         /// installation's `AutomaticApprovalsPerDay`.
         BudgetUsed = "budget-used",
         /// The review was interrupted after the request was sent, and plangate does not send it twice.
         Interrupted = "interrupted",
-        /// The reviewer's rules could not be evaluated.
+        /// The automated reviewer's rules could not be evaluated.
         RulesFailed = "rules-failed",
-        /// plangate is not allowed to connect to the model's address.
+        /// plangate is not allowed to connect to the model's URL.
         AddressForbidden = "address-forbidden",
-        /// By its count of tokens, the server has not given the whole prompt to the model, or it has reported no count.
+        /// The server's token count is missing, or shows that the prompt was truncated.
         PromptCut = "prompt-cut",
     }
 }

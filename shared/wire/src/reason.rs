@@ -9,45 +9,45 @@ plangate_base::coded_enum! {
     #[schemars(rename = "common.v1.refusal_reason")]
     pub enum Reason => (u16, &'static str) {
         /// The request does not match its schema.
-        InvalidRequest = "invalid-request" => (400, "correct the request and send it again"),
+        InvalidRequest = "invalid-request" => (400, "fix the request and retry"),
         /// A field of a document's spec is invalid.
-        InvalidDocument = "invalid-document" => (400, "correct the field that is named and send it again"),
+        InvalidDocument = "invalid-document" => (400, "fix the invalid field and retry"),
         /// The caller is unknown, lacks the permission, or the resource does not exist. The API reveals only whether the caller is unknown.
         NotPermitted = "not-permitted" => (403, "ask an administrator of the workspace for a grant"),
         /// Another person must approve, for example because the caller has proposed the run (`R47`).
         DistinctApproverRequired = "distinct-approver-required" => (403, "ask another person who may approve"),
         /// A plan-only run cannot be approved or rejected (`R7`).
-        RunPlanOnly = "run-plan-only" => (409, "propose an applicable run"),
+        RunPlanOnly = "run-plan-only" => (409, "propose a run that is not plan-only"),
         /// The resource does not exist.
         NotFound = "not-found" => (404, "check the id"),
         /// The route does not exist.
         NoSuchRoute = "no-such-route" => (404, "see the list of routes"),
         /// The document was changed since the caller read it, exists already, or does not exist.
-        EtagMismatch = "etag-mismatch" => (412, "read the document again and repeat the change on its current version"),
+        EtagMismatch = "etag-mismatch" => (412, "fetch the latest version of the document and retry the change"),
         /// The request id was used for another request.
         RequestIdReused = "request-id-reused" => (409, "use a new request id"),
         /// Another workspace already uses the name, the state or the role (`R1`).
         NotUnique = "not-unique" => (409, "use a name, a state and roles that no other workspace uses"),
         /// The document refers to a document that does not exist.
-        MissingReference = "missing-reference" => (409, "create the named document first"),
+        MissingReference = "missing-reference" => (409, "create the referenced document first"),
         /// Another source manages the document.
         OwnedElsewhere = "owned-elsewhere" => (409, "change the document there, or take it over with `plangate config transfer`"),
         /// Other documents or open runs still use the document.
-        InUse = "in-use" => (409, "change or delete first what is named"),
+        InUse = "in-use" => (409, "first change or delete whatever still uses it"),
         /// The caller has written too much in the last minute, or the control plane has the maximum number of such items.
-        LimitReached = "limit-reached" => (429, "wait a minute and continue; docs/guides/administration.md has the limits"),
+        LimitReached = "limit-reached" => (429, "retry in a minute; docs/guides/administration.md lists the limits"),
         /// The change of the configuration is not the one that was seen, or does not wait any more.
-        ChangeMoved = "change-moved" => (409, "read the change again with `plangate config changes`, or that of a folder with `plangate config plan`"),
+        ChangeMoved = "change-moved" => (409, "read the change again with `plangate config changes`, or for a directory with `plangate config plan`"),
         /// The bundle was not uploaded.
         BundleMissing = "bundle-missing" => (409, "upload the bundle, then propose"),
         /// The bundle exceeds the size limit.
-        BundleTooLarge = "bundle-too-large" => (413, "leave out what the configuration does not need"),
+        BundleTooLarge = "bundle-too-large" => (413, "exclude files that the configuration does not need"),
         /// A run that has not ended needs the bundle.
-        BundleInUse = "bundle-in-use" => (409, "cancel the run that is named or wait for its end, then purge the bundle"),
+        BundleInUse = "bundle-in-use" => (409, "cancel that run or wait for it to finish, then purge the bundle"),
         /// The run was already approved or rejected (`R46`).
         AlreadyDecided = "already-decided" => (409, "see the decision with `plangate show`"),
         /// The approval is recorded, and the policy asks for further people. The run continues to wait.
-        ApprovalsMissing = "approvals-missing" => (409, "ask the people who are missing to approve"),
+        ApprovalsMissing = "approvals-missing" => (409, "ask the remaining approvers"),
         /// The workspace requires signed approvals, and this one has no signature.
         SignatureRequired = "signature-required" => (409, "use the command line, which signs with your SSH key"),
         /// The signed approval does not count.
@@ -59,35 +59,35 @@ plangate_base::coded_enum! {
         /// The plan has expired (`R13`, `R51`).
         PlanExpired = "plan-expired" => (409, "propose again, and decide before the plan expires"),
         /// The decision names another projection than the run's.
-        ProjectionMismatch = "projection-mismatch" => (409, "read the projection of the run and decide on that"),
+        ProjectionMismatch = "projection-mismatch" => (409, "review the run's current plan, then approve or reject it"),
         /// The run is being applied and can no longer be canceled.
-        AlreadyApplying = "already-applying" => (409, "wait until the apply has ended, or ask an approver for `plangate cancel --interrupt`"),
+        AlreadyApplying = "already-applying" => (409, "wait for the apply to finish, or ask an approver to run `plangate cancel --interrupt`"),
         /// The runner of this run is too old to look for a request to interrupt its apply.
-        NotInterruptible = "not-interruptible" => (409, "wait until the apply has ended, or ask the account's administrator to stop its task"),
+        NotInterruptible = "not-interruptible" => (409, "wait for the apply to finish, or ask the account's administrator to stop its task"),
         /// The control plane or the workspace is frozen, so no run is admitted, approved or started.
-        Frozen = "frozen" => (409, "wait until the freeze is lifted; `plangate workspace get` shows its author and its reason"),
+        Frozen = "frozen" => (409, "wait until the freeze is lifted; `plangate workspace get` shows who set it and why"),
         /// The plan expires before the workspace's policy allows an apply.
         OutsideHours = "outside-hours" => (409, "propose again: the new run is planned when applies are allowed"),
         /// The control plane or the workspace is frozen already.
-        AlreadyFrozen = "already-frozen" => (409, "see the author and the reason of the freeze with `plangate workspace get`, and ask the author before you lift it"),
+        AlreadyFrozen = "already-frozen" => (409, "see who set the freeze and why with `plangate workspace get`, and ask them before you lift it"),
         /// There is no freeze to lift.
-        NotFrozen = "not-frozen" => (409, "see what is frozen with `plangate workspace get`; the freezes of the control plane and of a workspace are lifted separately"),
+        NotFrozen = "not-frozen" => (409, "see what is frozen with `plangate workspace get`; control plane and workspace freezes are lifted separately"),
         /// The lock is not quarantined, or the named run has not read the state since then.
         NothingToAcknowledge = "nothing-to-acknowledge" => (409, "see the lock with `plangate workspace get`, and name a plan-only run made since the quarantine"),
         /// The workspace has a state, or a run is in progress.
-        NotAdoptable = "not-adoptable" => (409, "bring a state only into a workspace without a state and without runs in progress; see `plangate workspace get`"),
+        NotAdoptable = "not-adoptable" => (409, "migrate state only into a workspace with no state and no runs in progress; see `plangate workspace get`"),
         /// An apply of the workspace is running, so the lock of the state may be its own.
-        StateLockInUse = "state-lock-in-use" => (409, "wait until the apply has ended, or interrupt it with `plangate cancel --interrupt`"),
+        StateLockInUse = "state-lock-in-use" => (409, "wait for the apply to finish, or interrupt it with `plangate cancel --interrupt`"),
         /// The run has not expired, or something has changed since.
         NotRenewable = "not-renewable" => (409, "see the run and its next step with `plangate show`"),
         /// The run has the maximum number of annotations.
         TooManyAnnotations = "too-many-annotations" => (409, "keep further notes elsewhere, together with the run's id"),
         /// The projection, the log or the outputs do not exist yet.
-        NotThereYet = "not-there-yet" => (409, "wait until the run has come so far"),
+        NotThereYet = "not-there-yet" => (409, "retry when the run has reached that stage"),
         /// Another request is changing the same item, or AWS does not respond.
         Unavailable = "unavailable" => (503, "send the same request again"),
         /// The control plane failed.
-        Internal = "internal" => (500, "report the request's id to the operators of plangate"),
+        Internal = "internal" => (500, "report the request ID to your plangate operators"),
     }
 }
 

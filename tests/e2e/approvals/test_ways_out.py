@@ -26,7 +26,7 @@ def test_an_approver_renews_an_expired_plan_in_slack_and_approves_it(world, work
     expired.ended_well("expired")
     assert entry(bob.cli("status"), "problems", shop)["next"][-1] == f"plangate renew {expired.id}"
 
-    assert press(expired, shows(world.slack, message, "expired without a decision"), "bob", RENEW).status == 200
+    assert press(expired, shows(world.slack, message, "expired"), "bob", RENEW).status == 200
     renewal = shop.run(expired.record["renewed_as"]).wait("awaiting_approval")
     assert bob.cli("renew", expired.id).json["run"]["id"] == renewal.id, "a second renewal is the same one"
     assert renewal.record["proposer"] == expired.record["proposer"]

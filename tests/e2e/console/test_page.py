@@ -19,7 +19,7 @@ def test_a_link_shows_the_change_until_the_run_has_ended(world, workspace):
     page = opened(link)
     world.heard("the page", page.text)  # the search for secrets reads it too
     assert page.status == 200, page.text
-    assert run.id in page.text and run.digest in page.text and "waits for approval" in page.text
+    assert run.id in page.text and run.digest in page.text and "awaiting approval" in page.text
     assert page.headers["content-type"] == "text/html; charset=utf-8"
     assert page.headers["cache-control"] == "no-store"
     assert page.headers["content-security-policy"].startswith("default-src 'none';")

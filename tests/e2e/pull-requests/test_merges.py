@@ -47,7 +47,7 @@ def test_a_direct_push_requires_a_person_and_the_next_release_only_its_check(wor
 
     def release(branch, files):
         change = merge(shop, branch, files)
-        shop.comment(change, "Checks are not done: `scan`")
+        shop.comment(change, "Checks are pending: `scan`")
         forge.report(change, "unrelated", "failure" if service == "github" else "manual", commit=change.merge_commit)
         forge.report(change, "scan", "success", commit=change.merge_commit)
         return change

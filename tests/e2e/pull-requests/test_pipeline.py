@@ -116,7 +116,7 @@ def test_an_action_shows_its_plan_on_the_pull_request_and_the_next_one_in_its_pl
         assert "terraform_data.banner" in exported(world, job.folder / "plans" / f"{shop.id}.json")
         own = [each for each in forge.comments if each["user"]["login"] == BOT]
         assert len(own) == 1 and own[0]["body"].startswith(marker) and outputs["run"] in own[0]["body"]
-        assert "terraform_data.banner" in own[0]["body"] and "planned, and cannot be applied" in own[0]["body"]
+        assert "terraform_data.banner" in own[0]["body"] and "plan only" in own[0]["body"]
         assert set(forge.audiences) == {"sts.amazonaws.com"}
 
         # An applicable one waits for somebody, and tells how to decide; what a plan says does nothing.

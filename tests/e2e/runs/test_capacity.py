@@ -54,7 +54,7 @@ def test_many_plans_and_an_apply_succeed_with_room_for_six_tasks(world, workspac
     plans = [other.propose("--plan-only") for _ in range(count)]
     run.approve()
     show = [binary("plangate", "dev"), "show", run.id]
-    wait_until(lambda: b"capacity of Fargate" in subprocess.run(show, env=world.person("bob").environment, capture_output=True).stdout, "the wait is shown")
+    wait_until(lambda: b"Fargate capacity" in subprocess.run(show, env=world.person("bob").environment, capture_output=True).stdout, "the wait is shown")
     room(6)
     run.wait("applied", seconds=600)
     for plan in plans:

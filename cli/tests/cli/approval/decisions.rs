@@ -252,7 +252,7 @@ fn an_approval_that_is_not_enough_ends_with_the_code_of_a_waiting_run() {
     let (id, digest) = (run_id(), digest());
     let said = gate.run(&["approve", id.as_str(), "--projection", &digest]);
     assert_eq!(said.code, 8, "{said:?}");
-    let expected = "your approval is recorded, and the run still needs approval by one person; ask the people who are missing to approve: cleo, dora (approvals-missing)\n";
+    let expected = "your approval is recorded, and the run still needs approval by one person; ask the remaining approvers: cleo, dora (approvals-missing)\n";
     assert_eq!((said.out.as_str(), said.err.as_str()), ("", expected));
     let said = gate.run(&["approve", id.as_str(), "--projection", &digest, "--json"]);
     assert_eq!((said.code, &said.json()["error"]["reason"]), (8, &json!("approvals-missing")), "{said:?}");

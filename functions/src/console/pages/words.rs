@@ -92,7 +92,7 @@ pub(super) fn title(run: &Run) -> String {
     }
     let words = match run {
         _ if run.looks_for_drift() => "Check for drift",
-        _ if run.unlocks() => "Remove the lock of the state",
+        _ if run.unlocks() => "Unlock the state",
         _ if run.options.destroy => "Destroy everything",
         _ if run.is_rollback() => "Roll back",
         _ if run.undoes_drift() => "Undo drift",
@@ -104,11 +104,11 @@ pub(super) fn title(run: &Run) -> String {
 /// Where a decision was made.
 pub(super) const fn place(surface: Surface) -> &'static str {
     match surface {
-        Surface::Api => "with the command line or the API",
+        Surface::Api => "with the CLI or the API",
         Surface::Slack => "in Slack",
         Surface::PullRequest => "in the pull request",
         Surface::Console => "in the console",
-        Surface::Automatic => "through the reviewer",
+        Surface::Automatic => "through the automated reviewer",
     }
 }
 

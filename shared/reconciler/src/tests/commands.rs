@@ -20,9 +20,11 @@ async fn planned(rules: serde_json::Value) -> World {
 #[tokio::test]
 async fn a_command_counts_only_from_a_known_person_in_time_and_as_written() {
     let world = planned(json!({ "apply": "before-merge", "require": [] })).await;
-    for (account, expected) in
-        [(STRANGER, "`{\"host\":\"github.com\",\"user\":9}`"), (EVE, "`eve` may not propose runs."), (1000, "is a bot")]
-    {
+    for (account, expected) in [
+        (STRANGER, "`{\"host\":\"github.com\",\"user\":9}`"),
+        (EVE, "`eve` is not allowed to propose runs."),
+        (1000, "is a bot"),
+    ] {
         world.forge.says(account, "/plangate apply", world.now());
         world.reconcile().await.unwrap();
         let (done, text) = world.answer().await;
@@ -56,10 +58,7 @@ async fn all_missing_requirements_are_in_one_answer() {
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();
     let (_, text) = world.answer().await;
-    assert!(
-        ["approving review", "`main` has newer commits", "`build`"].iter().all(|part| text.contains(part)),
-        "{text}"
-    );
+    assert!(["needs a review", "`main` has newer commits", "`build`"].iter().all(|part| text.contains(part)), "{text}");
     assert!(text.starts_with("`production`, `test`: ") || text.starts_with("`test`, `production`: "), "{text}");
     {
         let mut page = world.forge.page();
@@ -101,7 +100,7 @@ async fn commands_follow_each_other() {
     let statuses: Vec<Status> = world.applies().iter().map(|run| run.status).collect();
     assert_eq!(statuses.iter().filter(|status| **status == Status::Canceled).count(), 1);
     assert_eq!(statuses.len(), 3, "the canceled one was proposed again");
-    assert!(answers[3].text.contains("`production`: Its apply is proposed already"), "{}", answers[3].text);
+    assert!(answers[3].text.contains("`production`: An apply is already proposed"), "{}", answers[3].text);
 }
 
 #[tokio::test]
@@ -112,7 +111,7 @@ async fn a_failed_plan_is_repeated_from_the_same_bundle() {
     }
     world.forge.says(ANA, "/plangate apply", world.now());
     world.reconcile().await.unwrap();
-    assert!(world.answer().await.1.contains("`/plangate plan` makes a new one"));
+    assert!(world.answer().await.1.contains("To plan again: `/plangate plan`"));
     world.wait(60);
     world.forge.says(ANA, "/plangate plan production", world.now());
     world.reconcile().await.unwrap();
@@ -135,7 +134,7 @@ async fn people_decide_in_comments_only_where_the_workspace_and_the_installation
     world.has_decisions = false;
     world.forge.says(BOB, &format!("/plangate approve production {digest}"), world.now());
     world.reconcile().await.unwrap();
-    assert!(world.answer().await.1.contains("Nobody decides about this workspace in pull requests"));
+    assert!(world.answer().await.1.contains("does not allow approving or rejecting in pull requests"));
     world.has_decisions = true;
     let other = plangate_base::digest::Digest::of(b"another");
     world.forge.says(BOB, &format!("/plangate approve production {other}"), world.now());

@@ -96,15 +96,15 @@ fn of_two_runs_within_a_second_the_recorded_one_is_the_newest() {
 async fn a_command_depends_on_the_newest_run() {
     let (ana, rules) = (ana().await, json!({ "apply": "before-merge", "require": [] }));
     for (kind, status, plan, apply, cancel) in [
-        (Kind::PlanOnly, Status::Proposed, "still being made", "still being made", "no apply"),
+        (Kind::PlanOnly, Status::Proposed, "still running", "still running", "no apply"),
         (Kind::PlanOnly, Status::Planned, "Plan", "Apply", "no apply"),
         (Kind::PlanOnly, Status::NoChanges, "Plan", "has no changes", "no apply"),
         (Kind::PlanOnly, Status::Failed, "Plan", "no successful plan", "no apply"),
         (Kind::PlanOnly, Status::Canceled, "Plan", "no successful plan", "no apply"),
-        (Kind::Applicable, Status::Queued, "proposed already", "proposed already", "Cancel"),
-        (Kind::Applicable, Status::AwaitingApproval, "proposed already", "proposed already", "Cancel"),
-        (Kind::Applicable, Status::Applying, "proposed already", "proposed already", "Cancel"),
-        (Kind::Applicable, Status::Applied, "Plan", "applied already", "no apply"),
+        (Kind::Applicable, Status::Queued, "already proposed", "already proposed", "Cancel"),
+        (Kind::Applicable, Status::AwaitingApproval, "already proposed", "already proposed", "Cancel"),
+        (Kind::Applicable, Status::Applying, "already proposed", "already proposed", "Cancel"),
+        (Kind::Applicable, Status::Applied, "Plan", "already applied", "no apply"),
         (Kind::Applicable, Status::NoChanges, "Plan", "has no changes", "no apply"),
         (Kind::Applicable, Status::Failed, "Plan", "Apply", "no apply"),
         (Kind::Applicable, Status::Rejected, "Plan", "Apply", "no apply"),

@@ -13,10 +13,10 @@ use super::world::{ANA, World, workspace};
 async fn a_pipeline_that_does_not_report_is_asked_for() {
     let world = World::new(2, json!({})).await;
     world.reconcile().await.unwrap();
-    assert_eq!(world.forge.summary(&commit('a'), "plangate"), "Waits for the pipeline");
+    assert_eq!(world.forge.summary(&commit('a'), "plangate"), "Waiting for the pipeline");
     world.schedule(900).await;
     let text = world.forge.summary(&commit('a'), "plangate");
-    assert!(text.contains("has to run `plangate repo plan`"), "{text}");
+    assert!(text.contains("Check that it runs `plangate repo plan`"), "{text}");
     assert_eq!(world.forge.states(&commit('a')), [("plangate".to_owned(), State::Waiting)].into());
     assert!(world.forge.page().own_comments.is_empty());
 }
@@ -31,7 +31,7 @@ async fn a_fork_gets_no_plan_and_one_explanation() {
     world.reconcile().await.unwrap();
     world.forge.says(ANA, "/plangate plan", world.now());
     world.reconcile().await.unwrap();
-    assert!(world.answer().await.1.starts_with("Pull requests from forks get no plan"));
+    assert!(world.answer().await.1.starts_with("Pull requests from forks are not planned"));
     assert_eq!(world.forge.states(&commit('a')), [("plangate".to_owned(), State::Waiting)].into());
     assert_eq!((world.forge.page().own_comments.len(), world.runs().len()), (1, 1));
     world.forge.page().readiness.approved_by = reviews;
@@ -65,7 +65,7 @@ async fn on_request_each_workspace_of_the_repository_has_a_status_whatever_the_r
         ("plangate/test", State::Failed),
     ];
     assert_eq!(states, expected.map(|(name, state)| (name.to_owned(), state)).into());
-    assert!(world.forge.summary(&commit('a'), "plangate/shop-4").contains("`plangate.yaml` gives it no folder"));
+    assert!(world.forge.summary(&commit('a'), "plangate/shop-4").contains("no directory in `plangate.yaml`"));
 }
 
 #[tokio::test]

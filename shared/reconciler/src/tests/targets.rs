@@ -94,7 +94,7 @@ async fn after_a_change_of_the_target_only_a_new_plan_is_applied() {
         world.points_at("main");
         for _ in 0..2 {
             let refusal = world.applies_plan().await.unwrap_err();
-            assert!(refusal.contains("made for `wip`, and the target is `main`"), "{refusal}");
+            assert!(refusal.contains("made for `wip`, but the target branch is now `main`"), "{refusal}");
         }
         let plan = world.plans_for(is_named.then_some("main")).await;
         assert_eq!(world.applies_plan().await, Ok(plan), "{is_named} {is_seen}");
@@ -187,7 +187,7 @@ async fn reviewers_that_only_the_forge_can_check_leave_the_apply_until_the_merge
     let world = World::new(1, json!({ "apply": "before-merge" })).await;
     world.forge.page().readiness.reviewers_unknown = true;
     world.plans_for(Some("main")).await;
-    assert!(world.applies_plan().await.unwrap_err().contains("requires teams or code owners"));
+    assert!(world.applies_plan().await.unwrap_err().contains("requires reviews from teams or code owners"));
     world.is_merged_as(commit('f'));
     let plan = world.plans_merge(commit('f')).await;
     assert_eq!(world.applies_plan().await, Ok(plan));

@@ -167,7 +167,7 @@ impl Command {
             let (rest, options) = if plans { partial_plan(&rest)? } else { (rest, PlanOptions::default()) };
             if options.is_partial() && line.chars().count() >= LONGEST {
                 // The line may have been cut, and `a.bc` would be `a.b`.
-                return Err(format!("A command with addresses has fewer than {LONGEST} characters."));
+                return Err(format!("A command with resource addresses must have fewer than {LONGEST} characters."));
             }
             let (rest, urgency) = if verb == Verb::Apply { urgency(&rest)? } else { (rest, None) };
             return Ok(Self { verb, urgency, options, rest });
@@ -202,7 +202,7 @@ impl Command {
     /// # Errors
     /// The text for its author, if one of them is missing or wrong.
     pub fn approval<'a>(&self, known: &[Named<'a>]) -> Result<(Named<'a>, Digest), String> {
-        let usage = "An approval names a workspace and the digest of the change that you have read. The comment of plangate \
+        let usage = "To approve, give the workspace and the digest of the plan you reviewed. plangate's comment \
                      shows the whole command.";
         if self.rest.is_empty() {
             return Err(usage.to_owned());
@@ -218,7 +218,7 @@ impl Command {
     /// # Errors
     /// The text for its author, if one of them is missing or wrong.
     pub fn rejection<'a>(&self, known: &[Named<'a>]) -> Result<(Named<'a>, String), String> {
-        let usage = "A rejection names a workspace and the reason.";
+        let usage = "To reject, give the workspace and a reason.";
         if self.rest.is_empty() {
             return Err(usage.to_owned());
         }
@@ -285,7 +285,7 @@ fn find<'a>(name: &str, known: &[Named<'a>]) -> Result<Option<Named<'a>>, String
         [one] => Ok(Some(**one)),
         several => {
             let names: Vec<&str> = several.iter().map(|one| one.name).collect();
-            Err(format!("{} can be {}. Write the exact name.", code(name), listed(&names)))
+            Err(format!("{} matches {}. Use the exact name.", code(name), listed(&names)))
         }
     }
 }
@@ -431,7 +431,7 @@ mod tests {
         // The command of a button has the whole name, whatever is in it.
         assert_eq!(names(&format!("/plangate plan {}", NAMES[6])), [NAMES[6]]);
         let unclear = read("/plangate plan DEV").unwrap_err();
-        assert_eq!(unclear, "`DEV` can be `dev`, `Dev`. Write the exact name.");
+        assert_eq!(unclear, "`DEV` matches `dev`, `Dev`. Use the exact name.");
     }
 
     #[test]

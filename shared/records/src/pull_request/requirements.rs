@@ -39,7 +39,7 @@ pub const fn wrong_time(apply: ApplyTime, stage: Stage) -> Option<&'static str> 
         (ApplyTime::AfterMerge, Stage::Open) => {
             Some("This workspace is applied after the merge. Merge the pull request, then repeat the command.")
         }
-        (_, Stage::Closed) => Some("The pull request was closed without a merge. Open it again, or open another one."),
+        (_, Stage::Closed) => Some("The pull request was closed without merging. Reopen it, or open a new one."),
     }
 }
 
@@ -49,13 +49,12 @@ pub fn missing(require: &[Requirement], ready: &Readiness<'_>, target_branch: &s
     let mut missing = Vec::new();
     if require.contains(&Requirement::ApprovedReview) {
         if ready.changes_requested {
-            missing.push("A review requests changes. Make them, and ask for another review.".to_owned());
+            missing.push("A review requests changes. Address them, then request another review.".to_owned());
         } else if !ready.is_approved {
-            let text = "The newest commit has no approving review. Ask somebody who has not pushed to it for one.";
+            let text = "The latest commit needs a review from someone other than its authors.";
             missing.push(text.to_owned());
         } else if ready.review_required {
-            missing
-                .push("The rules of the repository ask for a further review, for example by a code owner.".to_owned());
+            missing.push("The repository's rules require another review, for example from a code owner.".to_owned());
         }
     }
     if require.contains(&Requirement::UpToDate) && ready.is_behind {
@@ -65,10 +64,10 @@ pub fn missing(require: &[Requirement], ready: &Readiness<'_>, target_branch: &s
     if require.contains(&Requirement::ChecksPassed) {
         let names = |checks: &[String]| listed(&checks.iter().map(String::as_str).collect::<Vec<_>>());
         if !ready.failed_checks.is_empty() {
-            missing.push(format!("Checks have failed: {}. Correct what they report.", names(ready.failed_checks)));
+            missing.push(format!("Checks have failed: {}. Fix or rerun them.", names(ready.failed_checks)));
         }
         if !ready.pending_checks.is_empty() {
-            missing.push(format!("Checks are not done: {}. Wait for them.", names(ready.pending_checks)));
+            missing.push(format!("Checks are pending: {}. Wait for them to finish.", names(ready.pending_checks)));
         }
     }
     missing
@@ -99,8 +98,8 @@ mod tests {
         assert_eq!(wrong_time(ApplyTime::BeforeMerge, Stage::Open), None);
         for (apply, stage, next) in [
             (ApplyTime::AfterMerge, Stage::Open, "Merge the pull request"),
-            (ApplyTime::AfterMerge, Stage::Closed, "Open it again"),
-            (ApplyTime::BeforeMerge, Stage::Closed, "Open it again"),
+            (ApplyTime::AfterMerge, Stage::Closed, "Reopen it"),
+            (ApplyTime::BeforeMerge, Stage::Closed, "Reopen it"),
         ] {
             assert!(wrong_time(apply, stage).unwrap().contains(next), "{apply:?} {stage:?}");
         }
@@ -120,10 +119,10 @@ mod tests {
         let found = missing(&EVERYTHING, &ready, "main").join("\n");
         assert_eq!(
             found,
-            "The newest commit has no approving review. Ask somebody who has not pushed to it for one.\n\
+            "The latest commit needs a review from someone other than its authors.\n\
              `main` has newer commits. Update the pull request, and wait for the new plan.\n\
-             Checks have failed: `a'b`. Correct what they report.\n\
-             Checks are not done: `build`. Wait for them."
+             Checks have failed: `a'b`. Fix or rerun them.\n\
+             Checks are pending: `build`. Wait for them to finish."
         );
         let ready = Readiness { changes_requested: true, ..READY };
         assert!(missing(&EVERYTHING, &ready, "main").join("").starts_with("A review requests changes."));

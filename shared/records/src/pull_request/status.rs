@@ -58,19 +58,19 @@ impl Summary {
 pub fn of_workspace(outcome: Outcome<'_>, apply: ApplyTime, stage: Stage) -> Summary {
     match outcome {
         Outcome::Unaffected => Summary::new(State::Passed, "Not affected"),
-        Outcome::Unassigned => Summary::new(State::Passed, "Not affected: `plangate.yaml` gives it no folder"),
-        Outcome::Expected => Summary::new(State::Running, "Waits for the pipeline"),
+        Outcome::Unassigned => Summary::new(State::Passed, "Not affected: no directory in `plangate.yaml`"),
+        Outcome::Expected => Summary::new(State::Running, "Waiting for the pipeline"),
         Outcome::NotPlanned(why) => Summary::new(State::Failed, format!("Not planned: {}", why.replace('\n', " "))),
         Outcome::Deferred(sources) => {
             let state =
                 if (apply, stage) == (ApplyTime::BeforeMerge, Stage::Open) { State::Waiting } else { State::Passed };
-            Summary::new(state, format!("Planned after the apply of {sources}"))
+            Summary::new(state, format!("Will be planned after applying {sources}"))
         }
         Outcome::AppliedWith(run) => Summary::new(State::Passed, format!("Applied with {}", run.short_name())),
         Outcome::Undone(run) => {
             Summary::new(State::Waiting, format!("Replaced by {}, which lacks this commit", run.short_name()))
         }
-        Outcome::Reverted(by) => Summary::new(State::Passed, format!("Reverted by {by}, and not applied")),
+        Outcome::Reverted(by) => Summary::new(State::Passed, format!("Reverted by {by} before it was applied")),
         Outcome::Run(run) if run.options.is_partial() => of_partial_run(run, apply, stage),
         Outcome::Run(run) => of_run(run, apply, stage),
     }
@@ -87,7 +87,7 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
             let by = run.decision.as_ref().map_or("somebody", |decision| decision.by.name());
             format!("{words} by {by}")
         }
-        Status::Expired | Status::Canceled => format!("{words}. The comment has the next step"),
+        Status::Expired | Status::Canceled => format!("{words}. See the comment for the next step"),
         Status::Failed => {
             let what = if run.kind == Kind::PlanOnly { "plan" } else { "apply" };
             let detail = run.failure.as_ref().map_or("no reason recorded", |failure| failure.detail.as_str());
@@ -102,9 +102,9 @@ fn of_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
 fn of_partial_run(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
     let Summary { state, text } = of_run(run, apply, stage);
     let text = match run.status {
-        Status::Planned => format!("{}. A full plan has to follow", changes(run)),
-        Status::NoChanges if run.kind == Kind::PlanOnly => format!("{text}. A full plan has to follow"),
-        Status::NoChanges | Status::Applied => format!("{text}. A full apply has to follow"),
+        Status::Planned => format!("{}. A full plan is still required", changes(run)),
+        Status::NoChanges if run.kind == Kind::PlanOnly => format!("{text}. A full plan is still required"),
+        Status::NoChanges | Status::Applied => format!("{text}. A full apply is still required"),
         _ => text,
     };
     let state = if state == State::Passed { State::Waiting } else { state };

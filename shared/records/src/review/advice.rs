@@ -40,7 +40,7 @@ const OTHERS: [(&str, &str); 13] = [
     ("not_found", MODEL),
     ("no such model", MODEL),
 ];
-const KEY: &str = "store a valid key of the provider in the parameter that `key_parameter` names";
+const KEY: &str = "store a valid API key in the parameter that `key_parameter` names";
 const BALANCE: &str = "check the balance and the limits of your account at the provider";
 const MODEL: &str = "set `model` to a model that the provider has";
 

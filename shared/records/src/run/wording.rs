@@ -21,17 +21,17 @@ impl Status {
     #[must_use]
     pub const fn in_words(self) -> &'static str {
         match self {
-            Self::Queued => "waits for the lock of the workspace",
-            Self::Proposed | Self::Planning => "being planned",
-            Self::Evaluating | Self::Reviewing => "being checked",
-            Self::AwaitingApproval => "waits for approval",
+            Self::Queued => "queued",
+            Self::Proposed | Self::Planning => "planning",
+            Self::Evaluating | Self::Reviewing => "evaluating",
+            Self::AwaitingApproval => "awaiting approval",
             Self::Approved => "approved",
-            Self::Applying => "being applied",
+            Self::Applying => "applying",
             Self::NoChanges => "no changes",
-            Self::Planned => "planned, and cannot be applied",
+            Self::Planned => "plan only",
             Self::Applied => "applied",
             Self::Rejected => "rejected",
-            Self::Expired => "expired without a decision",
+            Self::Expired => "expired",
             Self::Failed => "failed",
             Self::Canceled => "canceled",
         }
@@ -67,9 +67,9 @@ impl Run {
     pub fn status_in_words(&self) -> String {
         match self.status {
             Status::Planning | Status::Applying if self.waits_for_capacity.is_some() => {
-                "waits for capacity of Fargate".to_owned()
+                "waiting for Fargate capacity".to_owned()
             }
-            Status::Proposed if !self.after.is_empty() => format!("waits for {}", self.earlier_names()),
+            Status::Proposed if !self.after.is_empty() => format!("waiting for {}", self.earlier_names()),
             status => status.in_words().to_owned(),
         }
     }

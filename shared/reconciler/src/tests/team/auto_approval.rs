@@ -228,7 +228,7 @@ async fn an_apply_waits_for_the_plan_of_a_later_merge_and_goes_on_only_if_that_k
         team.host.get().merge(later, BOB, Method::Squash);
         team.forge_returns().await;
         team.webhook(later).await;
-        shows(&team, number, "waits for the plan of the later");
+        shows(&team, number, "waiting for the plan of the later");
 
         if !runs_job {
             team.waits(31).await;

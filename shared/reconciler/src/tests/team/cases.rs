@@ -71,7 +71,7 @@ async fn an_older_merge_that_waits_behind_a_newer_one_is_canceled() {
     team.says(2, BOB, "apply").await;
     team.says(1, ANA, "apply").await;
     shows(&team, 1, "by `bob`");
-    assert_eq!(team.host.get().status(1), "Waits for the lock of the workspace");
+    assert_eq!(team.host.get().status(1), "Queued");
     assert!(team.approves(CLEO).await && !team.approves(CLEO).await);
     assert_eq!(team.host.get().status(1), "Applied with #2");
 }
@@ -86,7 +86,7 @@ async fn a_workspace_is_reserved_from_the_apply_to_the_merge() {
     assert_eq!(team.world.applies()[1].failure.as_ref().unwrap().reason, FailureReason::WorkspaceReserved);
     team.says(2, BOB, "unlock").await;
     team.says(2, BOB, "apply").await;
-    shows(&team, 2, "which was applied and is not merged");
+    shows(&team, 2, "which is applied but not merged");
     assert_eq!(team.world.applies().len(), 2);
 
     team.merges(&[1], ANA, Method::Squash).await;
@@ -105,7 +105,7 @@ async fn closing_says_what_remains_and_the_apply_after_an_unlock_is_a_rollback()
     team.approves(CLEO).await;
     team.host.get().pull(1).facts.is_open = false;
     team.webhook(1).await;
-    shows(&team, 1, "What was applied remains");
+    shows(&team, 1, "The applied change is still live");
     team.says(1, BOB, "unlock").await;
     let events = team.world.store.table.all_events();
     assert!(events.iter().any(|event| event.bytes.contains("reservation-ended") && event.bytes.contains("bob")));
@@ -122,9 +122,9 @@ async fn who_has_pushed_neither_reviews_nor_approves() {
     let mut team = two(before_merge()).await;
     team.pushes(1, CLEO).await;
     team.reviews(1, CLEO).await;
-    shows(&team, 1, "no approving review");
+    shows(&team, 1, "needs a review");
     team.reviews(1, DAN).await;
-    assert!(!team.host.get().pull(1).shown.contains("approving review"));
+    assert!(!team.host.get().pull(1).shown.contains("needs a review"));
     team.says(1, ANA, "apply").await;
     assert!(!team.approves(CLEO).await && team.approves(DAN).await);
 }
@@ -139,7 +139,7 @@ async fn the_forge_is_asked_again_after_the_approval_even_without_a_webhook() {
         |pull| pull.facts.target_branch = "wip".to_owned(),
     ];
     for (change, why) in
-        changes.into_iter().zip(["a draft", "requests changes", "code owner", "no approving", "target is `wip`"])
+        changes.into_iter().zip(["a draft", "requests changes", "code owner", "needs a review", "targets `wip`"])
     {
         let mut team = two(before_merge()).await;
         team.says(1, ANA, "apply").await;
@@ -194,7 +194,7 @@ async fn another_target_is_a_warning_where_an_earlier_release_has_applied() {
     team.host.get().pull(1).facts.target_branch = "develop".to_owned();
     team.pushes(1, ANA).await;
     team.reviews(1, DAN).await;
-    shows(&team, 1, "this would be refused");
+    shows(&team, 1, "To block such applies");
     team.says(1, ANA, "apply").await;
     has(&told(&team.waiting().await.unwrap()), "into develop");
 }
@@ -246,7 +246,7 @@ async fn a_reservation_is_a_warning_where_an_earlier_release_has_applied_unless_
         team.approves(CLEO).await;
         team.edit_history("inherited", json!(true)).await;
         team.webhook(2).await;
-        shows(&team, 2, if reserve.is_some() { "It is reserved for" } else { "An apply can undo" });
+        shows(&team, 2, if reserve.is_some() { "The workspace is reserved for" } else { "An apply can undo" });
         team.says(2, BOB, "apply").await;
         assert_eq!(team.waiting().await.map(|run| run.is_rollback()), reserve.is_none().then_some(true));
     }

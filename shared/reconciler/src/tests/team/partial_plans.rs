@@ -39,14 +39,14 @@ async fn the_status_passes_only_after_a_full_apply() {
     assert_eq!(run.options.target, ["terraform_data.r1"]);
     assert!(told(&run).starts_with("partial: the plan targets 1 address"));
     assert!(team.approves(BOB).await);
-    assert_eq!(team.host.get().status(1), "Partial: Applied: 1 to add. A full apply has to follow");
+    assert_eq!(team.host.get().status(1), "Partial: Applied: 1 to add. A full apply is still required");
     assert!(!team.host.get().passes(1));
     shows(&team, 1, "For the whole change: `/plangate apply");
     assert!(team.problems(BOB).await.iter().any(|problem| problem.state == "partial"));
 
     // The part was the whole change, so this plan is empty.
     team.says(1, ANA, &format!("apply {TARGET}")).await;
-    assert_eq!(team.host.get().status(1), "Partial: No changes. A full apply has to follow");
+    assert_eq!(team.host.get().status(1), "Partial: No changes. A full apply is still required");
     assert!(!team.host.get().passes(1));
 
     team.says(1, ANA, "apply").await;
@@ -59,10 +59,10 @@ async fn the_status_passes_only_after_a_full_apply() {
 async fn a_plain_apply_does_not_follow_a_partial_plan() {
     let mut team = reviewed().await;
     team.says(1, ANA, "plan --exclude module.b").await;
-    assert_eq!(team.host.get().status(1), "Partial: 1 to add. A full plan has to follow");
+    assert_eq!(team.host.get().status(1), "Partial: 1 to add. A full plan is still required");
     shows(&team, 1, "For the whole change: `/plangate plan");
     team.says(1, ANA, "apply").await;
-    shows(&team, 1, "Its newest plan is partial.");
+    shows(&team, 1, "The latest plan is partial.");
     assert!(team.world.applies().is_empty());
     team.says(1, ANA, "plan").await;
     team.says(1, ANA, "apply").await;
@@ -89,11 +89,11 @@ async fn a_later_workspace_waits_for_a_full_apply() {
     team.adds_staging(json!({})).await;
     team.lands(ANA, BOB).await;
     team.says(1, ANA, &format!("apply {TARGET}")).await;
-    shows(&team, 1, "Addresses belong to one workspace.");
+    shows(&team, 1, "A partial plan needs a single workspace.");
     team.says(1, ANA, &format!("apply {} {TARGET}", workspace(STAGING))).await;
     for status in [Status::AwaitingApproval, Status::Applied] {
         team.says(1, ANA, &format!("apply {}", workspace(1))).await;
-        shows(&team, 1, "which has to be applied first");
+        shows(&team, 1, "which must be applied first");
         assert_eq!(Vec::from_iter(team.world.applies().iter().map(|run| run.status)), [status]);
         team.approves(BOB).await;
     }

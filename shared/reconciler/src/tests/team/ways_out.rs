@@ -160,7 +160,7 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
         team.lands(BOB, DAN).await;
         let run = team.run(&run.id).await;
         assert_eq!(run.status, Status::Canceled);
-        has(&told(&run), "canceled: by plangate: It was reverted by #2.");
+        has(&told(&run), "canceled: by plangate: This change was reverted by #2.");
         shows(&team, 1, "reverted by #2, and not applied");
         assert_eq!(team.problems(DAN).await, []);
         team.loses_webhooks = false;
@@ -183,7 +183,7 @@ async fn a_revert_is_noticed_although_another_commit_follows_before_it_is_planne
     // Nothing plans this one, as if it concerned other workspaces.
     team.host.get().merge(next, CLEO, Method::Squash);
     team.repeats_job_of_merge(reverting).await;
-    has(&told(&team.run(&run.id).await), "canceled: by plangate: It was reverted by #2.");
+    has(&told(&team.run(&run.id).await), "canceled: by plangate: This change was reverted by #2.");
 }
 
 #[tokio::test]
@@ -285,7 +285,7 @@ async fn a_later_environment_names_what_it_waits_for() {
     let mut team = Team::new(on_merge()).await;
     team.adds_staging(on_merge()).await;
     team.lands(ANA, DAN).await;
-    assert_eq!(team.host.get().status(1), "Waits for `production`");
+    assert_eq!(team.host.get().status(1), "Waiting for `production`");
 }
 
 #[tokio::test]
