@@ -44,6 +44,27 @@ pub fn moment_utc(at: Timestamp) -> String {
     at.to_string().replace('T', " ").replace('Z', " UTC")
 }
 
+/// Joins the first `max` items with commas and counts the rest: `a, b and 3 more`.
+#[must_use]
+pub fn list_some(items: impl IntoIterator<Item = impl AsRef<str>>, max: usize) -> String {
+    let mut items = items.into_iter();
+    let listed = Vec::from_iter(items.by_ref().take(max).map(|item| item.as_ref().to_owned())).join(", ");
+
+    match items.count() {
+        0 => listed,
+        more => format!("{listed} and {more} more"),
+    }
+}
+
+/// Cuts a text after `max_chars` characters, and marks the cut with an ellipsis.
+#[must_use]
+pub fn truncate(text: &str, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
+        None => text.to_owned(),
+    }
+}
+
 /// The text with its first letter in upper case.
 #[must_use]
 pub fn capital(text: &str) -> String {

@@ -61,6 +61,7 @@ pub enum Feature {
     Uploads,
     CleanMerges,
     RedactionNotes,
+    Summaries,
 }
 
 impl Feature {
@@ -94,6 +95,9 @@ impl Feature {
             Self::Uploads => (RecordFormat::V4, "a merge without a plan-only run"),
             Self::CleanMerges => (RecordFormat::V5, "approvals for each merge, or the history and checks of a branch"),
             Self::RedactionNotes => (RecordFormat::V5, "the reasons why values are redacted"),
+            Self::Summaries => {
+                (RecordFormat::V5, "the severities of findings, or a comparison with an upstream workspace")
+            }
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

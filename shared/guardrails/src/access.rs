@@ -11,6 +11,7 @@ mod describe;
 mod destinations;
 mod diff;
 mod evaluate;
+mod existing_rules;
 mod iam;
 mod name_heuristics;
 mod network;
@@ -42,6 +43,7 @@ use crate::plangate_resources::GuardContext;
 use crate::policy::{AccessWidening, Policy};
 use crate::resolved_policies::ResolvedPolicies;
 
+pub(super) use existing_rules::ExistingRules;
 pub(super) use origins::Origins;
 pub(super) use redacted_policies::describe_visible_part;
 pub(super) use sentences::describe;

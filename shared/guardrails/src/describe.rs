@@ -1,18 +1,22 @@
-//! Describes findings from the projection, and orders them by gravity.
+//! Describes findings from the projection, and orders them by severity.
 
+use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 use plangate_projection::ProjectionView;
 
-use crate::access::{self, Origins, StepBudget};
-use crate::description::{Description, Grade};
+use crate::access::{self, ExistingRules, Origins, StepBudget};
+use crate::description::{Description, Grade, OBJECT};
 use crate::finding::Reason;
+use crate::object_name::ObjectName;
 use crate::objects::Sentences;
 use crate::record::FindingRecord;
+use crate::revisions::is_revision;
+use crate::severity::Severity;
 use crate::{harm, sides};
 
-const PLAN_ROLE: &str = "Gives rights to the plan role, and so to unreviewed plans. Name the apply role or your \
-    administrators in place of `aws_caller_identity`";
+const PLAN_ROLE: &str = "The plan role gains permissions, which every plan can use before it is reviewed";
+const PLAN_ROLE_REMEDY: &str = "Name the apply role or your administrators instead of `aws_caller_identity`";
 const EKS: &str = " (EKS module: `enable_cluster_creator_admin_permissions = false`, `access_entries`, \
     `kms_key_administrators`)";
 
@@ -23,8 +27,8 @@ pub struct Described<'f> {
     pub finding: &'f FindingRecord,
     /// `None` if its reason says all that is known.
     pub description: Option<Description>,
-    /// Whether the finding is the protection of a resource that only gets a new revision.
-    pub is_revision: bool,
+    /// What the description calls the resource.
+    pub object: Option<ObjectName>,
 }
 
 /// Describes findings, in their order. `account` is the one in which the plan acts, if it is known.
@@ -43,12 +47,14 @@ pub fn describe<'f>(
     let budget = StepBudget::new();
     let origins = view.map(|view| Origins::of(view, account, &budget));
     let objects = view.map(Sentences::of);
+    let existing_rules = LazyCell::new(|| ExistingRules::new(resources.values().flatten().copied()));
     let mut tables = harm::Tables::default();
     let mut last = None;
     let mut description = |finding: &'f FindingRecord| {
         let reason = Reason::of_code(&finding.reason).filter(|reason| reason.is_described())?;
         if reason == Reason::PlanRoleGranted {
-            return Some(Description::ungraded([PLAN_ROLE, if has_cluster { EKS } else { "" }].concat()));
+            let remedy = [PLAN_ROLE_REMEDY, if has_cluster { EKS } else { "" }].concat();
+            return Some(Description::ungraded(PLAN_ROLE).with_remedy(remedy));
         }
         let (address, path) = (finding.address.as_deref()?, finding.path.as_deref());
         let resource = (*resources.get(address)?)?;
@@ -67,63 +73,46 @@ pub fn describe<'f>(
             let of_unknown = origins.describe(resource, change, path);
             of_unknown.or_else(|| access::describe_visible_part(resource, path?, account, &budget))
         };
-        Some(of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, &budget)))
+        let found =
+            of_harm.or_else(of_partial_values).unwrap_or_else(|| access::describe(change, path, account, &budget));
+        Some(existing_rules.correct(change, found))
     };
-    let is_revision = |finding: &FindingRecord| {
+    let described = |finding: &'f FindingRecord| {
         let resource = finding.address.as_deref().and_then(|address| *resources.get(address)?);
         let is_replaced = finding.reason == Reason::ProtectedReplaced.code() && finding.path.is_none();
-        is_replaced && resource.is_some_and(crate::revisions::is_revision)
+        let description = if is_replaced && resource.is_some_and(is_revision) {
+            let text = format!("A new revision of {OBJECT} requires manual approval");
+            Some(Description::graded(text, []).with_severity(Severity::Low))
+        } else {
+            description(finding)
+        };
+
+        let is_about_itself = Reason::of_code(&finding.reason).is_some_and(Reason::is_about_objects);
+        let name = if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target };
+        let object = resource.filter(|_| description.is_some()).map(name);
+        let description = description.map(|description| object.iter().fold(description, Description::name_object));
+        Described { finding, description, object }
     };
-    let described =
-        |finding| Described { finding, description: description(finding), is_revision: is_revision(finding) };
     findings.iter().map(described).collect()
 }
 
-/// The levels of [`Described::rank`] that people see, the gravest first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Gravity {
-    /// Something is lost, opened wide or weakened, or the plan cannot be trusted.
-    Danger,
-    /// A person should look at it.
-    Finding,
-    /// The change is larger than the policy allows, or of a kind that it leaves to people. Nothing is known to be wrong.
-    Limit,
-}
-
 impl Described<'_> {
-    /// The level of the rank.
+    /// Returns how much the finding matters.
     #[must_use]
-    pub fn gravity(&self) -> Gravity {
-        match self.rank() {
-            0..=5 => Gravity::Danger,
-            6..=8 => Gravity::Finding,
-            _ => Gravity::Limit,
-        }
+    pub fn severity(&self) -> Severity {
+        let described = self.description.as_ref().and_then(Description::severity);
+        described.unwrap_or_else(|| Severity::from_record(self.finding))
     }
 
-    /// The lower, the graver.
+    /// Returns a key that sorts by severity, and then by how far access reaches.
     #[must_use]
-    pub fn rank(&self) -> u8 {
-        let reason = Reason::of_code(&self.finding.reason);
-        match (reason, &self.description) {
-            (Some(reason), _) if reason <= Reason::ManagesGate || reason == Reason::StoppedChange => 0,
-            _ if self.is_revision => 9,
-            (Some(Reason::ChangeCountExceeded | Reason::ProjectionOverBudget), _) => 9,
-            // These are gaps in the set-up, and are found whatever the change is.
-            (Some(Reason::ProviderVersionUnlocked | Reason::PolicyPatternUseless), _) => 7,
-            (_, Some(one)) if !one.is_certain => 8,
-            (_, Some(one)) if one.is_unlimited || one.grades.contains(&Grade::Public) => 1,
-            (Some(Reason::PlanRoleGranted), _) => 2,
-            (_, Some(one)) if one.grades.contains(&Grade::Administrative) => 3,
-            (_, Some(one)) if one.grades.contains(&Grade::OtherAccount) => 4,
-            // The first screen shows deletions anyway, so their findings must not displace this one.
-            (Some(Reason::SameObject), _) => 4,
-            (Some(reason), _) if reason <= Reason::ProtectedChanged || reason.is_harm() => 5,
-            (Some(Reason::ApplyMayFail | Reason::DestroyRequested | Reason::Rollback | Reason::OutputRemoved), _) => 5,
-            (Some(Reason::UpstreamChanged | Reason::MergeOutdated), _) => 5,
-            (Some(reason), _) if reason.is_broken_condition() => 6,
-            (_, Some(_)) => 6,
-            (_, None) => 7,
-        }
+    pub fn rank(&self) -> (Severity, u8) {
+        let position = match &self.description {
+            Some(one) if !one.is_certain => 3,
+            Some(one) if one.is_unlimited || one.grades.contains(&Grade::Public) => 0,
+            Some(_) => 1,
+            None => 2,
+        };
+        (self.severity(), position)
     }
 }

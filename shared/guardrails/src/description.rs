@@ -3,8 +3,16 @@
 use std::collections::BTreeSet;
 
 use plangate_base::coded_enum;
-use plangate_base::display::inert;
+use plangate_base::display::{capital, inert};
 use schemars::JsonSchema;
+
+use crate::severity::Severity;
+
+/// Stands for the resource in a sentence until [`Description::name_object`] replaces it. Text from a plan is escaped, so it
+/// cannot contain this.
+pub(super) const OBJECT: &str = "\u{1}";
+
+const UNSEEN_VALUE: &str = "An unknown or redacted value";
 
 coded_enum! {
     /// How far a change widens access, the gravest first. See docs/guides/findings.md#grades.
@@ -27,6 +35,14 @@ coded_enum! {
 pub struct Description {
     /// A sentence without a full stop, safe to print.
     pub text: String,
+    /// Further sentences of the same form.
+    pub details: Vec<String>,
+    /// What to do about it.
+    pub remedy: Option<String>,
+    /// Whether any other sentence about the same resource makes this one unnecessary.
+    pub is_minor: bool,
+    /// The severity, unless it follows from the grades or the reason.
+    pub(super) severity: Option<Severity>,
     /// The grades that the projection shows.
     pub grades: BTreeSet<Grade>,
     /// The grades that it cannot exclude.
@@ -40,13 +56,17 @@ pub struct Description {
 }
 
 /// How many names or effects a sentence lists, and the most characters of a name.
-const LISTED: (usize, usize) = (3, 80);
+const LISTED: (usize, usize) = (3, 120);
 
 impl Description {
     pub(super) fn graded(text: impl Into<String>, grades: impl IntoIterator<Item = Grade>) -> Self {
         let grades = grades.into_iter().collect();
         Self {
             text: text.into(),
+            details: Vec::new(),
+            remedy: None,
+            is_minor: false,
+            severity: None,
             grades,
             possible: &[],
             is_certain: true,
@@ -62,7 +82,7 @@ impl Description {
 
     /// `effect` is possible, such as `widen access`.
     pub(super) fn unseen(effect: &str) -> Self {
-        Self { is_certain: false, ..Self::ungraded(format!("May {effect} by an unknown or hidden value")) }
+        Self { is_certain: false, ..Self::ungraded(format!("{UNSEEN_VALUE} may {effect}")) }
     }
 
     /// The same effect, which can also have these grades.
@@ -70,17 +90,70 @@ impl Description {
         Self { possible: both(self.possible, grades), ..self }
     }
 
+    pub(super) fn with_severity(self, severity: Severity) -> Self {
+        Self { severity: Some(severity), ..self }
+    }
+
+    pub(super) fn with_remedy(self, remedy: impl Into<String>) -> Self {
+        Self { remedy: Some(remedy.into()), ..self }
+    }
+
+    /// Returns `None` if the finding's reason decides the severity.
+    #[must_use]
+    pub fn severity(&self) -> Option<Severity> {
+        self.severity.or(match self.grades.first() {
+            _ if !self.is_certain => Some(Severity::Medium),
+            Some(Grade::Public | Grade::Administrative) => Some(Severity::Critical),
+            Some(Grade::OtherAccount) => Some(Severity::High),
+            Some(Grade::FurtherActions) | None => None,
+        })
+    }
+
+    /// Whether all that it says is that a value is unknown or redacted.
+    #[must_use]
+    pub fn is_about_unseen_value(&self) -> bool {
+        self.sentences().all(|sentence| sentence.starts_with(UNSEEN_VALUE))
+    }
+
+    /// Iterates over the headline and the details.
+    pub fn sentences(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.text).chain(&self.details)
+    }
+
+    /// Writes the first sentences and the remedy on one line.
+    #[must_use]
+    pub fn to_line(&self) -> String {
+        let sentences = listed(&Vec::from_iter(self.sentences().cloned()), "; ");
+        self.remedy.iter().fold(sentences, |line, remedy| format!("{line}. {remedy}"))
+    }
+
+    pub(super) fn replace(&mut self, from: &str, to: &str) {
+        for text in std::iter::once(&mut self.text).chain(&mut self.details) {
+            *text = capital(&text.replace(from, to));
+        }
+    }
+
+    pub(super) fn name_object(mut self, object: &impl ToString) -> Self {
+        self.replace(OBJECT, &object.to_string());
+        self
+    }
+
     /// Several effects at one place, the gravest first.
     pub(super) fn joined(mut all: Vec<Self>) -> Option<Self> {
         all.sort_by_key(|one| {
-            (!one.is_certain, one.grades.first().copied().unwrap_or(Grade::FurtherActions), !one.is_unlimited)
+            let grade = one.grades.first().copied().unwrap_or(Grade::FurtherActions);
+            (one.severity().unwrap_or(Severity::Medium), !one.is_certain, grade, !one.is_unlimited)
         });
         let mut seen = BTreeSet::new();
-        let texts: Vec<String> = all.iter().filter(|one| seen.insert(&one.text)).map(|one| one.text.clone()).collect();
+        let mut texts = all.iter().flat_map(Self::sentences).filter(|text| seen.insert(*text)).cloned();
         Some(Self {
             is_of_references: all.iter().all(|one| one.is_of_references),
-            is_certain: all.first()?.is_certain,
-            text: listed(&texts, "; "),
+            is_certain: all.iter().any(|one| one.is_certain),
+            text: texts.next()?,
+            details: texts.collect(),
+            remedy: all.iter().find_map(|one| one.remedy.clone()),
+            is_minor: all.iter().all(|one| one.is_minor),
+            severity: all.first()?.severity(),
             grades: all.iter().flat_map(|one| &one.grades).copied().collect(),
             possible: all.iter().map(|one| one.possible).fold(&[], both),
             is_unlimited: all.iter().any(|one| one.is_unlimited),
@@ -103,7 +176,8 @@ fn both(one: &'static [Grade], other: &'static [Grade]) -> &'static [Grade] {
 }
 
 /// A name from a plan, set off from the sentence around it.
-pub(super) fn code(name: &str) -> String {
+#[must_use]
+pub fn code(name: &str) -> String {
     let short: String = name.chars().take(LISTED.1).collect();
     format!("`{}{}`", inert(&short).replace('`', "'"), if short.len() < name.len() { "…" } else { "" })
 }

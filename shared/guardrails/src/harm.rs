@@ -5,6 +5,7 @@ mod direction;
 mod expiry;
 mod images;
 mod quantity;
+mod sentences;
 mod table;
 mod tls;
 
@@ -93,7 +94,7 @@ pub(super) fn describe(
     };
     let found = harms(change, entries, budget).into_iter();
     let found = found.filter(|harm| harm.reason == reason && harm.attribute.as_deref() == path);
-    Description::joined(found.map(|harm| harm.text.map_or_else(|| unseen(reason), Description::ungraded)).collect())
+    Description::joined(found.map(|harm| harm.description.unwrap_or_else(|| unseen(reason))).collect())
         .or_else(|| reason.is_harm().then(|| unseen(reason)))
 }
 
@@ -102,7 +103,7 @@ struct Harm {
     reason: Reason,
     attribute: Option<String>,
     /// `None` if the direction cannot be seen.
-    text: Option<String>,
+    description: Option<Description>,
 }
 
 /// The objects of which a type is only a setting.
@@ -118,7 +119,7 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
     let mut search = Search { entries, change, budget, found: Vec::new() };
     let whole = |direction: Direction| {
         let entry = entries.all.iter().find(|entry| entry.direction == direction)?;
-        Some(entry.harm(&[], Some("removed".to_owned())))
+        Some(entry.harm(change.kind, &[], Some("removed".to_owned())))
     };
     match actions {
         Actions::Delete => search.found.extend(whole(Direction::Deleted)),
@@ -133,9 +134,9 @@ fn harms(change: Change<'_>, entries: &Entries, budget: &StepBudget) -> Vec<Harm
 }
 
 impl Entry {
-    fn harm(&self, path: &[&str], text: Option<String>) -> Harm {
-        let text = text.map(|text| format!("{}: {text}", self.subject));
-        Harm { reason: self.reason, attribute: path.first().map(|name| (*name).to_owned()), text }
+    fn harm(&self, kind: &str, path: &[&str], text: Option<String>) -> Harm {
+        let description = text.map(|loss| sentences::describe(self, kind, path, &loss));
+        Harm { reason: self.reason, attribute: path.first().map(|name| (*name).to_owned()), description }
     }
 }
 
@@ -184,10 +185,12 @@ impl Search<'_> {
             }
             let is_plain = |side: &Value<'_>| side.as_list().iter().all(|one| one.fields().is_empty());
             if [before, after].into_iter().any(|side| is_plain(side) && has_unseen(side)) {
-                return self.found.extend(direction.can_lose(before, after).then(|| entry.harm(path, None)));
+                return self
+                    .found
+                    .extend(direction.can_lose(before, after).then(|| entry.harm(self.change.kind, path, None)));
             }
             if let Some(text) = direction.loss(path, before, after, self.budget) {
-                return self.found.push(entry.harm(path, Some(text)));
+                return self.found.push(entry.harm(self.change.kind, path, Some(text)));
             }
         }
         if matches!(path, [name] if DOCUMENTS.contains(name))

@@ -10,11 +10,13 @@ mod access;
 pub mod apply_hours;
 pub mod approval_rules;
 mod approvals;
+pub mod consequences;
 mod custom_rules;
 mod describe;
 mod description;
 mod finding;
 mod harm;
+mod object_name;
 pub mod objects;
 mod plan_rules;
 mod plangate_resources;
@@ -26,6 +28,7 @@ pub mod reassembly;
 pub mod record;
 mod resolved_policies;
 pub mod revisions;
+mod severity;
 mod sides;
 pub mod test_case;
 pub mod toggles;
@@ -33,7 +36,7 @@ mod trial;
 mod type_patterns;
 pub mod unknown_values;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use plangate_base::digest::Digest;
@@ -49,10 +52,13 @@ pub use access::is_about_access;
 pub use access::tags::DESCRIBING_TAGS;
 pub use approvals::{add_required_approvals, are_recorded, never_applies};
 pub use custom_rules::{Denial, NoRuleEngine, RuleEngine, RuleResult};
-pub use describe::{Described, Gravity, describe};
-pub use description::{Description, Grade};
+pub use describe::{Described, describe};
+pub use description::{Description, Grade, code};
 pub use finding::{Finding, Reason};
+pub use object_name::ObjectName;
+pub use plan_rules::kept_replacements;
 pub use plangate_resources::{GuardContext, Installation};
+pub use severity::{CORRECTION_PREFIX, Severity, SeverityCounts};
 pub use trial::policy_for_trial;
 pub use type_patterns::{UselessPattern, useless_patterns};
 
@@ -246,14 +252,21 @@ fn ineligible(
     let is_graded = policy.approvals.iter().any(|rule| !rule.grades.is_empty());
     let is_ranked =
         shown.len() > MAX_RECORDED_FINDINGS && projection.is_some_and(|made| made.bytes().len() <= MAX_RANKED_BYTES);
-    let needs_view = (is_graded || is_ranked) && shown.iter().any(|one| one.reason.is_described());
+    let needs_view = is_ranked || is_graded && shown.iter().any(|one| one.reason.is_described());
     let view = projection.filter(|_| needs_view).and_then(|made| ProjectionView::parse(made.bytes()).ok());
     let records: Vec<FindingRecord> = shown.iter().map(FindingRecord::from).collect();
     let described = describe(&records, view.as_ref(), context.account.as_deref()).into_iter();
-    let (ranks, descriptions): (Vec<_>, Vec<_>) = described.map(|one| (one.rank(), one.description)).unzip();
+    let consequences = view.as_ref().filter(|_| is_ranked).map(consequences::consequences).unwrap_or_default();
+    let losses: BTreeMap<_, _> =
+        consequences.iter().filter_map(|one| Some((one.address, one.description.severity()?))).collect();
+    let rank = |one: &Described<'_>| {
+        let loss = one.finding.address.as_deref().and_then(|address| losses.get(address));
+        loss.map_or(one.rank(), |severity| one.rank().min((*severity, 0)))
+    };
+    let (ranks, descriptions): (Vec<_>, Vec<_>) = described.map(|one| (rank(&one), one.description)).unzip();
     let approvals = approvals::required(document, policy, findings, &descriptions);
 
-    let mut ranked: Vec<(Finding, u8)> = shown.into_iter().zip(ranks).collect();
+    let mut ranked: Vec<(Finding, _)> = shown.into_iter().zip(ranks).collect();
     ranked.sort_unstable();
     ranked.dedup();
     if ranked.len() > MAX_RECORDED_FINDINGS {
@@ -312,7 +325,7 @@ impl Outcome {
         };
         let records =
             findings.iter().take(MAX_RECORDED_FINDINGS).map(|(place, one)| (*place, FindingRecord::from(*one)));
-        let recorded: std::collections::BTreeMap<_, _> = records.take_while(fits).collect();
+        let recorded: BTreeMap<_, _> = records.take_while(fits).collect();
         GuardrailRecord {
             rule_set: Guardrails::rule_set().into(),
             policy,

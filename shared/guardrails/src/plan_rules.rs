@@ -162,14 +162,19 @@ fn is_allowed(patterns: Option<&[Pattern]>, name: Option<&str>) -> bool {
     patterns.is_none_or(|patterns| name.is_some_and(|name| patterns.iter().any(|pattern| pattern.matches(name))))
 }
 
+/// Counts the replacements with `destroy = false`. Each adds an object, which the counts of a projection leave out.
+#[must_use]
+pub fn kept_replacements(document: &PlanDocument<'_>) -> u64 {
+    document.planned().rows.iter().filter(|row| row.actions.replaces() && row.actions.forgets()).count() as u64
+}
+
 fn check_counts(document: &PlanDocument<'_>, max: &MaxChanges, findings: &mut Vec<Finding>) {
     let actions = || document.planned().rows.iter().map(|row| &row.actions);
     // An ephemeral object is opened in each plan, and is no object of the infrastructure.
     let changes = || actions().filter(|actions| !matches!(actions, Actions::NoOp | Actions::Open));
     let counts = count(changes());
     let total = changes().count() as u64;
-    // With `destroy = false`, a replacement also adds an object. The counts of a projection leave it out, and cannot change.
-    let beside_old = changes().filter(|actions| actions.replaces() && actions.forgets()).count() as u64;
+    let beside_old = kept_replacements(document);
     let limits = [
         (max.total, total),
         (max.create, counts.create + beside_old),

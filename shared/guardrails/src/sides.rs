@@ -1,4 +1,4 @@
-//! Both sides of a change as whole values, with placeholders for what is unknown or hidden.
+//! Both sides of a change as whole values, with placeholders for what is unknown or redacted.
 //!
 //! A placeholder is a text that begins with a zero byte. A real text of this form counts as unseen too, which fails closed.
 

@@ -190,6 +190,6 @@ fn graded(text: String) -> Description {
 
 fn unseen(name: &str) -> Description {
     let text =
-        format!("May give containers privileges, secrets or mounts, because {} is unknown or hidden", code(name));
+        format!("May give containers privileges, secrets or mounts, because {} is unknown or redacted", code(name));
     Description { is_certain: false, ..Description::ungraded(text) }
 }

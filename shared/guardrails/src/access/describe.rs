@@ -11,7 +11,7 @@ use crate::access::network::{self, Rule};
 use crate::access::row_shape::permission;
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{self, AccessType, AttributeRule, RowShape};
-use crate::description::{Description, Grade, code, codes};
+use crate::description::{Description, Grade, OBJECT, code, codes};
 use crate::sides::{Change, has_unseen, is_unseen};
 
 /// Attributes with the ARNs of attached policies.
@@ -38,8 +38,6 @@ const SHARES: [&str; 7] = [
     "aws_snapshot_create_volume_permission",
     "aws_vpc_endpoint_service_allowed_principal",
 ];
-/// What people call the objects that have policies.
-const OBJECTS: [&str; 9] = ["bucket", "queue", "topic", "key", "secret", "repository", "role", "vault", "domain"];
 
 /// Describes the finding about the attribute `path`, or about the whole resource.
 pub(crate) fn describe(
@@ -98,7 +96,7 @@ impl Subject<'_> {
             RowShape::LambdaPermission => {
                 let [old, new] =
                     [before, after].map(|side| permission(Some(side).filter(|side| !side.is_empty())).ok());
-                let mut gains = iam::gains([&old?, &new?], "function", self.account, self.budget);
+                let mut gains = iam::gains([&old?, &new?], OBJECT, self.account, self.budget);
                 gains.extend(has_unseen(after.get("source_arn")).then(unseen));
                 Some(gains)
             }
@@ -141,7 +139,7 @@ impl Subject<'_> {
             kind if after.is_empty()
                 && (kind.contains("public_access_block") || kind.contains("block_public_access")) =>
             {
-                Description::graded("Stops blocking public access", [Grade::Public])
+                Description::graded(format!("{OBJECT} no longer blocks public access"), [Grade::Public])
             }
             _ => return None,
         };
@@ -157,9 +155,10 @@ impl Subject<'_> {
             return Some(vec![unseen()]);
         }
         let [old, new] = [before, after].map(|side| side.texts().collect::<BTreeSet<_>>());
-        let object = self.kind.split('_').find(|word| OBJECTS.contains(word)).unwrap_or("resource");
+        let holder =
+            if self.kind == "aws_iam_policy" { format!("any identity with {OBJECT}") } else { OBJECT.to_owned() };
         let gains =
-            |[old, new]: [Option<IamPolicy>; 2]| Some(iam::gains([&old?, &new?], object, self.account, self.budget));
+            |[old, new]: [Option<IamPolicy>; 2]| Some(iam::gains([&old?, &new?], &holder, self.account, self.budget));
         let public = |text: &str| Description::graded(text, [Grade::Public]);
         let one = match (rule, after.text()) {
             (Some(AttributeRule::Document(_)), _) => return gains([before, after].map(IamPolicy::of_attribute)),
@@ -169,28 +168,33 @@ impl Subject<'_> {
             _ if ATTACHED.contains(&name) => {
                 let detached = old.difference(&new).map(|arn| Description {
                     possible: &[Grade::Administrative],
-                    ..Description::graded(format!("Detaches {}, with any denials in it", code(policy_name(arn))), [])
+                    ..Description::graded(
+                        format!("{OBJECT} loses policy {}, with its permissions and denials", code(policy_name(arn))),
+                        [],
+                    )
                 });
                 return Some(new.difference(&old).map(|arn| attached(arn)).chain(detached).collect());
             }
             _ if GRANTEES.contains(&name) => return Some(new.difference(&old).map(|who| self.shared(who)).collect()),
-            (Some(AttributeRule::Closes), _) if name.contains("public") => public("Stops blocking public access"),
+            (Some(AttributeRule::Closes), _) if name.contains("public") => {
+                public(&format!("{OBJECT} no longer blocks public access"))
+            }
             (Some(AttributeRule::Limit), None) if name == "permissions_boundary" && after.is_empty() => {
-                Description::graded("Removes the permissions boundary", [Grade::Administrative])
+                Description::graded(format!("{OBJECT} loses its permissions boundary"), [Grade::Administrative])
             }
             _ if after.is_empty() && rule != Some(AttributeRule::Exact) => return None,
             (Some(AttributeRule::Opens), _) if name.contains("public") => {
-                public("Makes it reachable from the internet")
+                public(&format!("{OBJECT} becomes reachable from the internet"))
             }
-            (_, Some("public-read")) => public(&format!("Lets everybody read the {object}")),
-            (_, Some("public-read-write")) => public(&format!("Lets everybody read and write the {object}")),
-            (_, Some("authenticated-read")) => public(&format!("Lets every AWS account read the {object}")),
+            (_, Some("public-read")) => public(&format!("Anyone can read {OBJECT}")),
+            (_, Some("public-read-write")) => public(&format!("Anyone can read and write {OBJECT}")),
+            (_, Some("authenticated-read")) => public(&format!("Every AWS account can read {OBJECT}")),
             (_, Some("NONE")) if name.starts_with("authorization") => {
-                public("Lets everybody call it without signing in")
+                public(&format!("Anyone can call {OBJECT} without authentication"))
             }
             _ if self.kind.starts_with("aws_") && matches!(name, "tags" | "tags_all") => {
                 let text = format!(
-                    "May widen access, or change what is selected, by the tags {}",
+                    "Tags of {OBJECT} change ({}), which matters if a policy selects by them",
                     codes(before.differing(after))
                 );
                 // Who can use a new role is the finding about its trust policy.
@@ -199,10 +203,14 @@ impl Subject<'_> {
                 } else {
                     Description::ungraded(text)
                 };
-                Description { is_certain: false, ..tags }
+                Description { is_certain: false, is_minor: self.is_new, ..tags }
             }
-            (Some(AttributeRule::Groups), _) => Description::ungraded(format!("Joins {}", codes(new.difference(&old)))),
-            (Some(AttributeRule::Grant), Some(what)) => Description::ungraded(format!("Attaches {}", code(what))),
+            (Some(AttributeRule::Groups), _) => {
+                Description::ungraded(format!("{OBJECT} joins {}", codes(new.difference(&old))))
+            }
+            (Some(AttributeRule::Grant), Some(what)) => {
+                Description::ungraded(format!("{OBJECT} gets the permissions of {}", code(what)))
+            }
             _ => return None,
         };
         Some(vec![one])
@@ -210,13 +218,13 @@ impl Subject<'_> {
 
     fn shared(&self, grantee: &str) -> Description {
         if matches!(grantee, "*" | "all") {
-            return Description::graded("Shares it with everybody", [Grade::Public]);
+            return Description::graded(format!("{OBJECT} is shared with everyone"), [Grade::Public]);
         }
         let is_own =
             self.account.is_some_and(|own| !own.is_empty() && grantee.split(':').nth(4).unwrap_or(grantee) == own);
         let grade =
             if is_own && !grantee.contains(":organizations:") { Grade::FurtherActions } else { Grade::OtherAccount };
-        Description::graded(format!("Shares it with {}", code(grantee)), [grade])
+        Description::graded(format!("{OBJECT} is shared with {}", code(grantee)), [grade])
     }
 }
 
@@ -233,6 +241,6 @@ fn attached(arn: &str) -> Description {
     Description {
         possible: if has(&["ReadOnly", "View", "BasicExecution"]) { &[] } else { &[Grade::Administrative] },
         is_unlimited: is_of_aws && name == "AdministratorAccess",
-        ..Description::graded(format!("Attaches {}", code(name)), [grade])
+        ..Description::graded(format!("{OBJECT} gains policy {}", code(name)), [grade])
     }
 }

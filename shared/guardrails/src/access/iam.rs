@@ -8,8 +8,10 @@ mod name_set;
 mod policy;
 mod principal;
 mod resource;
+mod sentences;
 
 pub(super) use compare::widens;
 pub(super) use gains::{REDACTED, gains, lockout, new_callers};
 pub(super) use name_set::Unclear;
 pub(super) use policy::IamPolicy;
+pub(super) use sentences::ALL_RESOURCES;

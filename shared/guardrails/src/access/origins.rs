@@ -17,7 +17,7 @@ use crate::access::describe::describe;
 use crate::access::origins::stand_ins::{StandIns, is_group, made_from, name_of};
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{self, AttributeRule, RowShape};
-use crate::description::{Description, Grade, code, codes};
+use crate::description::{Description, Grade, OBJECT, code, codes};
 use crate::policy_documents::{PolicyDocuments, Resource, by_address, proven};
 use crate::sides::{self, Change};
 
@@ -80,7 +80,8 @@ impl<'v, 'a> Origins<'v, 'a> {
         };
         specific.map(|one| Description { is_of_references: true, ..one }).or_else(|| {
             let ordinary = describe(change, name, self.account, self.budget);
-            if ordinary == Some(Description::unseen("widen access")) { only_names(&unknown) } else { None }
+            let unseen = Description::unseen("widen access");
+            if ordinary.is_some_and(|one| one.sentences().eq(unseen.sentences())) { only_names(&unknown) } else { None }
         })
     }
 
@@ -124,7 +125,7 @@ impl<'v, 'a> Origins<'v, 'a> {
         }
         // A new policy has a finding of its own, with the grades of what it permits.
         let possible: &[Grade] = if self.is_new(only) { &[] } else { &[Grade::Administrative] };
-        Some(Description { possible, ..further(format!("Attaches {}", code(&only.address))) })
+        Some(Description { possible, ..further(format!("{OBJECT} gains policy {}", code(&only.address))) })
     }
 
     /// An attribute or a block that names the roles or the security groups of a resource.
@@ -152,7 +153,7 @@ impl<'v, 'a> Origins<'v, 'a> {
         let others = other_changes(resource, name);
         if !others.is_empty() {
             all.push(if others == ["assign_public_ip"] || others == ["associate_public_ip_address"] {
-                Description { possible: Grade::ALL, ..further("Changes whether it has a public address".to_owned()) }
+                Description { possible: Grade::ALL, ..further(format!("{OBJECT} gains or loses a public IP address")) }
             } else {
                 Description::ungraded(format!("Sets {}", codes(others)))
             });
@@ -165,20 +166,22 @@ impl<'v, 'a> Origins<'v, 'a> {
             // The rules of a new group have findings of their own.
             Some(groups) => Description {
                 possible: if groups.iter().all(|group| self.is_new(group)) { &[] } else { &[Grade::OtherAccount] },
-                ..further(format!("Joins {}", codes(groups.iter().map(|group| &group.address))))
+                ..further(format!("{OBJECT} joins {}", codes(groups.iter().map(|group| &group.address))))
             },
             None => Description {
                 possible: without_proof(attribute, &[Grade::OtherAccount]),
-                ..further(format!("Joins a security group {}", made_from(attribute)))
+                ..further(format!("{OBJECT} joins a security group {}", made_from(attribute)))
             },
         }
     }
 
     fn runs_as(&self, kind: &str, attribute: Unknown<'_, 'a>) -> Description {
         let verb = match (kind, attribute.path.as_str()) {
-            ("aws_iam_instance_profile", _) => "Lets instances run as",
-            (_, "iam_instance_profile" | "role" | "task_role_arn") => "Runs as",
-            _ => "Acts as",
+            ("aws_iam_instance_profile", _) => "lets instances run as",
+            (_, "iam_instance_profile" | "role" | "task_role_arn") => "runs as",
+            // The provider also computes an optional role that is not configured.
+            _ if attribute.origin.as_ref().is_none_or(|origin| origin.referred.all().is_empty()) => "may act as",
+            _ => "acts as",
         };
         let possible = without_proof(attribute, &[Grade::Administrative, Grade::OtherAccount]);
         let role = self.referred(attribute, "aws_iam_role", &["arn", "id", "name"]);
@@ -186,9 +189,9 @@ impl<'v, 'a> Origins<'v, 'a> {
             // The rights of a new role have findings of their own, and so has the role of a new profile.
             (Some([only]), _) | (_, Some([only])) => Description {
                 possible: if self.is_new(only) { &[] } else { &[Grade::Administrative] },
-                ..further(format!("{verb} {}", code(&only.address)))
+                ..further(format!("{OBJECT} {verb} {}", code(&only.address)))
             },
-            _ => Description { possible, ..further(format!("{verb} a role {}", made_from(attribute))) },
+            _ => Description { possible, ..further(format!("{OBJECT} {verb} a role {}", made_from(attribute))) },
         }
     }
 
@@ -255,9 +258,9 @@ fn only_names(unknown: &[Unknown<'_, '_>]) -> Option<Description> {
         return None;
     }
     let is_proven = unknown.iter().all(|attribute| attribute.origin.is_none() || proven(attribute).is_some());
-    let how = if is_proven { "through" } else { "by a value that is made from" };
+    let how = if is_proven { "comes from" } else { "depends on" };
     Some(Description {
         is_certain: false,
-        ..Description::ungraded(format!("May widen access {how} {}", codes(addresses)))
+        ..Description::ungraded(format!("An unknown value that {how} {} may widen access", codes(addresses)))
     })
 }

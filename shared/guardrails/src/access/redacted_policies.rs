@@ -41,7 +41,7 @@ pub(crate) fn describe_visible_part(
     let [before, after] = &sides::of_projection(&visible);
     let change = Change { kind: &resource.kind, actions: &resource.actions, before, after };
     let mut description = describe(change, Some(name), account, budget).filter(|found| found.is_certain)?;
-    description.text.push_str("; part of the policy is redacted");
+    description.details.insert(0, "Part of the policy is redacted".to_owned());
 
     // The redacted part can grant anything, so every approval rule still applies.
     Some(description.possibly(Grade::ALL))

@@ -18,6 +18,7 @@ use crate::access::outsiders::{self, Outsider};
 use crate::access::step_budget::StepBudget;
 use crate::access::{containers, describe as by_rules, destinations, table};
 use crate::description::{Description, Grade};
+use crate::severity::Severity;
 use crate::sides::{Change, is_unseen};
 
 pub(super) use sources::ADDRESS_LISTS;
@@ -96,13 +97,23 @@ fn with_outsiders(
     if is_outside && !description.grades.contains(&Grade::Public) {
         description.grades.remove(&Grade::FurtherActions);
         description.grades.insert(Grade::OtherAccount);
+        description.severity = description.severity.map(|severity| severity.min(Severity::High));
     }
     if !new.is_empty() {
         description = description.possibly(&[Grade::OtherAccount]);
     }
-    new.retain(|one| !description.text.contains(one.name()));
+
+    // An account is easy to overlook inside an ARN.
+    let in_arn =
+        new.iter().find(|one| matches!(one, Outsider::Account(id) if description.text.contains(&format!(":{id}:"))));
+    if let Some(other) = in_arn.filter(|_| account.is_some()) {
+        description.details.insert(0, format!("{} is another account", other.name()));
+    }
+
+    new.retain(|one| !description.sentences().any(|text| text.contains(one.name())));
     if !new.is_empty() {
-        description.text = format!("{}; involves {}", description.text, outsiders::in_words(&new));
+        description.details.insert(0, format!("It involves {}", outsiders::in_words(&new)));
+        description.is_minor = false;
     }
     description
 }

@@ -30,7 +30,7 @@ impl Conditions {
         self.0.iter().filter_map(|condition| condition.path.split('.').next())
     }
 
-    /// Whether they hold for one side of a resource. `None` if that depends on an unknown or hidden value.
+    /// Whether they hold for one side of a resource. `None` if that depends on an unknown or redacted value.
     pub(super) fn hold(&self, resource: &Value<'_>) -> Option<bool> {
         let mut is_seen = true;
         for condition in &self.0 {

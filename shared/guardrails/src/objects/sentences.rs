@@ -7,7 +7,7 @@ use plangate_base::display::inert;
 use plangate_plan::actions::Actions;
 use plangate_projection::{Excerpt, Names, ProjectionView};
 
-use crate::description::{Description, code, codes};
+use crate::description::{Description, OBJECT, code, codes};
 use crate::finding::Reason;
 use crate::objects::failures::{self, Cause, Obstacle};
 use crate::objects::names::{Collision, collision};
@@ -15,7 +15,8 @@ use crate::objects::same_object::{CREATED_FIRST, FREED_BY, OTHER_WORKSPACE, SAME
 use crate::record::FindingRecord;
 use crate::sides;
 
-const HOW_TO_MOVE: &str = "to move it between workspaces, see docs/guides/state-surgery.md";
+const RENAME: &str = "Remove `create_before_destroy`, or change the name";
+const HOW_TO_MOVE: &str = "To move it between workspaces, see docs/guides/state-surgery.md";
 
 /// Describes the findings about one projection.
 pub(crate) struct Sentences<'v, 'a> {
@@ -32,54 +33,63 @@ impl<'v, 'a> Sentences<'v, 'a> {
 
     /// The sentence of a finding about `resource`.
     pub(crate) fn describe(&self, finding: &FindingRecord, resource: &Excerpt<'_>) -> Option<Description> {
-        let text = if finding.reason == Reason::SameObject.code() {
-            self.same_object(finding, resource)
+        if finding.reason == Reason::SameObject.code() {
+            Some(self.same_object(finding, resource))
         } else {
-            self.failure(finding.path.as_deref()?, resource)?
-        };
-        Some(Description::graded(text, []))
+            self.failure(finding.path.as_deref()?, resource)
+        }
     }
 
-    fn same_object(&self, finding: &FindingRecord, resource: &Excerpt<'_>) -> String {
+    fn same_object(&self, finding: &FindingRecord, resource: &Excerpt<'_>) -> Description {
+        let sentence = |text: String| Description::graded(text, []);
+        let taken_over = || {
+            sentence(format!(
+                "{OBJECT} is destroyed and created again because its address changes, so it ends up empty or missing"
+            ))
+        };
         if let Some(Move { from, to }) = self.moved(finding) {
-            return format!(
-                "One object is both destroyed and taken over. To keep it, write a `moved` block with `from = {from}` and `to = {to}`"
-            );
+            return taken_over()
+                .with_remedy(format!("To keep it, write a `moved` block with `from = {from}` and `to = {to}`"));
         }
+
         let is_own = other_address(finding) == Some(&resource.address);
+        let is_elsewhere = finding.path.as_deref() == Some(OTHER_WORKSPACE);
         let is_freed = finding.path.as_deref().is_some_and(|path| path.starts_with(FREED_BY));
         let deleted = self.other(finding).filter(|other| other.actions == Actions::Delete && !is_own);
-        let text = match &resource.actions {
+        let unnamed = if is_elsewhere { "another workspace" } else { "another resource" };
+        let other = other_address(finding).map_or_else(|| unnamed.to_owned(), code);
+
+        let mut description = match &resource.actions {
             _ if deleted.is_some_and(|other| other.kind != resource.kind) => {
-                "One object is both destroyed and taken over, so it can end up missing. Write a `removed` block with `destroy = false`, and an `import` block"
+                taken_over().with_remedy("Write a `removed` block with `destroy = false`, and an `import` block")
             }
             _ if is_freed || deleted.is_some() => {
-                "One object is both destroyed and taken over, so it can end up missing. Write a `moved` block for each object that changes its address"
+                taken_over().with_remedy("Write a `moved` block for each object that changes its address")
             }
             Actions::CreateThenDelete if is_own => {
-                "The new object overwrites the old one, and is then deleted in its place. Remove `create_before_destroy`, or change the name"
+                sentence(format!("The new {OBJECT} overwrites the old one, and is then deleted in its place"))
+                    .with_remedy(RENAME)
             }
-            Actions::Delete => {
-                "The deletion removes an object that is still managed. To keep it, write a `removed` block with `destroy = false`"
-            }
+            Actions::Delete => sentence(format!("{OBJECT} is deleted, although {other} still manages it"))
+                .with_remedy("To keep it, write a `removed` block with `destroy = false`"),
             actions if actions.creates() => {
                 let [_, after] = sides::of_projection(resource);
-                match collision(&resource.kind, &after) {
-                    Collision::Overwrites => "The creation overwrites an object that is managed already",
-                    Collision::Fails => "The creation fails, because the object is managed already",
-                    Collision::Either => "The creation overwrites an object that is managed already, or fails",
-                }
+                sentence(match collision(&resource.kind, &after) {
+                    Collision::Overwrites => format!("Creating {OBJECT} overwrites the one that {other} manages"),
+                    Collision::Fails => format!("Creating {OBJECT} will fail, because {other} already manages it"),
+                    Collision::Either => format!("Creating {OBJECT} overwrites the one that {other} manages, or fails"),
+                })
             }
             _ if resource.details.import.is_some() => {
-                "The import takes an object that is managed already, so both can change it"
+                sentence(format!("{OBJECT} is imported, although {other} already manages it"))
             }
-            _ => "The change overwrites what another address sets",
+            _ => sentence(format!("Changing {OBJECT} overwrites what {other} sets")),
         };
-        if finding.path.as_deref() == Some(OTHER_WORKSPACE) {
-            format!("{text} ({HOW_TO_MOVE})")
-        } else {
-            text.to_owned()
+        if is_elsewhere {
+            let first = description.remedy.map(|remedy| remedy + ". ").unwrap_or_default();
+            description.remedy = Some(first + HOW_TO_MOVE);
         }
+        description
     }
 
     fn resource(&self, address: &str) -> Option<&'v Excerpt<'a>> {
@@ -101,56 +111,53 @@ impl<'v, 'a> Sentences<'v, 'a> {
         if is_new && is_movable { Some(Move { from: inert(&old.address), to: inert(&new.address) }) } else { None }
     }
 
-    fn failure(&self, path: &str, resource: &Excerpt<'_>) -> Option<String> {
-        let half_done = self.half_done(resource);
-        if path == CREATED_FIRST {
-            return Some(format!(
-                "The creation fails, because the old object still has the name{half_done}. Remove `create_before_destroy`, or change the name"
-            ));
-        }
-        let failure = failures::of(resource).into_iter().find(|failure| failure.attribute == path)?;
-        let attribute = code(failure.attribute);
-        Some(match failure.cause {
-            Cause::Deletion(Obstacle::Protection) => {
-                format!("The deletion fails{half_done}. Switch off {attribute} in an earlier apply")
-            }
-            Cause::Deletion(Obstacle::SnapshotName) => {
-                format!("The deletion fails without a snapshot's name{half_done}. Set {attribute} in an earlier apply")
-            }
-            Cause::Deletion(Obstacle::Contents) => {
-                format!(
-                    "The deletion fails unless it is empty{half_done}. Empty it, or set {attribute} in an earlier apply"
-                )
-            }
-            Cause::Deletion(Obstacle::ReservedName) => {
-                format!(
-                    "The creation fails, because the deleted object keeps its name{half_done}. Change the name, or set {attribute} to 0 in an earlier apply"
-                )
-            }
-            Cause::Size { limit, size } => {
+    fn failure(&self, path: &str, resource: &Excerpt<'_>) -> Option<Description> {
+        let attribute = code(path);
+        let cause = if path == CREATED_FIRST {
+            None
+        } else {
+            Some(failures::of(resource).into_iter().find(|failure| failure.attribute == path)?.cause)
+        };
+
+        let (text, remedy) = match cause {
+            None => (format!("Creating {OBJECT} will fail, because the old one still has the name"), RENAME.to_owned()),
+            Some(Cause::Deletion(Obstacle::Protection)) => (
+                format!("Deleting {OBJECT} will fail, because it is protected"),
+                format!("Turn off {attribute} in an earlier apply"),
+            ),
+            Some(Cause::Deletion(Obstacle::SnapshotName)) => (
+                format!("Deleting {OBJECT} will fail without a name for its final snapshot"),
+                format!("Set {attribute} in an earlier apply"),
+            ),
+            Some(Cause::Deletion(Obstacle::Contents)) => (
+                format!("Deleting {OBJECT} will fail unless it is empty"),
+                format!("Empty it, or set {attribute} in an earlier apply"),
+            ),
+            Some(Cause::Deletion(Obstacle::ReservedName)) => (
+                format!("Creating {OBJECT} will fail, because the deleted one keeps its name"),
+                format!("Change the name, or set {attribute} to 0 in an earlier apply"),
+            ),
+            Some(Cause::Size { limit, size }) => {
                 let bound = if limit.is_quota { "the default quota is" } else { "AWS accepts" };
-                let advice = if limit.is_quota {
-                    "Shorten it, or see how far the quota can be raised"
-                } else {
-                    "Shorten or split it"
-                };
-                format!(
-                    "The policy has {size} {}, and {bound} {}. The apply fails{half_done}. {advice}",
-                    limit.unit, limit.most
+                let remedy =
+                    if limit.is_quota { "Shorten it, or request a higher quota" } else { "Shorten or split it" };
+                (
+                    format!("The apply will fail: the policy has {size} {}, and {bound} {}", limit.unit, limit.most),
+                    remedy.to_owned(),
                 )
             }
-        })
+        };
+        let details = Vec::from_iter(self.half_done(resource));
+        Some(Description { details, ..Description::graded(text, []).with_remedy(remedy) })
     }
 
-    /// What the apply does although the change of `resource` fails, as the end of a sentence.
-    fn half_done(&self, resource: &Excerpt<'_>) -> String {
+    /// What the apply does although the change of `resource` fails.
+    fn half_done(&self, resource: &Excerpt<'_>) -> Option<String> {
         let gone = self.gone_first.get_or_init(|| gone_first(self.view)).get(resource.address.as_ref());
         let changes = self.view.resources.iter().filter(|one| one.actions.counted().is_some());
         match gone.filter(|_| is_destroyed_first(resource)) {
-            Some(gone) if gone.len() == 1 => format!(", and by then {} is gone", codes(gone)),
-            Some(gone) => format!(", and by then {} are gone", codes(gone)),
-            None if changes.take(2).count() > 1 => ", while other changes of the plan are applied".to_owned(),
-            None => String::new(),
+            Some(gone) => Some(format!("By then, {} will be gone", codes(gone))),
+            None => (changes.take(2).count() > 1).then(|| "Other changes of the plan are still applied".to_owned()),
         }
     }
 }

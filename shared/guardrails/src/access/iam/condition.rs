@@ -80,7 +80,7 @@ pub(super) struct Condition {
     /// Whether the condition also holds if the request does not have the key.
     if_exists: bool,
     /// In lower case, because keys are not case-sensitive.
-    key: String,
+    pub(super) key: String,
     values: Vec<Operand>,
     /// The values as they are written.
     texts: Vec<String>,

@@ -5,8 +5,10 @@ use crate::access::iam::glob::Glob;
 use crate::access::iam::name_set::{NamePattern as _, NameSet};
 use crate::access::iam::policy::{IamPolicy, Statement};
 use crate::access::iam::principal::Principal;
+use crate::access::iam::sentences::{ALL_RESOURCES, actions, grant_sentence, lifted_denial_sentence};
 use crate::access::step_budget::StepBudget;
-use crate::description::{Description, Grade, codes};
+use crate::description::{Description, Grade};
+use crate::severity::Severity;
 
 /// Stands for a redacted value in a policy. It is no evidence of another account.
 pub(in crate::access) const REDACTED: &str = "(sensitive value)";
@@ -19,16 +21,22 @@ const GIVE_RIGHTS: &str = "eks:associateaccesspolicy eks:createaccessentry iam:a
     iam:updateassumerolepolicy iam:updateloginprofile kms:putkeypolicy lambda:addpermission organizations:detachpolicy \
     organizations:updatepolicy s3:putbucketacl s3:putbucketpolicy secretsmanager:putresourcepolicy \
     sso:attachmanagedpolicytopermissionset sso:createaccountassignment sso:putinlinepolicytopermissionset";
-/// The same, if they are allowed for any role.
-const TAKE_ROLES: &str = "iam:passrole sts:assumerole";
+/// The same, if they are allowed on a wildcard: they assume a role, or run code under the role of an existing workload.
+/// The latter cover the escalation paths of <https://github.com/DataDog/pathfinding.cloud>.
+const TAKE_ROLES: &str = "iam:passrole sts:assumerole apprunner:updateservice bedrock-agentcore:invokecodeinterpreter \
+    cloudformation:executechangeset cloudformation:updatestack cloudformation:updatestackset codebuild:startbuild \
+    codebuild:startbuildbatch ec2-instance-connect:sendsshpublickey ec2:createlaunchtemplateversion \
+    ec2:modifyinstanceattribute ecs:executecommand glue:updatedevendpoint lambda:updatefunctioncode \
+    lambda:updatefunctionconfiguration sagemaker:createpresignednotebookinstanceurl sagemaker:updatenotebookinstance \
+    ssm:sendcommand ssm:startsession";
 /// Actions without which a resource is of no use.
 const ORDINARY_USE: &str = "dynamodb:getitem dynamodb:putitem ecr:batchgetimage elasticfilesystem:clientmount es:eshttpget \
     events:putevents execute-api:invoke kms:decrypt s3:getobject s3:putobject secretsmanager:getsecretvalue sns:publish \
     sqs:receivemessage sqs:sendmessage sts:assumerole";
 
-/// The statements of `policy` with this effect that `known` does not cover, with their positions. Each has only the principals
+/// The statements of `policy` with this effect that `known` does not cover. Each has only the principals
 /// and actions that are not covered.
-fn uncovered(policy: &IamPolicy, allow: bool, known: &[Statement], budget: &StepBudget) -> Vec<(usize, Statement)> {
+fn uncovered(policy: &IamPolicy, allow: bool, known: &[Statement], budget: &StepBudget) -> Vec<Statement> {
     let reduced = |whole: &Statement| {
         let mut rest = whole.clone();
         // Each test copies the statement.
@@ -47,20 +55,17 @@ fn uncovered(policy: &IamPolicy, allow: bool, known: &[Statement], budget: &Step
         }
         rest
     };
-    let all = policy.statements.iter().enumerate();
-    all.filter(|(_, one)| one.allow == allow && !is_covered(one, known, budget))
-        .map(|(at, one)| (at, reduced(one)))
-        .collect()
+    policy.statements.iter().filter(|one| one.allow == allow && !is_covered(one, known, budget)).map(reduced).collect()
 }
 
-fn new_grants(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<(usize, Statement)> {
+fn new_grants(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<Statement> {
     uncovered(after, true, &[before.with_effect(true), after.with_effect(false)].concat(), budget)
 }
 
 /// The principals that may do more, also those that a condition names.
 pub(in crate::access) fn new_callers(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Vec<String> {
     let mut callers = Vec::new();
-    for (_, grant) in new_grants(before, after, budget) {
+    for grant in new_grants(before, after, budget) {
         callers.extend(grant.named().iter().map(|one| one.name.clone()));
         callers.extend(grant.conditions.iter().flat_map(|one| one.required("aws:principalarn")).cloned());
     }
@@ -70,16 +75,16 @@ pub(in crate::access) fn new_callers(before: &IamPolicy, after: &IamPolicy, budg
 /// The actions of ordinary use that nobody may take any more.
 pub(in crate::access) fn lockout(before: &IamPolicy, after: &IamPolicy, budget: &StepBudget) -> Option<String> {
     let mut denials = uncovered(after, false, &before.with_effect(false), budget).into_iter();
-    denials.find_map(|(_, one)| {
+    denials.find_map(|one| {
         let is_for_all = one.named().iter().any(|principal| principal.name == "*") || one.is_unlimited();
-        (is_for_all && one.conditions.is_empty() && one.has_any(ORDINARY_USE, budget)).then(|| one.actions_in_words())
+        (is_for_all && one.conditions.is_empty() && one.has_any(ORDINARY_USE, budget)).then(|| actions(&one))
     })
 }
 
-/// What `after` permits beyond `before`. `object` is what the policy belongs to, such as `bucket`.
+/// What `after` permits beyond `before`. `holder` is who has the policy, if it names no principals.
 pub(in crate::access) fn gains(
     [before, after]: [&IamPolicy; 2],
-    object: &str,
+    holder: &str,
     account: Option<&str>,
     budget: &StepBudget,
 ) -> Vec<Description> {
@@ -87,37 +92,31 @@ pub(in crate::access) fn gains(
     // If the own account is not known, those count as others that the policy has not admitted so far.
     let admitted = allowed.iter().flat_map(Statement::named).filter_map(Principal::account);
     let own: Vec<&str> = account.map_or_else(|| admitted.collect(), |own| vec![own]);
-    let grants = new_grants(before, after, budget).into_iter().map(|(at, grant)| {
+    let grants = new_grants(before, after, budget).into_iter().map(|grant| {
         let reach = grant.reach(&own);
-        let is_known = |part: &NameSet<Principal>| allowed.iter().any(|old| old.principals.covers(part));
-        let actions = grant.actions_in_words();
-        let text = if reach == Some(Grade::Public) {
-            let federated = grant.named().iter().filter(|one| one.kind == "Federated").map(|one| &one.name);
-            let of = Some(codes(federated)).filter(|names| !names.is_empty()).map(|names| format!(" at {names}"));
-            let condition = if grant.conditions.is_empty() { "" } else { " under a condition" };
-            format!("Lets everybody{} {}{condition}", of.unwrap_or_default(), grant.deed(object))
-        } else if grant.named().iter().any(|one| one.name == "*") {
-            format!("Lets those who meet a condition {}", grant.deed(object))
-        } else if !grant.named().is_empty() && (reach.is_some() || !grant.principals.parts().iter().all(is_known)) {
-            format!("Lets {} {}", codes(grant.named().iter().map(|one| &one.name)), grant.deed(object))
-        } else if allowed.iter().any(|old| old.actions.covers(&grant.actions, budget)) {
-            format!("Allows {actions} on further resources or under fewer conditions")
-        } else {
-            format!("Adds {actions}")
-        };
         let grades: Vec<Grade> =
             reach.into_iter().chain(grant.administers(budget).then_some(Grade::Administrative)).collect();
         let grades = if grades.is_empty() { vec![Grade::FurtherActions] } else { grades };
-        Description {
-            is_unlimited: grant.is_unlimited(),
-            ..Description::graded(format!("{text} by statement {at}"), grades)
+
+        let text = grant_sentence(&grant, &allowed, holder, reach);
+        let is_on_everything =
+            grant.principals == NameSet::Unnamed && grades == [Grade::FurtherActions] && text.contains(ALL_RESOURCES);
+        let mut description = Description { is_unlimited: grant.is_unlimited(), ..Description::graded(text, grades) };
+
+        let is_own_root =
+            |one: &Principal| one.name.ends_with(":root") && account.is_some() && one.account() == account;
+        if matches!(grant.named(), [only] if is_own_root(only)) {
+            description.details.push("That is this account, so its IAM policies decide who has access".to_owned());
+            description.severity = Some(Severity::Medium);
+        } else if is_on_everything {
+            description.severity = Some(Severity::High);
         }
+        description
     });
+
     // What a denial has held back depends on other policies.
-    let lifted = uncovered(before, false, &after.with_effect(false), budget).into_iter();
-    grants
-        .chain(lifted.map(|(_, one)| Description::ungraded(format!("Lifts a denial of {}", one.actions_in_words()))))
-        .collect()
+    let lifted = uncovered(before, false, &after.with_effect(false), budget);
+    grants.chain(lifted.iter().map(|denial| Description::ungraded(lifted_denial_sentence(denial)))).collect()
 }
 
 /// Whether strangers can have accounts at an identity provider. An issuer with a path belongs to one cluster or company.
@@ -126,10 +125,6 @@ fn is_shared_issuer(provider: &str) -> bool {
 }
 
 impl Statement {
-    fn named(&self) -> &[Principal] {
-        if let NameSet::In(principals) = &self.principals { principals } else { &[] }
-    }
-
     fn has_any(&self, actions: &str, budget: &StepBudget) -> bool {
         actions.split(' ').any(|action| self.actions.covers(&NameSet::In(vec![Glob::literal(action, false)]), budget))
     }
@@ -177,28 +172,5 @@ impl Statement {
             _ => Some(Grade::OtherAccount),
         };
         self.named().iter().filter_map(reach).min()
-    }
-
-    fn actions_in_words(&self) -> String {
-        match &self.actions {
-            NameSet::NotIn(_) => format!("every action except {}", codes(&self.action_names)),
-            _ if self.action_names.iter().any(|name| name == "*") => "every action".to_owned(),
-            _ => codes(&self.action_names),
-        }
-    }
-
-    /// What a principal may do with `object`.
-    fn deed(&self, object: &str) -> String {
-        let all_begin = |starts: &[&str]| {
-            matches!(self.actions, NameSet::In(_))
-                && self.action_names.iter().all(|name| starts.iter().any(|start| name.starts_with(start)))
-        };
-        if all_begin(&["s3:Get", "s3:List"]) {
-            format!("read the {object}")
-        } else if all_begin(&["sts:AssumeRole", "sts:TagSession"]) {
-            "assume the role".to_owned()
-        } else {
-            format!("call {} on the {object}", self.actions_in_words())
-        }
     }
 }

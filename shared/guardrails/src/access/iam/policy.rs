@@ -27,6 +27,8 @@ pub(super) struct Statement {
     pub(super) conditions: Vec<Condition>,
     /// The actions as they are written.
     pub(super) action_names: Vec<String>,
+    /// The resources as they are written.
+    pub(super) resource_names: Vec<String>,
     /// About how many bytes it has.
     pub(super) size: usize,
 }
@@ -110,6 +112,7 @@ impl IamPolicy {
             resources: NameSet::Unnamed,
             conditions,
             action_names: vec![action.to_owned()],
+            resource_names: Vec::new(),
             size: action.len(),
         };
         Ok(Self { statements: vec![statement] })
@@ -117,6 +120,10 @@ impl IamPolicy {
 }
 
 impl Statement {
+    pub(super) fn named(&self) -> &[Principal] {
+        if let NameSet::In(principals) = &self.principals { principals } else { &[] }
+    }
+
     fn read(value: &Value<'_>, variables: bool) -> Result<Self, Unclear> {
         const ELEMENTS: [&str; 9] = [
             "Sid",
@@ -147,6 +154,12 @@ impl Statement {
             allow,
             action_names: strings(value.field("Action").unwrap_or(value.get("NotAction")))?
                 .into_iter()
+                .map(str::to_owned)
+                .collect(),
+            resource_names: value
+                .field("Resource")
+                .unwrap_or(value.get("NotResource"))
+                .texts()
                 .map(str::to_owned)
                 .collect(),
             size: value.texts().map(str::len).sum(),

@@ -31,11 +31,13 @@ pub(in crate::access) fn openings(
         };
         if is_outgoing {
             return Description::graded(
-                format!("Allows outgoing traffic on {} to {peer}", ports(rule)),
+                format!("Outgoing traffic is allowed on {} to {peer}", ports(rule)),
                 [Grade::FurtherActions],
             );
         }
-        Description { possible, ..Description::graded(format!("Opens {} to {peer}", ports(rule)), [grade]) }
+        let ports = ports(rule);
+        let verb = if ports.contains("ports") { "open" } else { "opens" };
+        Description { possible, ..Description::graded(format!("{ports} {verb} to {peer}"), [grade]) }
     };
     after.iter().filter(|rule| !allowed.covers(rule, budget)).map(opening).collect()
 }

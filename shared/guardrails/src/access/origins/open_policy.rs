@@ -3,7 +3,7 @@
 //! Each unknown part is replaced by the resource that it is proven to be, or by what permits most. The result is only used for words and
 //! grades: such a policy is always a finding.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use plangate_plan::document::{Reference, Referred};
 use plangate_plan::value::Value;
@@ -15,7 +15,7 @@ use crate::access::iam::{self, IamPolicy};
 use crate::access::origins::stand_ins::{MARK, StandIns, has_mark, is_list, name_of};
 use crate::access::step_budget::StepBudget;
 use crate::access::table::{self, AttributeRule};
-use crate::description::{Description, Grade, codes};
+use crate::description::{Description, Grade};
 use crate::policy_documents::{PolicyDocuments, Resource, render};
 use crate::sides::Change;
 
@@ -31,8 +31,6 @@ pub(super) fn is_policy(kind: &str, name: &str) -> bool {
 /// A policy with stand-ins.
 struct OpenPolicy<'s> {
     stand_ins: StandIns<'s>,
-    /// The addresses of those that are among its resources.
-    resources: BTreeSet<String>,
 }
 
 impl OpenPolicy<'_> {
@@ -42,12 +40,7 @@ impl OpenPolicy<'_> {
             return None;
         }
         let arguments = documents.arguments(read, 0, |attribute| match name_of(&attribute.path) {
-            "resources" => {
-                let Some(own) = self.stand_ins.arns(attribute) else { return Some(any_resource(attribute)) };
-                let references = attribute.origin.iter().flat_map(|origin| origin.referred.all());
-                self.resources.extend(references.map(|one| one.address.clone()));
-                Some(own)
-            }
+            "resources" => self.stand_ins.arns(attribute).or_else(|| Some(any_resource(attribute))),
             "identifiers" | "values" => self.stand_ins.arns(attribute),
             _ => None,
         })?;
@@ -88,11 +81,7 @@ impl OpenPolicy<'_> {
         let own = reference.and_then(|reference| self.stand_ins.arn(reference));
         *value = match (element, own) {
             ("Resource", None) => ANY_RESOURCE.into(),
-            ("Resource", Some(own)) => {
-                self.resources.extend(reference.map(|one| one.address.clone()));
-                own.text()?.into()
-            }
-            ("Condition" | "Principal", Some(own)) => own.text()?.into(),
+            ("Condition" | "Principal" | "Resource", Some(own)) => own.text()?.into(),
             _ => return None,
         };
         Some(())
@@ -109,19 +98,26 @@ pub(super) fn describe<'a>(
     budget: &StepBudget,
 ) -> Option<Description> {
     let name = attribute.path.as_str();
-    let mut parts = OpenPolicy { stand_ins: StandIns::new(account, [change.before])?, resources: BTreeSet::new() };
+    let mut parts = OpenPolicy { stand_ins: StandIns::new(account, [change.before])? };
     let policy = match &attribute.origin.as_ref()?.referred {
         Referred::Policy { json, references } => parts.of_json(json, references)?,
         _ => parts.of_read(documents, documents.read_for(resource, attribute)?)?,
     };
-    let OpenPolicy { stand_ins, resources } = parts;
+    let OpenPolicy { stand_ins } = parts;
     let is_open = |statement: &Json| statement.to_string().contains(MARK);
     let grants = |statement: &Json| statement.get("Effect").is_some_and(|effect| effect == "Allow");
 
     // A pattern in another statement could cover a stand-in and not the real value. So open statements are described as new, by themselves.
     // Without its open denials, the policy permits more than it will.
     let closed = with_only(&policy, |statement| !is_open(statement))?;
-    let open = with_only(&policy, |statement| is_open(statement) && grants(statement))?;
+    let is_unbounded = |statement: &Json| {
+        let resources = statement.get("Resource").map(Json::to_string).unwrap_or_default();
+        resources.contains(ANY_RESOURCE) && !resources.contains("\"*\"")
+    };
+    let open = |unbounded: bool| {
+        let text = with_only(&policy, |one| is_open(one) && grants(one) && is_unbounded(one) == unbounded)?;
+        Some((&Value::Null, text.replace(ANY_RESOURCE, "*"), unbounded))
+    };
     let of_policy = |before: &Value<'_>, text: String| {
         let (before, after) =
             (with_field(change.before, name, before), with_field(change.after, name, &Value::String(text.into())));
@@ -131,17 +127,20 @@ pub(super) fn describe<'a>(
     let is_target = |name: &&str| table::find(change.kind).is_some_and(|entry| entry.is_target(name));
     let is_moved = change.actions.forgets() || change.before.differing(change.after).iter().any(is_target);
     let mut all = Vec::new();
-    for (former, text) in [(&Value::Null, open.replace(ANY_RESOURCE, "*")), (change.before.get(name), closed)] {
+    for (former, text, unbounded) in [open(false)?, open(true)?, (change.before.get(name), closed, false)] {
         if is_moved && !former.is_empty() || !permits_no_more(former, &text, budget) {
-            all.push(of_policy(former, text)?);
+            let mut description = of_policy(former, text)?;
+            if unbounded {
+                // The wildcard is only the worst case.
+                description.replace(iam::ALL_RESOURCES, "resources that are unknown until apply");
+                description.severity = None;
+            }
+            all.push(description);
         }
     }
-    let mut described = Description::joined(all).unwrap_or_else(|| {
+    let described = Description::joined(all).unwrap_or_else(|| {
         Description::graded("Sets a policy whose new statements only deny", [Grade::FurtherActions])
     });
-    if !resources.is_empty() {
-        described.text = format!("{}, with {} among its resources", described.text, codes(resources));
-    }
     Some(stand_ins.restored(described))
 }
 
@@ -158,7 +157,7 @@ fn any_resource(attribute: &Attribute<Value<'_>>) -> Value<'static> {
     if is_list(&attribute.path) { Value::Array([any].into()) } else { any }
 }
 
-/// The text of `policy` with only these statements. The others become one without effect, so that the positions stay.
+/// The text of `policy` with only these statements. The others become one without effect, so that it stays a valid policy.
 fn with_only(policy: &Json, is_kept: impl Fn(&Json) -> bool) -> Option<String> {
     let mut policy = policy.clone();
     for statement in policy.get_mut("Statement")?.as_array_mut()? {

@@ -69,7 +69,7 @@ impl<'s> StandIns<'s> {
     /// The description with addresses in place of the stand-ins.
     pub(super) fn restored(&self, mut description: Description) -> Description {
         for (name, words) in &self.words {
-            description.text = description.text.replace(name, words);
+            description.replace(name, words);
         }
         if self.has_unproven_group {
             description.possible = if description.possible.is_empty() { &[Grade::OtherAccount] } else { Grade::ALL };
@@ -121,6 +121,6 @@ pub(super) fn made_from(attribute: &Attribute<Value<'_>>) -> String {
         Some(origin) if !origin.referred.all().is_empty() => {
             format!("that depends on {}", codes(origin.referred.all().iter().map(|one| &one.address)))
         }
-        _ => "that is known only at the apply".to_owned(),
+        _ => "that is unknown until apply".to_owned(),
     }
 }

@@ -48,7 +48,7 @@ fn assignment(resource: &Value<'_>) -> Description {
         Some([.., kind, name]) => code(&format!("{kind}/{name}")),
         _ => named(resource.get("scope"), "scope"),
     };
-    let what = role.map_or("an unknown or hidden role".to_owned(), quoted);
+    let what = role.map_or("an unknown or redacted role".to_owned(), quoted);
     let text = format!("Gives {what} on {scope} to {}", named(resource.get("principal_id"), "principal"));
     let role = role.unwrap_or_default().to_lowercase();
     // A principal can be a guest from another tenant.

@@ -7,8 +7,11 @@ use plangate_plan::value::Value;
 
 use crate::access::sentences::wording::{all_quoted, in_words, visible};
 use crate::access::{name_heuristics, table};
-use crate::description::{Description, code, listed};
+use crate::description::{Description, OBJECT, code, listed};
 use crate::sides::{Change, is_unseen};
+
+/// The diff shows more changes than these better than a sentence does.
+const MAX_LISTED_CHANGES: usize = 3;
 
 /// The visible values by their paths. Positions in lists are no part of a path.
 type Values = BTreeMap<String, BTreeSet<String>>;
@@ -19,15 +22,25 @@ pub(super) fn describe(change: Change<'_>, path: Option<&str>) -> Description {
     let text = match (path, actions) {
         (None, Actions::Create) => format!("Creates the {what}{}", deciding(after)),
         (None, Actions::Delete) => {
-            format!("Removes the {what}{}, and any limits that it sets", deciding(before))
+            let text = format!("Removes the {what}{}, and any limits that it sets", deciding(before));
+            return Description { is_minor: true, ..Description::ungraded(text) };
         }
         _ => {
             let changes = differences(change, path);
             match path {
-                _ if !changes.is_empty() => listed(&changes, "; "),
+                _ if changes.len() > MAX_LISTED_CHANGES => {
+                    let text = format!("Access settings of {OBJECT} change in a way that plangate cannot assess");
+                    let details = changes.into_iter().take(1).collect();
+                    return Description { details, ..Description::ungraded(text) };
+                }
+                _ if !changes.is_empty() => format!("{} on {OBJECT}", listed(&changes, "; ")),
                 Some(name) if after.get(name).is_empty() => format!("Leaves {} to its default", code(name)),
                 Some(name) => format!("Changes the order or the grouping of the values in {}", code(name)),
-                None => format!("Creates or changes the {what}{}", deciding(after)),
+                None => {
+                    let verb = if actions.replaces() { "Recreates" } else { "Updates" };
+                    let text = format!("{verb} the {what}{}", deciding(after));
+                    return Description { is_minor: true, ..Description::ungraded(text) };
+                }
             }
         }
     };
@@ -72,10 +85,12 @@ fn differences(change: Change<'_>, attribute: Option<&str>) -> Vec<String> {
     sentences
 }
 
-/// Each path once. Those with a name that suggests access come first.
+/// Each path once. The action of a rule comes first, then those with a name that suggests access.
 fn by_relevance<'p>(paths: impl Iterator<Item = &'p String>) -> Vec<&'p String> {
     let mut paths: Vec<&String> = paths.collect::<BTreeSet<_>>().into_iter().collect();
-    paths.sort_by_cached_key(|path| !path.split('.').any(name_heuristics::is_access_attribute));
+    paths.sort_by_cached_key(|path| {
+        (!path.ends_with("action"), !path.split('.').any(name_heuristics::is_access_attribute))
+    });
     paths
 }
 

@@ -44,9 +44,9 @@ pub(super) fn all_quoted<'t>(texts: impl IntoIterator<Item = &'t str>) -> String
     listed(&Vec::from_iter(texts.into_iter().map(quoted)), ", ")
 }
 
-/// A value, or `noun` if it cannot be seen: "an unknown or hidden role".
+/// A value, or `noun` if it cannot be seen: "an unknown or redacted role".
 pub(super) fn named(value: &Value<'_>, noun: &str) -> String {
-    visible(value).map_or_else(|| format!("an unknown or hidden {noun}"), quoted)
+    visible(value).map_or_else(|| format!("an unknown or redacted {noun}"), quoted)
 }
 
 /// The name of a type without its prefix: "storage bucket".

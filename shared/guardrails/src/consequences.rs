@@ -1,0 +1,43 @@
+//! What an apply does to existing resources: lost data, outages, and reverted drift.
+//!
+//! These are sentences, not findings: they are computed from the redacted plan and decide nothing.
+
+mod deletions;
+mod reverted_drift;
+
+use plangate_projection::ProjectionView;
+
+use crate::description::Description;
+use crate::object_name::ObjectName;
+
+/// What kind of thing happens.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ConsequenceKind {
+    /// The resource is destroyed, replaced or removed from the state.
+    Removal,
+    /// A change that was made outside the configuration is undone.
+    RevertedDrift,
+}
+
+/// What the apply does to one resource.
+#[derive(Debug, Clone)]
+pub struct Consequence<'v> {
+    /// The address, as the redacted plan has it.
+    pub address: &'v str,
+    /// What kind of thing happens.
+    pub kind: ConsequenceKind,
+    /// What the description calls the resource.
+    pub object: ObjectName,
+    /// The sentences and their severity.
+    pub description: Description,
+    /// The destroyed resource that this one only configures, as a bucket policy does a bucket.
+    pub owner: Option<&'v str>,
+}
+
+/// Describes the consequences of a plan.
+#[must_use]
+pub fn consequences<'v>(plan: &'v ProjectionView<'_>) -> Vec<Consequence<'v>> {
+    let mut all = deletions::describe(&plan.resources);
+    all.extend(reverted_drift::describe(plan));
+    all
+}

@@ -1,0 +1,173 @@
+//! Describes resources that are destroyed, replaced or removed from the state.
+
+use std::collections::BTreeMap;
+
+use plangate_base::display::{capital, list_some};
+use plangate_plan::actions::Actions;
+use plangate_projection::Names;
+
+use super::{Consequence, ConsequenceKind};
+use crate::description::{Description, OBJECT, code, codes};
+use crate::object_name::ObjectName;
+use crate::objects::{Remains, remains};
+use crate::policy_documents::Resource;
+use crate::revisions::is_revision;
+use crate::severity::Severity;
+use crate::sides;
+
+/// The ends of types that serve or route traffic.
+const SERVING_SUFFIXES: &str = "_alb _api _autoscaling_group _cluster _deployment _distribution _eip _elb _endpoint _function \
+    _gateway _instance _lb _listener _listener_rule _node_group _record _route _route_table_association _service _stage \
+    _source_mapping _subnet _subscription _target_group _vpc";
+const RULE_PEERS: &str = "cidr_blocks cidr_ipv4 cidr_ipv6 ipv6_cidr_blocks prefix_list_id prefix_list_ids \
+    referenced_security_group_id source_security_group_id";
+const MAX_NAMED_USERS: usize = 3;
+
+pub(super) fn describe<'v>(resources: &'v [Resource<'_>]) -> Vec<Consequence<'v>> {
+    let Dependencies { users, owners } = Dependencies::new(resources);
+    let all = resources.iter().zip(remains(resources)).enumerate();
+    let removed = all.filter(|(_, (one, _))| (one.actions.destroys() || one.actions.forgets()) && !is_revision(one));
+
+    let consequences = removed.map(|(index, (resource, remains))| {
+        let object = ObjectName::from_resource(resource);
+        let users = users.get(&index).map_or(&[][..], Vec::as_slice);
+        let is_only_a_setting = remains.is_none() && resource.details.users.is_none();
+        Consequence {
+            address: &resource.address,
+            kind: ConsequenceKind::Removal,
+            description: with_data_loss(removal(resource, users), remains).name_object(&object),
+            object,
+            owner: owners.get(&index).copied().filter(|_| is_only_a_setting),
+        }
+    });
+    consequences.collect()
+}
+
+/// How the changed resources depend on the destroyed ones. Keys are positions in the plan.
+#[derive(Default)]
+struct Dependencies<'v> {
+    /// For a destroyed resource, those that use it now and still exist after the apply.
+    users: BTreeMap<usize, Vec<&'v str>>,
+    /// For a setting, the resource that it is destroyed with.
+    owners: BTreeMap<usize, &'v str>,
+}
+
+impl<'v> Dependencies<'v> {
+    fn new(resources: &'v [Resource<'_>]) -> Self {
+        let mut names = Names::default();
+        for (index, resource) in resources.iter().enumerate() {
+            if resource.actions.destroys() && resource.details.deposed.is_none() {
+                names.add(index, &resource.kind, &resource.attributes);
+            }
+        }
+        let mut found = Self::default();
+        let Some(search) = names.into_search() else { return found };
+
+        for (index, user) in resources.iter().enumerate() {
+            for target in search.used_in(&user.attributes, |attribute| attribute.before.as_ref()) {
+                let Some(used) = resources.get(target).filter(|used| used.address != user.address) else { continue };
+                let is_setting = user.kind.strip_prefix(used.kind.as_ref()).is_some_and(|rest| rest.starts_with('_'));
+                if is_setting && (user.actions == used.actions || user.actions.replaces() && used.actions.replaces()) {
+                    found.owners.insert(index, &used.address);
+                } else if user.actions != Actions::Delete && used.actions == Actions::DeleteThenCreate {
+                    found.users.entry(target).or_default().push(&user.address);
+                }
+            }
+        }
+        found
+    }
+}
+
+fn removal(resource: &Resource<'_>, changed_users: &[&str]) -> Description {
+    let details = &resource.details;
+    let what = match resource.actions {
+        Actions::Delete => "will be destroyed",
+        Actions::DeleteThenCreate => "is destroyed before its replacement exists",
+        Actions::CreateThenDelete => "will be replaced",
+        Actions::Forget => "will be removed from the state, but not destroyed",
+        _ => "will be replaced, and the old one stays behind unmanaged",
+    };
+    let leftover = if details.deposed.is_some() { "The deposed (left-over) " } else { "" };
+    let mut description = Description::graded(format!("{leftover}{OBJECT} {what}"), []);
+
+    description.details.extend(match (details.replaced_by.as_slice(), details.reason.as_deref()) {
+        ([], Some("replace_because_tainted")) => Some("It is tainted".to_owned()),
+        ([], _) => None,
+        (causes, _) => Some(format!("Changing {} forces the replacement", codes(causes))),
+    });
+
+    if let Some(traffic) = allowed_traffic(resource).filter(|_| resource.actions == Actions::Delete) {
+        description.text += &format!(": it allows {traffic}");
+    }
+
+    let users = users_sentence(resource, changed_users);
+    let has_gap = matches!(resource.actions, Actions::Delete | Actions::DeleteThenCreate) && details.deposed.is_none();
+    let serves_traffic = SERVING_SUFFIXES.split(' ').any(|suffix| resource.kind.ends_with(suffix));
+    let is_outage = users.is_some() || has_gap && serves_traffic;
+    description.details.extend(users);
+    description.with_severity(if is_outage { Severity::High } else { Severity::Medium })
+}
+
+/// Describes a security group rule, whose address rarely says what it is for.
+fn allowed_traffic(resource: &Resource<'_>) -> Option<String> {
+    if !resource.kind.contains("security_group") || !resource.kind.ends_with("_rule") {
+        return None;
+    }
+
+    let [rule, _] = sides::of_projection(resource);
+    let visible = |name: &str| Some(rule.get(name)).filter(|value| !sides::has_unseen(value));
+    let port = |name| visible(name)?.to_json().parse::<u16>().ok();
+    let ports =
+        match (visible("protocol")?.text().or(visible("ip_protocol")?.text())?, port("from_port"), port("to_port")) {
+            ("-1" | "all", ..) => "all traffic".to_owned(),
+            ("tcp" | "udp" | "6" | "17", Some(from), Some(to)) if from == to => format!("port {from}"),
+            ("tcp" | "udp" | "6" | "17", Some(from), Some(to)) => format!("ports {from}–{to}"),
+            (protocol, ..) => format!("protocol {}", code(protocol)),
+        };
+
+    let is_outgoing = resource.kind.contains("egress") || rule.get("type").text() == Some("egress");
+    let peers = RULE_PEERS.split(' ').filter_map(visible).flat_map(|value| value.texts());
+    Some(match codes(peers.filter(|peer| !peer.is_empty())).as_str() {
+        "" => ports,
+        peers => format!("{ports} {} {peers}", if is_outgoing { "to" } else { "from" }),
+    })
+}
+
+fn users_sentence(resource: &Resource<'_>, changed_users: &[&str]) -> Option<String> {
+    let recorded = resource.details.users.as_ref();
+    let named = recorded.map_or(&[][..], |users| &users.addresses);
+    let unnamed = recorded.map_or(0, |users| usize::try_from(users.total).unwrap_or(0).saturating_sub(named.len()));
+
+    let others = changed_users.iter().copied().filter(|user| named.iter().all(|known| known != user));
+    let all =
+        named.iter().map(String::as_str).chain(others).map(code).chain(std::iter::repeat_n(String::new(), unnamed));
+    let list = list_some(all, MAX_NAMED_USERS);
+    (!list.is_empty()).then(|| format!("It is used by {list}"))
+}
+
+/// Makes lost data the headline.
+fn with_data_loss(mut removal: Description, remains: Option<Remains>) -> Description {
+    let (headline, detail) = match remains {
+        None => return removal,
+        Some(Remains::Something(text)) => {
+            removal.details.push(format!("What remains: {text}"));
+            return removal.with_severity(if text.starts_with("everything") {
+                Severity::Medium
+            } else {
+                Severity::High
+            });
+        }
+        Some(Remains::Unknown) => {
+            (format!("Data in {OBJECT} may be lost"), "The plan does not show whether a backup exists".to_owned())
+        }
+        Some(Remains::Nothing(text)) => match text.strip_prefix("nothing: ") {
+            Some(cause) => (format!("All data in {OBJECT} will be lost"), capital(cause)),
+            None => (format!("Data in {OBJECT} will be lost"), format!("What remains: {text}")),
+        },
+    };
+
+    let what = std::mem::replace(&mut removal.text, headline);
+    removal.details.insert(0, what.strip_prefix(OBJECT).map_or_else(|| what.clone(), |rest| format!("It{rest}")));
+    removal.details.push(detail);
+    removal.with_severity(Severity::Critical)
+}

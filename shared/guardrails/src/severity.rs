@@ -1,0 +1,123 @@
+//! Severity orders and colors findings. It never decides whether a run can be auto-approved.
+
+use std::fmt;
+
+use plangate_base::coded_enum;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::finding::Reason;
+use crate::record::FindingRecord;
+
+/// Begins the path of a `stopped-change` finding if none of the stopped values return.
+pub const CORRECTION_PREFIX: &str = "a correction of ";
+
+coded_enum! {
+    /// How much a finding matters. The most severe sorts first.
+    pub enum Severity {
+        /// Irreversible, or exposes the account.
+        Critical = "critical",
+        /// A likely outage, or access that matters.
+        High = "high",
+        /// Needs a look.
+        Medium = "medium",
+        /// Housekeeping.
+        Low = "low",
+    }
+}
+
+impl Severity {
+    /// Returns the severity that a finding has if the plan says nothing more about it.
+    #[must_use]
+    pub fn from_record(finding: &FindingRecord) -> Self {
+        let is_correction = finding.path.as_ref().is_some_and(|path| path.starts_with(CORRECTION_PREFIX));
+
+        match Reason::of_code(&finding.reason) {
+            Some(Reason::DestroyRequested | Reason::PlanRoleGranted) => Self::Critical,
+            Some(Reason::StoppedChange) if is_correction => Self::Low,
+            // The plan cannot be trusted, or it changes plangate itself.
+            Some(reason) if reason <= Reason::TouchesGate => Self::High,
+            Some(
+                Reason::ProviderChanged
+                | Reason::CredentialInPlainText
+                | Reason::UnknownAction
+                | Reason::OutputRemoved
+                | Reason::Rollback
+                | Reason::StoppedChange
+                | Reason::UpstreamChanged
+                | Reason::MergeOutdated
+                | Reason::UnlockRequested
+                | Reason::SafeguardRemoved
+                | Reason::ServiceStopped
+                | Reason::SameObject
+                | Reason::ApplyMayFail,
+            ) => Self::High,
+            Some(
+                Reason::ProviderVersionUnlocked
+                | Reason::PolicyPatternUseless
+                | Reason::ChangeCountExceeded
+                | Reason::ProjectionOverBudget,
+            ) => Self::Low,
+            _ => Self::Medium,
+        }
+    }
+}
+
+/// The number of findings of each severity. Findings about one cause count once.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "run.v1.severities")]
+pub struct SeverityCounts {
+    /// Irreversible, or exposes the account.
+    pub critical: u64,
+    /// A likely outage, or access that matters.
+    pub high: u64,
+    /// Needs a look.
+    pub medium: u64,
+    /// Housekeeping.
+    pub low: u64,
+}
+
+impl SeverityCounts {
+    /// Counts one more finding.
+    pub const fn add(&mut self, severity: Severity) {
+        match severity {
+            Severity::Critical => self.critical += 1,
+            Severity::High => self.high += 1,
+            Severity::Medium => self.medium += 1,
+            Severity::Low => self.low += 1,
+        }
+    }
+
+    /// Returns the highest severity that occurs, and how often.
+    #[must_use]
+    pub fn highest(&self) -> Option<(Severity, u64)> {
+        self.nonzero().next()
+    }
+
+    /// Returns the number of all findings.
+    #[must_use]
+    pub fn total(&self) -> u64 {
+        self.nonzero().map(|(_, count)| count).sum()
+    }
+
+    fn nonzero(&self) -> impl Iterator<Item = (Severity, u64)> {
+        let counts = [self.critical, self.high, self.medium, self.low];
+        Severity::ALL.iter().copied().zip(counts).filter(|(_, count)| *count > 0)
+    }
+}
+
+impl FromIterator<Severity> for SeverityCounts {
+    fn from_iter<I: IntoIterator<Item = Severity>>(severities: I) -> Self {
+        let mut counts = Self::default();
+        severities.into_iter().for_each(|severity| counts.add(severity));
+        counts
+    }
+}
+
+/// For example `1 critical, 2 medium`.
+impl fmt::Display for SeverityCounts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Vec::from_iter(self.nonzero().map(|(severity, count)| format!("{count} {severity}"))).join(", "))
+    }
+}
