@@ -6,6 +6,7 @@ use plangate_plan::actions::Actions;
 use plangate_plan::value::Value;
 use plangate_projection::{ProjectionView, ResourceChange};
 use plangate_records::run::Run;
+use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 
 use crate::model::{Effect, Overview};
@@ -26,6 +27,15 @@ impl Tense {
         if run.status == Status::Applied { Self::Done } else { Self::Planned }
     }
 
+    /// Writes the counts that are not zero.
+    #[must_use]
+    pub fn count(self, counts: ChangeCounts) -> String {
+        counts.to_words(match self {
+            Self::Planned => ["to add", "to change", "to destroy"],
+            Self::Done => ["added", "changed", "destroyed"],
+        })
+    }
+
     const fn choose(self, planned: &'static str, done: &'static str) -> &'static str {
         match self {
             Self::Planned => planned,
@@ -34,40 +44,25 @@ impl Tense {
     }
 }
 
-impl Effect {
-    /// What happens to so many resources: `2 to destroy`.
-    #[must_use]
-    pub fn counted(self, count: usize, tense: Tense) -> String {
-        let words = match self {
-            Self::Destroy => tense.choose("to destroy", "destroyed"),
-            Self::Replace => tense.choose("to replace", "replaced"),
-            Self::Forget => tense.choose("to forget", "forgotten"),
-            Self::Unknown => "with unknown actions",
-            Self::Revise if count == 1 => "new revision",
-            Self::Revise => "new revisions",
-            Self::Update => tense.choose("to change", "changed"),
-            Self::Create => tense.choose("to create", "created"),
-            Self::Relocate => tense.choose("to move or import", "moved or imported"),
-            Self::Read => tense.choose("to read", "read"),
-        };
-        format!("{count} {words}")
-    }
-}
-
 impl Overview {
-    /// What happens to how many resources, the most severe first: `1 to destroy, 299 to change`.
+    /// What happens to how many resources, counted as the engine does: `299 to change, 1 to destroy`.
     #[must_use]
     pub fn tally(&self, tense: Tense) -> String {
-        self.tally_of(&Effect::ALL, tense)
+        let others = self.other_counts(tense);
+        Vec::from_iter([tense.count(self.counts), others].into_iter().filter(|part| !part.is_empty())).join(", ")
     }
 
-    /// The same for some effects, and for what is no resource.
-    pub(super) fn tally_of(&self, effects: &[Effect], tense: Tense) -> String {
+    /// Counts what the engine's three numbers leave out.
+    pub(super) fn other_counts(&self, tense: Tense) -> String {
         let mut parts = Vec::new();
-        for &effect in effects {
+        for (effect, words) in [
+            (Effect::Forget, tense.choose("to forget", "forgotten")),
+            (Effect::Unknown, "with unknown actions"),
+            (Effect::Relocate, tense.choose("to move or import", "moved or imported")),
+        ] {
             let count = self.resources(effect).count();
             if count > 0 {
-                parts.push(effect.counted(count, tense));
+                parts.push(format!("{count} {words}"));
             }
         }
         for (count, noun, verb) in [
@@ -83,13 +78,17 @@ impl Overview {
     }
 }
 
-/// The number of changes on one line: `Plan: 1 to add, 2 to change, 0 to destroy, 1 to replace.`
+pub(super) fn change_counts(plan: &ProjectionView<'_>) -> ChangeCounts {
+    let kept = plan.resources.iter().filter(|resource| resource.actions.replaces() && resource.actions.forgets());
+    ChangeCounts::new(plan.counts, kept.count() as u64)
+}
+
+/// The number of changes, as the engine prints it: `Plan: 2 to add, 2 to change, 1 to destroy.`
 #[must_use]
 pub fn summary(view: &ProjectionView<'_>) -> String {
     if view.plan.options.unlock.is_some() && view.resources.is_empty() {
         return "Plan: 1 state lock to remove.".to_owned();
     }
-    let counts = view.counts;
     let count =
         |wanted: fn(&ResourceChange<'_, Value<'_>>) -> bool| view.resources.iter().filter(|r| wanted(r)).count();
     let outputs = view.outputs.iter().any(|output| !output.actions.is_no_op());
@@ -100,21 +99,16 @@ pub fn summary(view: &ProjectionView<'_>) -> String {
     if view.resources.is_empty() && !outputs && nothing_else && !plan.errored {
         return "No changes.".to_owned();
     }
-    // The old object of such a replacement stays, so that it is no replacement in the counts of the projection.
-    let beside_old = count(|r| matches!(r.actions, Actions::ForgetThenCreate | Actions::CreateThenForget));
     let title = if plan.options.is_partial() { "Partial plan" } else { "Plan" };
-    let mut line = format!(
-        "{title}: {} to add, {} to change, {} to destroy, {} to replace",
-        counts.create + beside_old as u64,
-        counts.update,
-        counts.delete,
-        counts.replace
-    );
+    let imports = match count(|r| r.details.import.is_some()) {
+        0 => String::new(),
+        imports => format!("{imports} to import, "),
+    };
+    let mut line = format!("{title}: {imports}{}", change_counts(view));
     let invocations = plan.invocations.len();
     for (count, what) in [
-        (count(|r| r.details.import.is_some()), "to import"),
-        (count(|r| r.details.previous_address.is_some()), "to move"),
         (count(|r| r.actions.forgets()), "to forget"),
+        (count(|r| r.details.previous_address.is_some()), "to move"),
         (count(|r| matches!(r.actions, Actions::Unknown(_))), "with actions that are not known here"),
         (invocations, if invocations == 1 { "provider action to run" } else { "provider actions to run" }),
         (plan.deferred.len(), "left to a later run"),

@@ -1,14 +1,12 @@
 //! What a person needs to know for a decision, besides the single changes.
 
-use std::collections::BTreeSet;
-
-use plangate_base::display::inert;
+use plangate_base::display::{count, inert};
 use plangate_base::outputs::ReaderEffect;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::apply_hours::HoursStatus;
-use plangate_guardrails::{Gravity, Reason, providers};
+use plangate_guardrails::{Reason, providers};
 use plangate_plan::provider_target::Setting;
 use plangate_projection::PlanDifference;
 use plangate_records::protocol::approvers::ApproversSummary;
@@ -20,10 +18,9 @@ use plangate_records::run::{CancelRecord, Run};
 use crate::counts::Tense;
 use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
-use crate::findings::Explained;
+use crate::findings::{Finding, abridge};
 use crate::group::split;
-use crate::members::{few, some};
-use crate::model::{Effect, Group, Member, Overview};
+use crate::model::{Effect, Overview};
 use crate::notes::HOLDER_UNKNOWN;
 use crate::readers;
 
@@ -42,14 +39,14 @@ pub struct Waiting {
 }
 
 /// The facts of a decision about `run`, in the order in which people need them: what is lost or dangerous, what else changes,
-/// where, who and why, and what a decision means. Each surface adds the name of the workspace, and whether it shows everything.
+/// where, who and why, and what a decision means.
 #[must_use]
-pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], waiting: Waiting) -> Vec<Fact> {
+pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiting: Waiting) -> Vec<Fact> {
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
     let mut facts = Vec::from_iter(partial(run));
     facts.extend(run.urgent().map(urgent));
     let hidden = overview.and_then(Overview::unreadable_access);
-    facts.extend(hidden.map(|text| Fact::new("hidden", text, Weight::Danger)));
+    facts.extend(hidden.map(|text| Fact::new("redacted", text, Weight::Danger).with_kind(FactKind::Unreviewable)));
     if let Some(warning) = overview.and_then(Overview::unreviewable_warning) {
         let [headline, remedy] = warning.to_facts();
         facts.push(headline);
@@ -60,12 +57,10 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
     if let Some(overview) = overview {
-        for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
-            facts.extend(overview.common_changes(effect).into_iter().map(|text| Fact::new(label, text, Weight::Plain)));
-        }
-        facts.extend(overview.common_creations().map(|text| Fact::new("creates", text, Weight::Plain)));
-        let others = overview.tally_of(&[Effect::Unknown, Effect::Relocate, Effect::Read], Tense::of(run));
-        facts.extend((!others.is_empty()).then(|| Fact::new("also", others, Weight::Plain)));
+        facts.extend(highlights(overview, Tense::of(run)));
+        let has_other_redactions = overview.unreadable.iter().any(|change| !change.is_access);
+        let redacted = overview.unreadable_changes().filter(|_| has_other_redactions);
+        facts.extend(redacted.map(|text| Fact::new("redacted", text, Weight::Notice)));
     }
     facts.extend(accounts(run));
     facts.extend(layers(run));
@@ -78,35 +73,12 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Explained], wai
 }
 
 /// What is lost, and what the rules have found.
-fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Vec<Fact> {
-    let mut facts = Vec::new();
-    let mut findings: Vec<&Explained> = findings.iter().collect();
-    for (effect, label, reason) in [
-        (Effect::Destroy, "destroys", Reason::ProtectedDeleted),
-        (Effect::Replace, "replaces", Reason::ProtectedReplaced),
-        (Effect::Forget, "forgets", Reason::ProtectedForgotten),
-    ] {
-        let found = || run.findings().iter().filter(|one| one.reason == reason.code());
-        // A finding with a path is about a leftover object, and has to say so.
-        let addresses: BTreeSet<String> =
-            found().filter(|one| one.path.is_none()).filter_map(|one| one.address.as_deref().map(inert)).collect();
-        let of = |effect| overview.into_iter().flat_map(move |overview| overview.resources(effect));
-        let (protected, others): (Vec<_>, Vec<_>) = of(effect).partition(|(_, one)| addresses.contains(&one.address));
-        for (resources, remark) in [(&protected, " (although protected)"), (&others, "")] {
-            facts.extend(lost(resources, remark).map(|text| Fact::new(label, text, Weight::Danger)));
-        }
-        let revised = of(Effect::Revise).filter(|(_, one)| addresses.contains(&one.address)).count();
-        if protected.len() + revised == addresses.len() && addresses.len() == found().count() {
-            // The finding would repeat these addresses. That of a new revision is a limit, and has no line above.
-            findings.retain(|one| one.reason != reason.code() || one.gravity == Gravity::Limit);
-        }
-    }
-    let refresh = overview.and_then(Overview::instance_refresh);
-    let is_understood = overview.is_some_and(|all| all.groups.iter().all(|group| group.effect != Effect::Unknown));
-    if facts.is_empty() && refresh.is_none() && is_understood && run.status == Status::AwaitingApproval {
-        facts.push(Fact::new("destroys", "nothing", Weight::Plain));
-    }
-    facts.extend(overview.into_iter().flat_map(Overview::loss_facts));
+fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Finding]) -> Vec<Fact> {
+    let mut facts = Vec::from_iter(abridge(findings).iter().map(Finding::to_fact));
+    let more = run.unrecorded_findings();
+    facts.extend((more > 0).then(|| Fact::new("findings", format!("and {more} more findings"), Weight::Notice)));
+    facts.extend(why_without_findings(run).map(|why| Fact::new("findings", why, Weight::Plain)));
+
     if let Some(lock) = run.held_state_lock() {
         let text = format!("for {} since {}. An apply would fail", inert(&lock.operation), inert(&lock.created));
         facts.push(Fact::new("state locked", text, Weight::Danger));
@@ -126,30 +98,22 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Explained]) -> Ve
         let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
         facts.push(Fact::new("readers", readers::in_words(readers), weight));
     }
-    let (grave, others): (Vec<_>, Vec<_>) = findings.into_iter().partition(|one| one.gravity == Gravity::Danger);
-    facts.extend(grave.into_iter().map(Explained::fact));
+    let refresh = overview.and_then(Overview::instance_refresh);
     facts.extend(refresh.map(|text| Fact::new("instances", text, Weight::Notice).with_kind(FactKind::InstanceRefresh)));
-    facts.extend(others.into_iter().map(Explained::fact));
-    let more = run.unrecorded_findings();
-    facts.extend((more > 0).then(|| {
-        Fact::new("finding", format!("and {more} more findings"), Weight::Notice).with_kind(FactKind::Finding)
-    }));
-    facts.extend(
-        why_without_findings(run).map(|why| Fact::new("finding", why, Weight::Plain).with_kind(FactKind::Finding)),
-    );
     facts
 }
 
-/// Resources that are lost, with the cause of their replacement if all of them have the same.
-fn lost(resources: &[(&Group, &Member)], remark: &str) -> Option<String> {
-    let (first, _) = resources.first()?;
-    let members: Vec<Member> = resources.iter().map(|&(_, member)| member.clone()).collect();
-    let mut text = some(&members) + remark;
-    let is_shared = resources.iter().all(|(group, _)| group.causes == first.causes);
-    if is_shared && !first.causes.is_empty() {
-        text += &format!(", because of {}", few(&first.causes));
+/// The most common changes.
+fn highlights(overview: &Overview, tense: Tense) -> Vec<Fact> {
+    let mut rows = Vec::new();
+    for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
+        rows.extend(overview.common_changes(effect).into_iter().map(|text| (label, text)));
     }
-    Some(text)
+    rows.extend(overview.common_creations().map(|text| ("creates", text)));
+    rows.push(("also", overview.other_counts(tense)));
+
+    let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
+    rows.map(|(label, text)| Fact::new(label, text, Weight::Plain).with_kind(FactKind::Highlight)).collect()
 }
 
 /// Who has canceled a run. As with a rejection, only those who may read the run get the words of a person.
@@ -241,7 +205,10 @@ fn partial(run: &Run) -> Option<Fact> {
         (0, count) => format!("the plan excludes {count} addresses"),
         (count, _) => format!("the plan targets {count} addresses"),
     };
-    Some(Fact::new("partial", format!("{text}, so only a part of the configuration is applied"), Weight::Danger))
+    Some(
+        Fact::new("partial", format!("{text}, so only a part of the configuration is applied"), Weight::Danger)
+            .with_kind(FactKind::Partial),
+    )
 }
 
 fn named(difference: &PlanDifference) -> String {
@@ -306,37 +273,33 @@ fn consequences(run: &Run, waiting: Waiting) -> Vec<Fact> {
         }
         _ => return Vec::new(),
     };
-    let (queue, weight) = match waiting.queued {
-        None => ("a later run has to wait".to_owned(), Weight::Plain),
-        Some(0) => ("no run waits".to_owned(), Weight::Plain),
-        Some(1) => ("1 run waits for it".to_owned(), Weight::Notice),
-        Some(count) => (format!("{count} runs wait for it"), Weight::Notice),
-    };
-    let approval = if waiting.frozen {
-        Fact::new("approval", "is refused while the workspace is frozen", Weight::Danger)
-    } else {
-        Fact::new("approval", format!("applies exactly this plan, {}", waiting.time_of_apply(run)), Weight::Plain)
-    };
-    let lock = Fact::new("lock", format!("held by this run; {queue}"), weight).with_kind(FactKind::Lock);
+    let lock = waiting.queued.filter(|queued| *queued > 0).map(|queued| {
+        let text = format!("{} queued behind this one", count(queued, "run"));
+        Fact::new("queue", text, Weight::Notice).with_kind(FactKind::Lock)
+    });
+    let frozen = waiting.frozen.then(|| {
+        Fact::new("approval", "is refused while the workspace is frozen", Weight::Danger).with_kind(FactKind::Approval)
+    });
     let expires = match run.plan.as_ref().and_then(|plan| plan.expires_with.as_ref()) {
         Some(source) => Fact::new("expires", format!("with the token of {},", inert(source)), Weight::Notice),
         None => Fact::new("expires", "", Weight::Plain),
     };
     let expires = Fact { kind: FactKind::Expiry, at: Some(expires_at), ..expires };
-    [lock, expires, approval.with_kind(FactKind::Approval)]
+    [lock, Some(expires), frozen]
         .into_iter()
+        .flatten()
         .chain(waiting.hours.and_then(|now| now.sentence(expires_at)).map(hours))
         .collect()
 }
 
 impl Waiting {
-    /// When `run` is applied after a yes: `at once`.
+    /// When `run` is applied after a yes: `immediately`.
     #[must_use]
     pub fn time_of_apply(self, run: &Run) -> &'static str {
         match (run.missing_approvals(), self.hours) {
-            (Some(_), _) => "as soon as nobody is missing",
+            (Some(_), _) => "once it has all approvals",
             (None, Some(HoursStatus::Closed { .. })) => "within the apply hours",
-            (None, _) => "at once",
+            (None, _) => "immediately",
         }
     }
 }
@@ -427,22 +390,24 @@ fn accounts(run: &Run) -> Vec<Fact> {
 fn why_without_findings(run: &Run) -> Option<String> {
     run.guardrails.as_ref().filter(|outcome| outcome.eligible)?;
     if run.status != Status::AwaitingApproval {
-        return Some("none".to_owned());
+        return None;
     }
     if run.proposer.has_unknown_author() {
-        return Some("none. Somebody without a principal is behind this change, so people decide.".to_owned());
+        return Some(
+            "none. Somebody without a principal is behind this change, so it requires manual approval.".to_owned(),
+        );
     }
     if run.approvers().is_some() {
-        return Some("none. This workspace requires signed approvals, so people decide.".to_owned());
+        return Some("none. This workspace requires signed approvals.".to_owned());
     }
     let is_automatic = run.pinned.as_ref().is_some_and(|pinned| pinned.spec.automatic_approval);
     let asked = match run.review.as_ref().and_then(|review| review.cause) {
         Some(cause) => cause.meaning().trim(),
-        None if !is_automatic => "This workspace asks a person for every change.",
-        None if run.urgent().is_some() => "This run is urgent, so people decide.",
-        None if run.is_rollback() => "This run is a rollback, so people decide.",
-        None if run.undoes_drift() => "This run undoes drift, so people decide.",
-        None => "No review was recorded, so people decide.",
+        None if !is_automatic => "Auto-approval is off in this workspace.",
+        None if run.urgent().is_some() => "This run is urgent, so it requires manual approval.",
+        None if run.is_rollback() => "This run is a rollback, so it requires manual approval.",
+        None if run.undoes_drift() => "This run undoes drift, so it requires manual approval.",
+        None => "No automated review was recorded, so this run requires manual approval.",
     };
     Some(format!("none. {asked}"))
 }

@@ -1,6 +1,7 @@
 //! One line of a first screen.
 
 use plangate_base::time::Timestamp;
+use plangate_guardrails::Severity;
 
 /// How much a fact matters for the decision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,11 +17,17 @@ pub enum Weight {
 /// The facts that some surface places or marks in a way of its own. Labels are only for display.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FactKind {
-    /// A finding of the guardrails, or that there is none.
-    Finding,
+    /// A finding, or a deletion that the policy allows.
+    Finding(Severity),
+    /// How the plan compares with those of other workspaces.
+    Comparison,
+    /// One of the most common changes.
+    Highlight,
+    /// The plan covers only a part of the configuration.
+    Partial,
     /// Running instances are replaced.
     InstanceRefresh,
-    /// Something is unknown until apply, and cannot be reviewed.
+    /// Something is unknown until apply or redacted, and cannot be reviewed.
     Unreviewable,
     /// Who proposed the run.
     Proposer,
@@ -47,6 +54,12 @@ pub struct Fact {
     pub label: &'static str,
     /// The text.
     pub text: String,
+    /// The addresses that it is about, unless the text names them.
+    pub resources: String,
+    /// Further sentences, with names in backticks.
+    pub detail: String,
+    /// The workspaces that it holds for, in a summary of several runs.
+    pub workspaces: String,
     /// How much it matters.
     pub weight: Weight,
     /// A time behind the text. Each surface writes it in its own way.
@@ -58,30 +71,69 @@ pub struct Fact {
 impl Fact {
     /// A fact that is only a text.
     pub fn new(label: &'static str, text: impl Into<String>, weight: Weight) -> Self {
-        Self { kind: FactKind::Other, label, text: text.into(), weight, at: None, is_link: false }
+        Self {
+            kind: FactKind::Other,
+            label,
+            text: text.into(),
+            resources: String::new(),
+            detail: String::new(),
+            workspaces: String::new(),
+            weight,
+            at: None,
+            is_link: false,
+        }
     }
 
     pub(crate) fn with_kind(self, kind: FactKind) -> Self {
         Self { kind, ..self }
     }
 
-    /// Whether it is a finding of the guardrails, of any gravity.
+    /// Whether it is a finding of any severity.
     #[must_use]
-    pub fn is_finding(&self) -> bool {
-        self.kind == FactKind::Finding
+    pub const fn is_finding(&self) -> bool {
+        matches!(self.kind, FactKind::Finding(_))
     }
 
-    /// The sign before the label, with a space, for surfaces without coloured text.
+    /// Whether it is more than the context of the run, and so must not be folded away.
     #[must_use]
-    pub fn sign(&self) -> &'static str {
-        match self.weight {
-            Weight::Danger => "🔴 ",
-            Weight::Notice
-                if matches!(self.kind, FactKind::Finding | FactKind::InstanceRefresh | FactKind::Unreviewable) =>
-            {
-                "🟠 "
-            }
-            Weight::Notice | Weight::Plain => "",
+    pub fn needs_attention(&self) -> bool {
+        self.weight != Weight::Plain || self.is_prose()
+    }
+
+    /// Whether the text is a sentence with names in backticks. Other texts are shown exactly as they are.
+    #[must_use]
+    pub const fn is_prose(&self) -> bool {
+        matches!(self.kind, FactKind::Finding(_) | FactKind::Comparison | FactKind::Unreviewable)
+    }
+
+    /// Returns the workspaces and the resources on one line.
+    #[must_use]
+    pub fn location(&self) -> String {
+        match (self.workspaces.as_str(), self.resources.as_str()) {
+            ("", resources) => resources.to_owned(),
+            (workspaces, "") => format!("in {workspaces}"),
+            (workspaces, resources) => format!("in {workspaces}: {resources}"),
         }
+    }
+
+    /// The sign before the label, with a space, for interfaces without colored text.
+    #[must_use]
+    pub const fn sign(&self) -> &'static str {
+        match (self.kind, self.weight) {
+            (FactKind::Finding(severity), _) => severity_sign(severity),
+            (_, Weight::Danger) | (FactKind::InstanceRefresh | FactKind::Unreviewable, Weight::Notice) => "⚠️ ",
+            _ => "",
+        }
+    }
+}
+
+/// Returns a colored dot and a space.
+#[must_use]
+pub const fn severity_sign(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Critical => "🔴 ",
+        Severity::High => "🟠 ",
+        Severity::Medium => "🟡 ",
+        Severity::Low => "⚪ ",
     }
 }

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::HashSet;
 
+use crate::compare::UNKNOWN;
 use crate::compare::top;
 use crate::group::split;
 use crate::hidden::PARTLY;
@@ -107,6 +108,11 @@ fn in_words(changes: &[Changed<'_>]) -> Option<String> {
     let room = if is_image(line) { IMAGES } else { VALUES };
     let is_short = |values: &[&String]| values.iter().map(|value| value.chars().count()).sum::<usize>() <= room;
     let values = match &line.content {
+        _ if !others.is_empty()
+            && changes.iter().all(|(_, line)| matches!(&line.content, Content::Change(_, new) if new == UNKNOWN)) =>
+        {
+            format!(" {UNKNOWN}")
+        }
         _ if others.iter().any(|(_, other)| other != line) => {
             return Some(format!("{subject} {} (values differ)", line.path));
         }

@@ -1,7 +1,17 @@
-//! What people read of a change. The terminal, Slack, comments and the page draw the same [`Overview`].
+//! What people read of a change. The terminal, Slack, comments, pages and the console only lay it out.
 //!
-//! It is made of a projection and contains nothing else. All text in it is [`inert`](plangate_base::display::inert). Resources are
-//! sorted by what an apply does to them, the most severe first, and resources with the same change are one group.
+//! - [`Overview`] is the diff of one redacted plan. Resources with the same change are one group.
+//! - [`RunSummary`] adds the [`Finding`]s and the context of a run, as rows of a first screen ([`Fact`]).
+//! - [`GroupSummary`] shows what the runs of several workspaces have in common once.
+//!
+//! ```ignore
+//! let summary = RunSummary::new(&run, Some(&plan), RunContext::default());
+//! for finding in &summary.findings {
+//!     println!("{}: {}", finding.severity, finding.headline);
+//! }
+//! ```
+//!
+//! The only inputs are run records and redacted plans, and all text is [`inert`](plangate_base::display::inert).
 
 mod compare;
 mod counts;
@@ -11,10 +21,12 @@ mod fact;
 mod findings;
 mod fold;
 mod group;
+mod grouping;
 mod heading;
 mod hidden;
 mod highlights;
 mod instance_refresh;
+mod items;
 mod losses;
 mod members;
 mod model;
@@ -25,9 +37,12 @@ mod readers;
 mod redaction_notes;
 mod replacement;
 mod resource;
+mod run_summary;
 mod text;
+mod top_finding;
 mod unreadable;
 mod unreviewable;
+mod upstream;
 
 use plangate_base::parallel;
 use plangate_guardrails::objects::moved_blocks;
@@ -39,18 +54,20 @@ use plangate_records::run::Run;
 pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
 pub use decision::{Waiting, facts};
-pub use fact::{Fact, FactKind, Weight};
-pub use findings::{
-    Explained, Judged, by_gravity, explain, explain_all, explain_run, finding, gravest_first, settings,
-};
+pub use fact::{Fact, FactKind, Weight, severity_sign};
+pub use findings::{Finding, Judged, explain, finding, settings, severities};
+pub use grouping::{DiffSection, GroupSummary, ValueRow, ValueTable};
 pub use model::{
-    Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Loss, Mark, Member, Overview, Row, Unreadable,
+    Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
 };
-pub use plangate_guardrails::Gravity;
 pub use plangate_guardrails::revisions::is_revision;
+pub use plangate_guardrails::{Severity, SeverityCounts};
 pub use redaction_notes::redaction_notes;
+pub use run_summary::{RunContext, RunSummary, explain_run};
 pub use text::{Marks, TextStyle};
+pub use top_finding::TopFinding;
 pub use unreviewable::UnreviewableWarning;
+pub use upstream::upstream_differences;
 
 impl Overview {
     /// The overview of a projection that was not judged.
@@ -68,15 +85,13 @@ impl Overview {
     /// The overview of a projection. What a finding is about has a line of its own.
     #[must_use]
     pub fn with_findings(view: &ProjectionView<'_>, findings: &[FindingRecord]) -> Self {
-        let found = fold::Found::of(findings);
         let plan = &view.plan;
-        let losses = losses::of(&view.resources);
-        let resources = Vec::from_iter(view.resources.iter().zip(&losses));
-        let planned = parallel::map(&resources, |(one, loss)| resource::planned(one, loss.as_ref(), &found));
+        let planned = resource::all_planned(view, findings);
         let gaps = || (unreadable::rank(&view.redacted_changes()).collect(), UnknownValues::from_plan(view));
         let (groups, (unreadable, unknown)) = parallel::join(planned.len(), || group::group(planned.into_iter()), gaps);
         Self {
             summary: summary(view),
+            counts: counts::change_counts(view),
             notes: notes::before(plan),
             invocations: plan.invocations.iter().map(notes::invocation).collect(),
             groups,
@@ -88,7 +103,6 @@ impl Overview {
             redactions: Vec::new(),
             unknown,
             refreshes: view.resources.iter().filter_map(instance_refresh::of).collect(),
-            losses: losses.into_iter().flatten().collect(),
             moved_blocks: moved_blocks(findings, view),
             unlocks: plan.options.unlock.is_some(),
         }

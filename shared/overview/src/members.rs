@@ -16,9 +16,13 @@ struct Family<'m> {
 
 /// The addresses of `members`. Instances of one resource share a text: `aws_instance.web[0 to 4]`, `aws_instance.web["a", "b"]`.
 pub(super) fn addresses(members: &[Member]) -> Vec<String> {
+    compact(members.iter().map(|member| &member.address))
+}
+
+fn compact<'a>(addresses: impl Iterator<Item = &'a String>) -> Vec<String> {
     let mut families: Vec<Family<'_>> = Vec::new();
-    for member in members {
-        let (base, key) = split(&member.address);
+    for address in addresses {
+        let (base, key) = split(address);
         match families.last_mut().filter(|family| family.base == base && !key.is_empty()) {
             Some(family) => family.keys.push(key),
             None => families.push(Family { base, keys: vec![key] }),
@@ -29,9 +33,14 @@ pub(super) fn addresses(members: &[Member]) -> Vec<String> {
 
 /// The addresses of at most [`SOME`] members, of fewer if they are long, and how many more there are.
 pub(super) fn some(members: &[Member]) -> String {
-    let first = |count: usize| addresses(members.get(..count).unwrap_or(members)).join(", ");
+    some_addresses(&Vec::from_iter(members.iter().map(|member| member.address.clone())))
+}
+
+/// Like [`some`], for addresses.
+pub(super) fn some_addresses(addresses: &[String]) -> String {
+    let first = |count: usize| compact(addresses.iter().take(count)).join(", ");
     let count = (2..=SOME).rfind(|count| first(*count).len() <= ROOM).unwrap_or(1);
-    let (shown, more) = (first(count), members.len().saturating_sub(count));
+    let (shown, more) = (first(count), addresses.len().saturating_sub(count));
     if more > 0 { format!("{shown} and {more} more") } else { shown }
 }
 

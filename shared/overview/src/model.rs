@@ -3,6 +3,7 @@
 use plangate_guardrails::objects::Remains;
 use plangate_guardrails::unknown_values::UnknownValues;
 use plangate_projection::Users;
+use plangate_records::run::change_counts::ChangeCounts;
 
 /// What an apply does to a resource. The order is that of the overview.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -54,6 +55,22 @@ impl Effect {
             Self::Create => "create",
             Self::Relocate => "move",
             Self::Read => "read",
+        }
+    }
+
+    /// The heading of the resources with this effect. It avoids the engine's words, which count a replacement twice.
+    #[must_use]
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Destroy => "Deletions",
+            Self::Replace => "Replacements",
+            Self::Forget => "Removed from the state",
+            Self::Unknown => "Unknown actions",
+            Self::Revise => "New revisions",
+            Self::Update => "Updates",
+            Self::Create => "New resources",
+            Self::Relocate => "Moves and imports",
+            Self::Read => "Data sources",
         }
     }
 
@@ -174,19 +191,15 @@ pub struct InstanceRefresh {
 
 /// What the plan itself does not show about a destroyed object.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Loss {
-    /// The address.
-    pub address: String,
+pub(crate) struct Loss {
     /// What remains of its data, if it holds any.
-    pub remains: Option<Remains>,
+    pub(crate) remains: Option<Remains>,
     /// The resources that still name it.
-    pub users: Option<Users>,
-    /// Whether it is only the former revision.
-    pub is_revision: bool,
+    pub(crate) users: Option<Users>,
 }
 
 /// A resource of a group.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Member {
     /// The address.
     pub address: String,
@@ -199,7 +212,7 @@ pub struct Member {
 }
 
 /// An action of a provider that the apply runs.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Invocation {
     /// The address, and the event that starts the action.
     pub title: String,
@@ -208,7 +221,7 @@ pub struct Invocation {
 }
 
 /// A hidden value that changes, or may change. Its texts are those of the projection: [`Self::place`] makes them inert.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Unreadable {
     /// The address of the resource or action, as the projection has it. `None` for an output.
     pub address: Option<String>,
@@ -219,10 +232,12 @@ pub struct Unreadable {
 }
 
 /// A change as people read it.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Overview {
-    /// The number of changes: `Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.`
+    /// The number of changes: `Plan: 1 to add, 0 to change, 0 to destroy.`
     pub summary: String,
+    /// The numbers in that line.
+    pub counts: ChangeCounts,
     /// What a reader must know before the changes, one sentence or two each.
     pub notes: Vec<String>,
     /// Actions of providers.
@@ -245,8 +260,6 @@ pub struct Overview {
     pub unknown: UnknownValues,
     /// The groups of instances that are replaced, although no resource of the plan is.
     pub refreshes: Vec<InstanceRefresh>,
-    /// The destroyed objects that hold data or are still used.
-    pub losses: Vec<Loss>,
     /// The `moved` blocks that findings advise, each with several lines.
     pub moved_blocks: Vec<String>,
     /// Whether the run removes the lock of the state.

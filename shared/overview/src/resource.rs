@@ -6,18 +6,20 @@ use std::collections::BTreeMap;
 use std::collections::HashSet;
 
 use plangate_base::display::inert;
+use plangate_base::parallel;
 use plangate_guardrails::policy_preview::PolicyPreview;
+use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::revisions::is_revision;
 use plangate_plan::actions::Actions;
 use plangate_plan::display::inline;
 use plangate_plan::value::Value;
-use plangate_projection::{Attribute, Origin, Proof, ResourceChange, Shown};
+use plangate_projection::{Attribute, Origin, ProjectionView, Proof, ResourceChange, Shown};
 
 use crate::compare::{self, UNKNOWN, borrow, is_below, top};
 use crate::fold::{self, Found};
 use crate::heading::{action, because, origin};
 use crate::model::{Content, Effect, Folded, Line, Loss, Mark, Member};
-use crate::{hidden, replacement};
+use crate::{hidden, losses, replacement};
 
 /// The attributes that identify an object to people.
 const IDENTIFYING: [&str; 4] = ["arn", "id", "name", "tags.Name"];
@@ -35,7 +37,7 @@ pub(super) struct Heading {
 }
 
 /// A resource with its lines.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(super) struct Resource {
     pub(super) heading: Heading,
     pub(super) member: Member,
@@ -46,8 +48,14 @@ pub(super) struct Resource {
 /// Adds the lines of attributes, and returns how many of them have none.
 type Comparison = fn(&[Attribute<Value<'_>>], &mut Vec<Line>) -> usize;
 
-/// A resource that the plan changes.
-pub(super) fn planned(resource: &ResourceChange<'_, Value<'_>>, loss: Option<&Loss>, found: &Found<'_>) -> Resource {
+/// The resources that a plan changes. What a finding is about has a line of its own.
+pub(super) fn all_planned(plan: &ProjectionView<'_>, findings: &[FindingRecord]) -> Vec<Resource> {
+    let found = Found::of(findings);
+    let resources = Vec::from_iter(plan.resources.iter().zip(losses::of(&plan.resources)));
+    parallel::map(&resources, |(resource, loss)| planned(resource, loss.as_ref(), &found))
+}
+
+fn planned(resource: &ResourceChange<'_, Value<'_>>, loss: Option<&Loss>, found: &Found<'_>) -> Resource {
     let mut one = with_values(resource, found);
     // The cause of a replacement stays first.
     let position = if one.heading.effect == Effect::Destroy { 0 } else { one.lines.len() };

@@ -62,7 +62,7 @@ Changes to outputs:
   + plain  = "hello"
   ~ secret = (sensitive value)
 
-Plan: 1 to add, 1 to change, 1 to destroy, 1 to replace, 1 to forget.
+Plan: 2 to add, 1 to change, 2 to destroy, 1 to forget.
 "#;
     assert_eq!(rendered(document, Marks::Plain), expected);
 }
@@ -172,7 +172,7 @@ fn equal_changes_are_one_group_and_the_different_one_is_alone() {
   ~ aws_x.r[20] will be updated in place
       ~ v = 80 -> 0
 
-Plan: 0 to add, 49 to change, 1 to destroy, 0 to replace.
+Plan: 0 to add, 49 to change, 1 to destroy.
 ";
     assert_eq!(text, expected);
 }
@@ -199,7 +199,7 @@ fn a_group_shows_what_differs_and_leaves_out_who_differs_from_most() {
       + kms  = true
       + name = "b-3"
 
-Plan: 5 to add, 0 to change, 0 to destroy, 0 to replace.
+Plan: 5 to add, 0 to change, 0 to destroy.
 "#;
     assert_eq!(text, expected);
 }
@@ -215,7 +215,7 @@ fn a_brief_text_names_what_it_leaves_out_and_a_filter_shows_one_effect() {
     assert!(brief.contains("--full shows") && brief.len() < 900, "{brief}");
     assert!(overview.text(&TextStyle::default()).contains(&"x".repeat(1000)));
     let only = overview.text(&TextStyle { only: &[Effect::Destroy], ..TextStyle::default() });
-    assert_eq!(only, "Plan: 0 to add, 2 to change, 0 to destroy, 0 to replace.\n");
+    assert_eq!(only, "Plan: 0 to add, 2 to change, 0 to destroy.\n");
     assert_eq!(overview.tally(Tense::Planned), "2 to change");
     assert_eq!(overview.tally(Tense::Done), "2 changed");
 }
@@ -344,21 +344,4 @@ fn a_long_policy_in_a_new_element_is_unfolded() {
     let policy = json!({"Action": "s3:*", "Resource": "x".repeat(100)}).to_string();
     let lines = lines_of(json!({"before": {"inline": []}, "after": {"inline": [{"policy": policy}]}}));
     assert_eq!(lines[2..4], ["+ policy: JSON {", r#"+ Action: "s3:*""#]);
-}
-
-#[test]
-fn a_plan_with_an_unknown_action_is_not_said_to_destroy_nothing() {
-    let examples = include_str!("../../../docs/schemas/examples/run.v1.json");
-    let mut run = serde_json::from_str::<Vec<Run>>(examples).unwrap().remove(0);
-    run.status = plangate_records::run::lifecycle::Status::AwaitingApproval;
-    for (action, is_said) in [("update", true), ("dance", false)] {
-        let document = plan(&update("y", "{}", "{}").replace("update", action));
-        let projection = Projection::from_plan(
-            &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
-            &RedactionPolicy::default(),
-        );
-        let overview = Overview::of(&ProjectionView::parse(projection.bytes()).unwrap());
-        let facts = facts(&run, Some(&overview), &[], Waiting::default());
-        assert_eq!(facts.contains(&Fact::new("destroys", "nothing", Weight::Plain)), is_said);
-    }
 }

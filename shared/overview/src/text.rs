@@ -40,6 +40,14 @@ pub struct TextStyle<'a> {
 }
 
 impl Overview {
+    /// Like [`Self::text`], without the number of changes.
+    #[must_use]
+    pub fn diff(&self, style: &TextStyle<'_>) -> String {
+        let mut writer = Writer { out: String::new(), style };
+        writer.everything(self);
+        writer.out.trim_end().to_owned()
+    }
+
     /// The overview as text. The last line is the number of changes.
     #[must_use]
     pub fn text(&self, style: &TextStyle<'_>) -> String {

@@ -60,7 +60,7 @@ impl UnreviewableWarning {
     pub fn to_facts(&self) -> [Fact; 2] {
         [
             Fact::new("unknown", &self.headline, Weight::Notice).with_kind(FactKind::Unreviewable),
-            Fact::new("to review", &self.remedy, Weight::Plain),
+            Fact::new("to review", &self.remedy, Weight::Plain).with_kind(FactKind::Unreviewable),
         ]
     }
 
@@ -72,7 +72,7 @@ impl UnreviewableWarning {
 }
 
 /// `2 policies and 1 network rule cannot be reviewed`, unless `values` is empty.
-pub(crate) fn summary(values: &[UnreviewableValue]) -> Option<String> {
+fn summary(values: &[UnreviewableValue]) -> Option<String> {
     let definitions = definitions(values);
     let nouns = [
         (DefinitionKind::Policy, "policy", "policies"),

@@ -1,6 +1,6 @@
 //! The change: a section for each effect, and one for each of the other parts of a plan.
 
-use plangate_overview::{Effect, Group, Invocation, Line, Mark, Member, Overview, Tense};
+use plangate_overview::{Effect, Group, Invocation, Line, Mark, Member, Overview};
 
 use crate::lines;
 use crate::markup::Html;
@@ -84,7 +84,7 @@ fn sections(overview: &Overview) -> Vec<Section<'_>> {
     for effect in Effect::ALL {
         let groups: Vec<&Group> = overview.groups.iter().filter(|group| group.effect == effect).collect();
         let count = overview.resources(effect).count();
-        add(effect.word(), count, effect.counted(count, Tense::Planned), Content::Groups(groups));
+        add(effect.word(), count, format!("{} ({count})", effect.title()), Content::Groups(groups));
     }
     let count = overview.outputs.len();
     add("outputs", count, counted(count, "output"), Content::Lines(&overview.outputs));

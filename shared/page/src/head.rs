@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
-use plangate_overview::{Explained, Fact, Weight, facts};
+use plangate_overview::{Fact, FactKind, Finding, RunSummary, Weight};
 use plangate_records::run::Choice;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
@@ -13,7 +13,7 @@ use crate::{Page, RunPart};
 /// Writes the beginning of the page.
 pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
     html.raw("<header>\n<h1>").text(&inert(page.heading)).raw("</h1>\n");
-    if let Some(RunPart { run, .. }) = &page.run {
+    if let Some(RunPart { summary: RunSummary { run, .. }, .. }) = &page.run {
         html.raw("<p class=").raw(tone(run.status)).raw(">").text(&run.qualified(run.status.in_words())).raw("\n");
     }
     html.raw("<p class=tally>").text(&page.tally()).raw("\n");
@@ -22,9 +22,9 @@ pub(crate) fn write(html: &mut Html, page: &Page<'_>) {
     }
     if let Some(part) = &page.run {
         html.raw("<dl>\n");
-        write_facts(html, &facts(part.run, Some(page.overview), part.findings, part.waiting));
+        write_facts(html, &part.summary.facts);
         write_times(html, part);
-        html.raw("<dt>shown<dd>").text(&page.overview.shown("below")).raw("; long parts unfold\n</dl>\n");
+        html.raw("</dl>\n");
     }
     html.raw("</header>\n");
 }
@@ -40,20 +40,36 @@ const fn tone(status: Status) -> &'static str {
 
 pub(crate) fn write_facts(html: &mut Html, facts: &[Fact]) {
     let mut last = "";
-    for Fact { label, text, weight, at, is_link, .. } in facts {
-        if *label != last {
-            html.raw("<dt>").text(label);
-        }
-        last = label;
-        html.raw(value_tag(*weight));
-        match text.split_once("://").filter(|_| *is_link) {
-            Some((_, shown)) => html.raw("<a").attribute("href", text).raw(">").text(shown).raw("</a>"),
-            None => html.text(text),
-        };
-        if let Some(at) = at {
-            time(html.raw(if text.is_empty() { "" } else { " " }), *at);
+    for fact in facts {
+        if let FactKind::Finding(severity) = fact.kind {
+            html.raw("<dt><span class=\"severity ")
+                .raw(severity.code())
+                .raw("\">")
+                .text(fact.label)
+                .raw("</span><dd class=finding>");
         } else {
-            html.raw("\n");
+            if fact.label != last {
+                html.raw("<dt>").text(fact.label);
+            }
+            html.raw(value_tag(fact.weight));
+        }
+        last = fact.label;
+
+        match fact.text.split_once("://").filter(|_| fact.is_link) {
+            Some((_, shown)) => html.raw("<a").attribute("href", &fact.text).raw(">").text(shown).raw("</a>"),
+            None if fact.is_prose() => html.prose(&fact.text),
+            None => html.text(&fact.text),
+        };
+        if let Some(at) = fact.at {
+            time(html.raw(if fact.text.is_empty() { "" } else { " " }), at);
+        }
+
+        let location = fact.location();
+        if !location.is_empty() {
+            html.raw(" <small>").text(&location).raw("</small>");
+        }
+        if !fact.detail.is_empty() {
+            html.raw("<small>").prose(&fact.detail).raw("</small>");
         }
     }
 }
@@ -68,7 +84,7 @@ pub(crate) const fn value_tag(weight: Weight) -> &'static str {
 }
 
 fn write_times(html: &mut Html, part: &RunPart<'_>) {
-    let run = part.run;
+    let run = part.summary.run;
     if let Some(decision) = &run.decision {
         let choice = match decision.choice {
             Choice::Approve => "approved by ",
@@ -91,7 +107,7 @@ pub(crate) fn time(html: &mut Html, at: Timestamp) {
 }
 
 /// The findings with the settings behind them, for people who work on the policy.
-pub(crate) fn write_settings(html: &mut Html, findings: &[Explained]) {
+pub(crate) fn write_settings(html: &mut Html, findings: &[Finding]) {
     if findings.is_empty() {
         return;
     }
@@ -106,7 +122,7 @@ pub(crate) fn write_settings(html: &mut Html, findings: &[Explained]) {
 pub(crate) fn write_end(html: &mut Html, page: &Page<'_>) {
     let digest = page.projection.to_string();
     html.raw("<footer>\n");
-    if let Some(RunPart { run, at, findings, .. }) = &page.run {
+    if let Some(RunPart { summary: RunSummary { run, findings, .. }, at }) = &page.run {
         write_settings(html, findings);
         let id = run.id.as_str();
         if run.status == Status::AwaitingApproval {

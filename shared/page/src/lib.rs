@@ -18,8 +18,7 @@ use base64::engine::general_purpose::STANDARD;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
-use plangate_overview::{Explained, Overview, Tense, Waiting};
-use plangate_records::run::Run;
+use plangate_overview::{Overview, RunSummary, Tense};
 
 use markup::Html;
 pub use status::{StatusEntry, StatusPage, StatusSection};
@@ -45,14 +44,10 @@ pub struct Page<'a> {
 /// What a page shows of a run.
 #[derive(Debug, Clone, Copy)]
 pub struct RunPart<'a> {
-    /// The run.
-    pub run: &'a Run,
-    /// The findings of its guardrails.
-    pub findings: &'a [Explained],
+    /// The summary.
+    pub summary: &'a RunSummary<'a>,
     /// The time at which the page is written.
     pub at: Timestamp,
-    /// What its workspace waits for at that time.
-    pub waiting: Waiting,
 }
 
 impl Page<'_> {
@@ -70,7 +65,7 @@ impl Page<'_> {
 
     /// What happens to how many resources.
     fn tally(&self) -> String {
-        let tense = self.run.map_or(Tense::Planned, |part| Tense::of(part.run));
+        let tense = self.run.map_or(Tense::Planned, |part| Tense::of(part.summary.run));
         let tally = self.overview.tally(tense);
         if tally.is_empty() { self.overview.summary.clone() } else { tally }
     }

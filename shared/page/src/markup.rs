@@ -23,6 +23,18 @@ impl Html {
         self.escaped(text, "&<>")
     }
 
+    /// Adds a sentence, and sets the names between its backticks as code.
+    pub(crate) fn prose(&mut self, text: &str) -> &mut Self {
+        for (index, piece) in text.split('`').enumerate() {
+            if index % 2 == 0 {
+                self.text(piece);
+            } else {
+                self.raw("<code>").text(piece).raw("</code>");
+            }
+        }
+        self
+    }
+
     /// Adds an attribute to the element that has just been opened.
     pub(crate) fn attribute(&mut self, name: &'static str, value: &str) -> &mut Self {
         self.raw(" ").raw(name).raw("=\"").escaped(value, "&<>\"'").raw("\"")

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use plangate_overview::{Explained, Fact, Overview};
+use plangate_overview::{DiffSection, Fact, Finding, Overview};
 
 use crate::markup::Html;
 use crate::{change, head};
@@ -34,20 +34,48 @@ pub fn facts(facts: &[Fact]) -> Markup {
     })
 }
 
-/// A change. Only one change of a page can have a search.
+/// A change.
 #[must_use]
-pub fn change(overview: &Overview, has_search: bool) -> Markup {
+pub fn change(overview: &Overview) -> Markup {
     Markup::of(|html| {
-        if has_search {
-            change::write_controls(html, overview);
+        change::write_controls(html, overview);
+        change::write_sections(html.raw("<div"), overview, true);
+        html.raw("</div>\n");
+    })
+}
+
+/// A sentence with names in backticks.
+#[must_use]
+pub fn prose(text: &str) -> Markup {
+    Markup::of(|html| _ = html.prose(text))
+}
+
+/// What several workspaces change alike, with the tables of the values that differ.
+#[must_use]
+pub fn diff_section(section: &DiffSection) -> Markup {
+    Markup::of(|html| {
+        html.raw("<h2>").text(&section.title).raw("</h2>\n");
+        if !section.workspaces.is_empty() {
+            html.raw("<p class=soft>in ").text(&section.workspaces).raw("</p>\n");
         }
-        change::write_sections(html.raw("<div"), overview, has_search);
+        for note in &section.overview.notes {
+            html.raw("<p class=notice>").text(note).raw("</p>\n");
+        }
+
+        change::write_sections(html.raw("<div"), &section.overview, false);
+        for table in &section.tables {
+            html.raw("<section><h2><code>").text(&table.place).raw("</code></h2>\n<dl>");
+            for row in &table.rows {
+                html.raw("<dt>").text(&row.workspaces).raw("<dd>").text(&row.value);
+            }
+            html.raw("</dl></section>\n");
+        }
         html.raw("</div>\n");
     })
 }
 
 /// Findings with the settings behind them.
 #[must_use]
-pub fn settings(findings: &[Explained]) -> Markup {
+pub fn settings(findings: &[Finding]) -> Markup {
     Markup::of(|html| head::write_settings(html, findings))
 }

@@ -2,7 +2,7 @@
 
 use plangate_base::display::inert;
 use plangate_base::time::Timestamp;
-use plangate_overview::Explained;
+use plangate_overview::TopFinding;
 
 use crate::head::{time, value_tag};
 use crate::markup::Html;
@@ -40,7 +40,7 @@ pub struct StatusEntry<'a> {
     /// What there is to know.
     pub text: &'a str,
     /// The gravest finding of a run.
-    pub finding: Option<&'a Explained>,
+    pub finding: Option<&'a TopFinding>,
     /// The commands for the next step.
     pub next: &'a [String],
 }
@@ -74,8 +74,8 @@ impl StatusPage<'_> {
                 .raw("</h2>\n<dl class=entries>\n");
             for entry in &section.entries {
                 html.raw("<div><dt>").text(&inert(entry.name)).raw("</dt> <dd>").text(&inert(entry.text)).raw("</dd>");
-                if let Some(fact) = entry.finding.map(Explained::fact) {
-                    html.raw(" ").raw(value_tag(fact.weight)).text(fact.label).raw(": ").text(&fact.text).raw("</dd>");
+                if let Some(fact) = entry.finding.map(TopFinding::to_fact) {
+                    html.raw(" ").raw(value_tag(fact.weight)).text(fact.label).raw(": ").prose(&fact.text).raw("</dd>");
                 }
                 for next in entry.next {
                     html.raw(" <dd><code>").text(&inert(next)).raw("</code></dd>");

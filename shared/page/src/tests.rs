@@ -3,6 +3,7 @@
 use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Row};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView};
+use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_secrets::RedactionPolicy;
 
@@ -47,11 +48,11 @@ fn a_change_is_a_list_of_paths_and_values() {
     ));
     let expected = r#">
 <section id=update class=update>
-<h2>1 to change</h2>
+<h2>Updates (1)</h2>
 <details open><summary><b>aws_x.web</b></summary><p>id "i-1" · 2 unchanged or unset<dl><dt>ami<dd><del>"a"</del> → <ins>"b"</ins></dl></details>
 </section>
 <section id=create class=create>
-<h2>1 to create</h2>
+<h2>New resources (1)</h2>
 <details open><summary><b>aws_x.new</b></summary><dl><dt>n<dd>1</dl></details>
 </section>
 <section id=outputs class=outputs>
@@ -61,7 +62,7 @@ fn a_change_is_a_list_of_paths_and_values() {
 </section>
 "#;
     assert_eq!(change(&html), expected);
-    assert!(html.contains("<title>shop: 1 to change, 1 to create, 1 output to change</title>"), "{html}");
+    assert!(html.contains("<title>shop: 1 to add, 1 to change, 1 output to change</title>"), "{html}");
 }
 
 /// A change with a hostile text in each place, and each way in which a value is written.
@@ -101,7 +102,7 @@ fn hostile() -> Overview {
         variables: lines.clone(),
         unreadable: vec![plangate_overview::Unreadable { address: Some(text()), path: text(), is_access: true }],
         refreshes: vec![plangate_overview::InstanceRefresh { address: text(), causes: vec![text()], is_certain: true }],
-        losses: Vec::new(),
+        counts: Default::default(),
         moved_blocks: Vec::new(),
         unlocks: false,
     }
@@ -114,18 +115,22 @@ fn text_of_a_plan_or_a_run_never_becomes_markup() {
     run.purpose.as_mut().unwrap().message = Some(HOSTILE.parse().unwrap());
     run.purpose.as_mut().unwrap().branch = Some(HOSTILE.parse().unwrap());
     let text = || HOSTILE.to_owned();
-    let gravity = plangate_overview::Gravity::Danger;
-    let findings = [Explained { reason: text(), text: text(), brief: text(), setting: None, gravity, rank: 0 }];
-    let part = RunPart { run: &run, findings: &findings, at: run.updated_at, waiting: Waiting::default() };
+    let mut summary = RunSummary::new(&run, None, Default::default());
+    let mut finding =
+        plangate_overview::Finding::new(plangate_overview::Severity::Critical, format!("{HOSTILE} `{HOSTILE}`"));
+    (finding.resources, finding.details, finding.reasons) = (vec![text() + "."], vec![text()], vec![text()]);
+    summary.facts.push(finding.to_fact());
+    summary.findings.push(finding);
+    let part = RunPart { summary: &summary, at: run.updated_at };
     let html = Page { heading: HOSTILE, run: Some(part), overview: &overview, projection: Digest::of(b"") }.html();
     let plain = html.replace(STYLE, "").replace(SCRIPT, "");
     // The only link is the pull request, whose type allows nothing but a web address.
     let request = "github.com/acme/infrastructure/pull/42";
     let plain = plain.replace(&format!("<a href=\"https://{request}\">{request}</a>"), "");
     let known = [
-        "!doctype", "b", "button", "dd", "del", "details", "div", "dl", "dt", "em", "fieldset", "footer", "form", "h1",
-        "h2", "header", "html", "i", "input", "ins", "label", "legend", "li", "main", "meta", "output", "p", "pre",
-        "script", "section", "small", "style", "summary", "time", "title", "ul",
+        "!doctype", "b", "button", "code", "dd", "del", "details", "div", "dl", "dt", "em", "fieldset", "footer",
+        "form", "h1", "h2", "header", "html", "i", "input", "ins", "label", "legend", "li", "main", "meta", "output",
+        "p", "pre", "script", "section", "small", "span", "style", "summary", "time", "title", "ul",
     ];
     for tag in plain.split('<').skip(1) {
         let name = tag.trim_start_matches('/').split([' ', '>', '\n']).next().unwrap();
@@ -155,21 +160,18 @@ fn the_policy_permits_exactly_the_style_and_the_script_of_the_page() {
 fn a_run_begins_with_the_facts_of_its_decision() {
     let (overview, run) = (overview(NOTHING), run());
     let of = |run: &Run| {
-        let part = RunPart { run, findings: &[], at: run.updated_at, waiting: Waiting::default() };
+        let part = RunPart { summary: &RunSummary::new(run, None, Default::default()), at: run.updated_at };
         Page { heading: "payments", run: Some(part), overview: &overview, projection: Digest::of(b"") }.html()
     };
     let html = of(&run);
-    let expected = "<h1>payments</h1>\n<p class=waits>waits for approval\n<p class=tally>No changes.\n";
+    let expected = "<h1>payments</h1>\n<p class=waits>awaiting approval\n<p class=tally>No changes.\n";
     assert!(html.contains(expected), "{html}");
-    assert!(html.contains("<dt>why<dd>Open port 443 for the shop\n"), "{html}");
+    assert!(html.contains("<dt>why<dd>Open port 443 for the shop<"), "{html}");
     assert!(html.contains(&format!("<pre>plangate approve {} --projection {}\n", run.id, Digest::of(b""))), "{html}");
     assert!(html.contains("<time datetime=\"2026-11-30T10:01:12Z\">2026-11-30 10:01:12 UTC</time>"), "{html}");
     // Nobody can decide any more.
     let ended = of(&Run { status: Status::Expired, ended_at: Some(run.updated_at), ..run });
-    assert!(
-        ended.contains("<p class=ended>expired without a decision\n") && !ended.contains("plangate approve"),
-        "{ended}"
-    );
+    assert!(ended.contains("<p class=ended>expired\n") && !ended.contains("plangate approve"), "{ended}");
 }
 
 #[test]

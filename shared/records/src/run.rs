@@ -2,6 +2,8 @@
 
 pub mod approval_rights;
 pub mod approvers;
+pub mod batch;
+pub mod change_counts;
 pub mod confirmation;
 pub mod drift;
 pub mod engine_log;
@@ -15,6 +17,7 @@ pub mod provenance;
 pub mod shadow_review;
 pub mod state_lock;
 pub mod state_tracker;
+pub mod upstream_comparison;
 pub mod wording;
 
 use plangate_base::digest::Digest;
@@ -27,6 +30,7 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::{Kind, LockFile, Phase, PlanExit, PlanOptions, ProjectionRecord, StoredObject};
 use plangate_base::untrusted;
 use plangate_guardrails::Eligible;
+use plangate_guardrails::SeverityCounts;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
 use plangate_plan::provider_target::{ProviderTarget, account_of, common_account};
 use plangate_plan::setup::{CheckoutPaths, EngineWarnings, ProviderVersion};
@@ -534,6 +538,12 @@ pub struct Run {
     /// The result of the guardrails.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub guardrails: Option<GuardrailRecord>,
+    /// The number of findings of each severity. Absent without findings, before record format 5, and for a projection over 16 MiB.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub severities: Option<SeverityCounts>,
+    /// The number of replacements that keep the old object (`destroy = false`), if any. `counts` leaves them out.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub kept_replacements: Option<u64>,
     /// The review.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub review: Option<ReviewRecord>,

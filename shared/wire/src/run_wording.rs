@@ -1,7 +1,8 @@
 //! The answer about a run in words, for the command line and the console.
 
 use plangate_base::display::{count, inert};
-use plangate_overview::{Explained, Fact, Gravity, NOT_COMPARED, Overview, Weight};
+use plangate_overview::{Fact, NOT_COMPARED, RunContext, RunSummary, Severity, TopFinding, Weight};
+use plangate_projection::ProjectionView;
 use plangate_records::review::ReviewRecord;
 use plangate_records::review::verdict::Judgement;
 use plangate_records::run::confirmation::ConfirmationResult;
@@ -16,24 +17,43 @@ const REMARKS: usize = 3;
 const LARGEST_IN_LIST: u64 = 1024 * 1024;
 
 impl RunView {
-    /// The facts of the decision, with those that only a reader of the run gets: other owners, and the words of the reviewer.
+    /// Returns what a summary needs besides the record.
     #[must_use]
-    pub fn facts(&self, overview: Option<&Overview>, findings: &[Explained]) -> Vec<Fact> {
-        let mut facts = plangate_overview::facts(&self.run, overview, findings, self.waiting());
-        let behind_findings = facts.iter().rposition(Fact::is_finding).map_or(0, |at| at + 1);
-        let further = self.other_owners.iter().map(owner).chain(self.run.review.iter().flat_map(objections));
-        facts.splice(behind_findings..behind_findings, further);
-        let refused = self.refused_credential.iter();
-        facts.extend(refused.map(|why| Fact::new("apply waits", inert(&why.to_string()), Weight::Notice)));
-        facts
+    pub fn context(&self) -> RunContext<'_> {
+        RunContext {
+            limits: self.limits,
+            plan_bytes: self.projection_bytes(),
+            waiting: self.waiting(),
+            upstream: &self.upstream,
+        }
     }
 
-    /// Whether a list should read the projection, to describe `gravest`, the gravest finding of the record.
+    /// Summarizes the run with what only its readers get: other owners, and the words of the automated reviewer.
     #[must_use]
-    pub fn is_worth_describing(&self, gravest: Option<&Explained>) -> bool {
+    pub fn summary<'a>(&'a self, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
+        let mut summary = RunSummary::new(&self.run, plan, self.context());
+        summary.workspace = self.workspace_name.as_deref().map_or(summary.workspace, inert);
+        summary.insert_after_findings(
+            self.other_owners.iter().map(owner).chain(self.run.review.iter().flat_map(objections)),
+        );
+
+        let refused = self.refused_credential.iter();
+        summary.facts.extend(refused.map(|why| Fact::new("apply waits", inert(&why.to_string()), Weight::Notice)));
+        summary
+    }
+
+    /// Returns what a list shows of the findings.
+    #[must_use]
+    pub fn top_finding(&self, plan: Option<&ProjectionView<'_>>) -> Option<TopFinding> {
+        TopFinding::new(&self.run, plan, self.context())
+    }
+
+    /// Whether a list should read the plan to get the headline of `top`.
+    #[must_use]
+    pub fn is_worth_describing(&self, top: Option<&TopFinding>) -> bool {
         let is_small = self.projection_bytes().is_some_and(|bytes| bytes <= LARGEST_IN_LIST);
-        let is_more_than_a_limit = gravest.is_some_and(|finding| finding.gravity != Gravity::Limit);
-        self.run.status == Status::AwaitingApproval && is_small && is_more_than_a_limit
+        let least = if self.run.status == Status::AwaitingApproval { Severity::Medium } else { Severity::High };
+        is_small && top.is_some_and(|top| top.severity() <= least)
     }
 
     /// Whether the apply was confirmed, in one line. `None` if its workspace does not ask for that.

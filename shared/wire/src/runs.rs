@@ -11,6 +11,7 @@ use plangate_overview::Waiting;
 use plangate_projection::FORMAT;
 use plangate_records::advice::NextStep;
 use plangate_records::run::approvers::MissingApproval;
+use plangate_records::run::upstream_comparison::UpstreamComparison;
 use plangate_records::run::{Origin, PurgeRecord, Run};
 use schemars::{JsonSchema, json_schema};
 use serde::{Deserialize, Serialize};
@@ -122,6 +123,9 @@ pub struct RunView {
     /// The other workspaces that own objects of the plan, as far as the caller may read them. Lists do not have it.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub other_owners: Vec<OtherOwner>,
+    /// How the plan differs from what upstream workspaces have applied, as far as the caller may read them. Lists do not have it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub upstream: Vec<UpstreamComparison>,
     /// A link to the change as a page for browsers, which ends with the plan. Whoever has it can read the page. Lists do not have it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
@@ -168,6 +172,7 @@ impl From<Run> for RunView {
             bundle_purged: None,
             confirmation: None,
             other_owners: Vec::new(),
+            upstream: Vec::new(),
             page: None,
         }
     }

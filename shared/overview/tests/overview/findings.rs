@@ -14,7 +14,7 @@ mod unset;
 
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails, Outcome};
-use plangate_overview::{Judged, explain};
+use plangate_overview::{Finding, Judged, explain};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView};
 use serde_json::{Value, json};
@@ -56,6 +56,16 @@ struct Judgement {
     projection: Value,
 }
 
+/// The sentences, the grades, and after `, in ` the resources.
+fn as_text(finding: &Finding) -> String {
+    let sentences =
+        Vec::from_iter([&finding.headline].into_iter().chain(&finding.details).chain(&finding.remedy).cloned())
+            .join(". ");
+    let grades = Vec::from_iter(finding.grades.iter().map(|grade| grade.code())).join(", ");
+    let grades = if grades.is_empty() { grades } else { format!(" ({grades})") };
+    format!("{sentences}{grades}, in {}", finding.resources.join(", "))
+}
+
 fn judge(plan: &Value) -> Judgement {
     judge_by(plan, json!({}), GuardContext::default())
 }
@@ -74,7 +84,7 @@ fn judge_by(plan: &Value, mut policy: Value, context: GuardContext) -> Judgement
         findings: outcome.findings().iter().map(ToString::to_string).collect(),
         texts: explain(&outcome.record(policy.digest(), None).findings, &judged)
             .into_iter()
-            .map(|one| one.text)
+            .map(|one| as_text(&one))
             .collect(),
         projection: serde_json::from_slice(projection.bytes()).unwrap(),
         outcome,

@@ -36,8 +36,12 @@ fn every_action_set_has_its_own_words() {
         (r#""read""#, "will be read during the apply", "0 to add"),
         (r#""update""#, "will be updated in place", "1 to change"),
         (r#""delete""#, "will be destroyed", "1 to destroy"),
-        (r#""delete","create""#, "will be destroyed and created again", "1 to replace"),
-        (r#""create","delete""#, "will be created again, then the old one destroyed", "1 to replace"),
+        (r#""delete","create""#, "will be destroyed and created again", "1 to add, 0 to change, 1 to destroy"),
+        (
+            r#""create","delete""#,
+            "will be created again, then the old one destroyed",
+            "1 to add, 0 to change, 1 to destroy",
+        ),
         (r#""forget""#, "will leave the state and go on existing", "1 to forget"),
         (r#""forget","create""#, "will leave the state and go on existing, and another be created", "1 to add"),
         (r#""create","forget""#, "will be created again, and the old one leave the state", "1 to add"),
@@ -88,7 +92,7 @@ fn what_an_action_set_does_not_mention_is_shown_beside_it() {
 
     let imported = change(r#""no-op""#, "", r#""importing":{"id":"bucket-7"},"#);
     assert!(imported.contains("will be imported from \"bucket-7\"\n"), "{imported}");
-    assert!(imported.ends_with("1 to import.\n"), "{imported}");
+    assert!(imported.contains("Plan: 1 to import, 0 to add"), "{imported}");
     let by_identity = change(r#""update""#, "", r#""importing":{"identity":{"bucket":"b"}},"#);
     assert!(by_identity.contains(r#"will be imported from {bucket: "b"}, and will be updated"#), "{by_identity}");
 

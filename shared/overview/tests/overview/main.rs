@@ -11,9 +11,13 @@
 
 mod corpus;
 mod findings;
+mod grouping;
 mod kinds_of_change;
 mod masking;
 mod oracle;
+mod planned_run;
 mod properties;
 mod ranking;
+mod severities;
 mod unmarked;
+mod upstream;

@@ -3,7 +3,7 @@
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::{GuardContext, Guardrails};
-use plangate_overview::{Content, Effect, Group, Overview, Tense, TextStyle, Waiting, Weight, explain_run, facts};
+use plangate_overview::{Content, Effect, Group, Overview, RunContext, RunSummary, Tense, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::Run;
@@ -44,7 +44,7 @@ fn paths(group: &Group) -> Vec<&str> {
     group.lines.iter().map(|line| line.path.as_str()).collect()
 }
 
-/// The facts of a waiting run with the default policy, up to its account: `label: text`, with `!` behind the label of a danger.
+/// The facts of a waiting run with the default policy, up to its account: `label: text`.
 fn first_screen(rows: &[Value]) -> Vec<String> {
     let (text, policy) = (document(rows), Policy::default());
     let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
@@ -55,13 +55,11 @@ fn first_screen(rows: &[Value]) -> Vec<String> {
     run.status = Status::AwaitingApproval;
     run.guardrails = Some(outcome.record(policy.digest(), None));
     let view = ProjectionView::parse(projection.bytes()).unwrap();
-    let findings = explain_run(&run, Some(&view), Some(policy.limits()), None);
-    let facts = facts(&run, Some(&Overview::with_findings(&view, run.findings())), &findings, Waiting::default());
-    let labels = ["destroys", "replaces", "instances", "danger", "finding", "limit", "new revision", "changes"];
-    let facts = facts.iter().filter(|fact| labels.contains(&fact.label));
-    facts
-        .map(|fact| format!("{}{}: {}", fact.label, if fact.weight == Weight::Danger { "!" } else { "" }, fact.text))
-        .collect()
+    let facts =
+        RunSummary::new(&run, Some(&view), RunContext { limits: Some(policy.limits()), ..RunContext::default() }).facts;
+    let facts =
+        facts.iter().filter(|fact| fact.is_finding() || ["instances", "new revision", "changes"].contains(&fact.label));
+    facts.map(|fact| format!("{}: {}", fact.label, fact.text)).collect()
 }
 
 #[test]
@@ -75,9 +73,9 @@ fn a_danger_comes_before_a_possibility_and_a_limit_is_calm() {
     rows.extend((0..10).map(|n| row(&format!("null_{n}"), &["create"], Value::Null, json!({}), json!({}))));
     let screen = first_screen(&rows);
     let labels: Vec<&str> = screen.iter().map(|line| line.split_once(':').unwrap().0).collect();
-    assert_eq!(labels, ["destroys", "danger!", "finding", "limit", "changes"], "{screen:#?}");
+    assert_eq!(labels, ["CRITICAL", "MEDIUM", "LOW", "changes"], "{screen:#?}");
     assert!(
-        screen[1].contains("port 22") && screen[3] == "limit: 12 changes, 10 allowed without a person",
+        screen[0].contains("Port 22") && screen[2].ends_with("(12) is over the auto-approval limit of 10"),
         "{screen:#?}"
     );
     assert!(screen.iter().all(|line| !line.contains("policy: ")), "{screen:#?}");
@@ -99,21 +97,20 @@ fn a_new_revision_is_calm_and_begins_with_its_image() {
     assert_eq!(
         first_screen(&release),
         [
-            "destroys: nothing",
-            "limit: A new revision needs a person, in aws_ecs_task_definition.x",
+            "LOW: A new revision of task definition `api` requires manual approval",
             r#"new revision: aws_ecs_task_definition.x: container_definitions[0].image "…/api:7" → "…/api:8""#
         ]
     );
     let overview = overview_with(&release, &[]);
-    assert_eq!(overview.tally(Tense::Planned), "1 new revision");
+    assert_eq!(overview.tally(Tense::Planned), "1 to add, 1 to destroy");
     assert_eq!(paths(&overview.groups[0]), ["container_definitions[0].name", "container_definitions[0].image", "arn"]);
     assert!(!overview.text(&TextStyle::default()).contains("destroyed"));
 
     let elsewhere = first_screen(&[task_definition("api", "other.example/team/api:8")]);
-    assert!(elsewhere[2].ends_with(r#""registry.example/team/api:7" → "other.example/team/api:8""#), "{elsewhere:#?}");
+    assert!(elsewhere[1].ends_with(r#""registry.example/team/api:7" → "other.example/team/api:8""#), "{elsewhere:#?}");
     assert_eq!(
         first_screen(&[task_definition("other", "registry.example/team/api:8")]),
-        ["replaces!: aws_ecs_task_definition.x (although protected), because of container_definitions"]
+        ["MEDIUM: Task definition `api` is destroyed before its replacement exists"]
     );
 }
 

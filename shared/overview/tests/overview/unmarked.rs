@@ -132,7 +132,7 @@ fn user_data_is_a_difference_of_lines_without_those_that_have_secrets() {
     reads(&script_plan(&old, &new, &[]), &[lines[0], lines[1], "(decoded)", SECRET], &[]);
     let with_secret = script_plan(&old, &new, &[source(SECRET)]);
     reads(&with_secret, &lines, &[SECRET, "H4sI"]);
-    assert_eq!(overview(&with_secret).shown("below"), "everything, below");
+    assert_eq!(overview(&with_secret).unreadable_changes(), None);
     // The encoding is marked elsewhere, so nothing tells which of its lines is the secret.
     reads(&script_plan(&old, &new, &[source(gzip(&new))]), &["(sensitive value, changes)"], &["yum", "H4sI"]);
     let rotated = script_plan(&old, &old.replace(SECRET, "green-door"), &[source("green-door")]);
@@ -383,7 +383,7 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
         json!({"password": SECRET, "size": 2}),
         json!({"password": true}),
     );
-    assert_eq!(overview(&plan(std::slice::from_ref(&unchanged))).shown("below"), "everything, below");
+    assert_eq!(overview(&plan(std::slice::from_ref(&unchanged))).unreadable_changes(), None);
     let task = marked_row(
         "aws_ecs_task_definition",
         json!({"containers": "image 1"}),
@@ -393,7 +393,7 @@ fn people_are_told_which_changes_they_cannot_read_and_the_author_why() {
     let plan = plan(&[unchanged, task, row("aws_iam_role", trust("repo:*"), trust(SECRET))]);
     let overview = overview(&plan);
     let (role, task) = ("aws_iam_role.a (assume_role_policy)", "aws_ecs_task_definition.a (containers)");
-    assert_eq!(overview.shown("below"), format!("below, but 2 changes cannot be read: {role}, {task}"));
+    assert_eq!(overview.unreadable_changes().unwrap(), format!("2 changes cannot be read: {role}, {task}"));
     assert_eq!(overview.unreadable_access().unwrap(), format!("a change of access cannot be read: {role}"));
     parsed(&plan, |document| {
         let redactions = RedactionPolicy::default();

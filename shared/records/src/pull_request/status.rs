@@ -1,7 +1,8 @@
 //! The state of each workspace in a pull request, for the statuses of its newest commit.
 
-use plangate_base::display::{capital, inert};
-use plangate_base::types::{Counts, Kind};
+use plangate_base::display::{capital, count, inert};
+use plangate_base::types::Kind;
+use plangate_guardrails::Severity;
 
 use crate::config::pull_requests::ApplyTime;
 use crate::pull_request::requirements::Stage;
@@ -127,13 +128,17 @@ fn of_plan(run: &Run, apply: ApplyTime, stage: Stage) -> Summary {
 
 /// The number of changes in words: `3 to add, 1 to destroy`.
 fn changes(run: &Run) -> String {
-    let Some(projection) = &run.projection else { return "Changes".to_owned() };
-    let Counts { create, update, delete, replace } = projection.counts;
-    let counts = [(create, "add"), (update, "change"), (replace, "replace"), (delete, "destroy")];
-    let words = counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} to {what}"));
-    let words = words.collect::<Vec<_>>().join(", ");
+    let Some(counts) = run.change_counts() else { return "Changes".to_owned() };
+    let words = counts.to_words(["to add", "to change", "to destroy"]);
     // Outputs, moves and imports are no changes of resources.
-    if words.is_empty() { "No resource to change".to_owned() } else { words }
+    let words = if words.is_empty() { "No resource changes".to_owned() } else { words };
+
+    match run.severities.and_then(|severities| severities.highest()) {
+        Some((severity, number)) if severity <= Severity::High => {
+            format!("{words} ({})", count(number, &format!("{severity} finding")))
+        }
+        _ => words,
+    }
 }
 
 /// The state of all workspaces together: failed if one has failed, passed if all have passed.
@@ -154,6 +159,8 @@ pub fn of_all<'a>(workspaces: impl IntoIterator<Item = (&'a str, State)>) -> Sum
 
 #[cfg(test)]
 mod tests {
+    use plangate_base::types::Counts;
+
     use proptest::prelude::*;
     use proptest::test_runner::RngSeed;
 

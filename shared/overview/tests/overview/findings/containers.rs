@@ -43,7 +43,7 @@ fn only_further_rights_of_a_container_are_findings() {
         (r#"{"environment":[{"name":"privileged","value":"true"}],"healthCheck":{"retries":2}}"#, ""),
         (r#"{"secrets":[],"user":"2000","privileged":false}"#, ""),
         (r#"{"Privileged":true}"#, "Runs with all privileges of the host for `app`"),
-        (r#"{"user":"0:0"}"#, "Runs as root for `app`; Stops setting a user other than root for `app`"),
+        (r#"{"user":"0:0"}"#, "Runs as root for `app`. Stops setting a user other than root for `app`"),
         (r#"{"readonlyRootFilesystem":null}"#, "Makes the root file system writable for `app`"),
         (
             r#"{"name":"new","secrets":[],"readonlyRootFilesystem":false}"#,
@@ -107,6 +107,6 @@ fn logs_that_leave_the_account_are_a_finding() {
     assert_eq!(logging("awslogs"), "");
     assert_eq!(
         logging("splunk"),
-        "Sends the logs elsewhere by the driver `splunk` for `app`; involves the address `example.org` (other-account)"
+        "Sends the logs elsewhere by the driver `splunk` for `app`. It involves the address `example.org` (other-account)"
     );
 }

@@ -27,7 +27,7 @@ fn neither_words_nor_grades_tell_what_is_withheld() {
     for [kind, before, after, ..] in table::<5>(include_str!("grades.txt")) {
         let policy = json!({ "withhold": [{ "types": ["*"], "paths": ["*"] }] });
         let (text, groups) = graded(row(kind, parsed(before), parsed(after)), policy);
-        assert_eq!(text, "May widen access by an unknown or hidden value", "{after}");
+        assert_eq!(text, "An unknown or redacted value may widen access", "{after}");
         assert_eq!(groups, "administrative other-account public");
     }
 }
@@ -45,8 +45,8 @@ fn the_gravest_finding_comes_first_among_more_than_a_record_keeps() {
         row
     };
     let texts = judge(&plan((0..150).map(attachment))).texts;
-    assert!(texts[0].starts_with("Attaches `AdministratorAccess`"), "{texts:?}");
-    assert!(texts.len() == 7 && texts[6].starts_with("There are more changes"), "{texts:?}");
+    assert!(texts[0].contains("gains policy `AdministratorAccess`"), "{texts:?}");
+    assert!(texts.len() == 100 && texts[1].contains("FullAccess"), "{texts:?}");
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn rights_for_the_plan_role_are_a_finding_that_no_setting_allows() {
                 json!({ "policy": iam(json!({ "Effect": effect, "Principal": { "AWS": arn }, "Action": "kms:*" })) }),
             )
         };
-        assert_eq!(key("Allow").starts_with("Gives rights to the plan role"), is_plan_role, "{arn}");
+        assert_eq!(key("Allow").starts_with("The plan role gains"), is_plan_role, "{arn}");
         assert_eq!(key("Deny") + &found("ssm_parameter", json!({ "value": arn })), "");
     }
     assert_ne!(found("iam_role_policy_attachment", json!({ "role": "reader", "policy_arn": "a" })), "");

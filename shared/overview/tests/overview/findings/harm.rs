@@ -22,7 +22,8 @@ fn harm_is_named_unless_it_is_reversed_or_allowed() {
 
 #[test]
 fn a_hidden_value_does_not_tell_its_direction() {
-    for (days, expected) in [(7, "May remove"), (21, "May remove"), (14, "")] {
+    let unseen = "An unknown or redacted value may remove a safeguard";
+    for (days, expected) in [(7, unseen), (21, unseen), (14, "")] {
         let side = |days, port| json!({ "backup_retention_period": days, "port": port });
         let mut change = row("db_instance", side(14, 1), side(days, 2));
         let withheld = harms(change.clone(), json!({ "withhold": [{ "types": ["*"], "paths": ["backup*"] }] }));
@@ -30,7 +31,7 @@ fn a_hidden_value_does_not_tell_its_direction() {
             change["change"][mask] = json!({ "backup_retention_period": true });
         }
         for texts in [withheld, harms(change, json!({}))] {
-            assert_eq!(texts.concat().trim_end_matches(" a safeguard by an unknown or hidden value"), expected);
+            assert_eq!(texts.concat(), expected);
         }
     }
 }

@@ -63,7 +63,11 @@ fn shown(plan: &Value, policy: Value) -> (String, Vec<String>) {
     let bytes = judged.projection.to_string();
     let view = ProjectionView::parse(bytes.as_bytes()).unwrap();
     let overview = Overview::with_findings(&view, &judged.outcome.record(Policy::default().digest(), None).findings);
-    let facts = overview.loss_facts().into_iter().map(|fact| format!("{}{} {}", fact.sign(), fact.label, fact.text));
+    let facts = plangate_guardrails::consequences::consequences(&view).into_iter().map(|one| one.description);
+    let facts = facts.filter(|one| {
+        one.to_line().contains("remains") || one.to_line().contains(" lost") || one.to_line().contains("used by")
+    });
+    let facts = facts.map(|one| format!("{}: {}", one.severity().unwrap(), one.to_line()));
     (overview.text(&TextStyle::default()), facts.collect())
 }
 
@@ -81,7 +85,10 @@ fn a_creation_under_the_name_of_another_address_is_found() {
     let old = kept("aws_s3_bucket_policy.old", policy("logs"));
     let both = [old.clone(), new("aws_s3_bucket_policy.new", policy("logs"))];
     assert_eq!(found(both.clone()), ["same-object aws_s3_bucket_policy.new same as aws_s3_bucket_policy.old"]);
-    assert_eq!(sentence(both), "The creation overwrites an object that is managed already");
+    assert_eq!(
+        sentence(both),
+        "Creating bucket policy `logs` overwrites the one that `aws_s3_bucket_policy.old` manages"
+    );
     assert_eq!(found([old.clone(), new("aws_s3_bucket_policy.new", policy("logs-2"))]), [""; 0]);
     assert_eq!(found([old.clone(), new("aws_s3_bucket_versioning.new", policy("logs"))]), [""; 0]);
     assert_eq!(found([old, kept("aws_s3_bucket_policy.twin", policy("logs"))]), [""; 0], "nothing changes");
@@ -89,14 +96,14 @@ fn a_creation_under_the_name_of_another_address_is_found() {
     let role = |address: &str, name: &str| new(address, json!({ "name": name }));
     let roles = [role("aws_iam_role.a", "Deploy"), role("aws_iam_role.b", "deploy")];
     assert_eq!(found(roles.clone()).len(), 2);
-    assert_eq!(sentence(roles), "The creation fails, because the object is managed already");
+    assert_eq!(sentence(roles), "Creating role `Deploy` will fail, because `aws_iam_role.b` already manages it");
     assert_eq!(found([role("aws_iam_role.a", "?"), role("aws_iam_role.b", "?")]), [""; 0]);
 
     let parameter = |overwrite: bool| {
         let values = json!({ "name": "/a", "overwrite": overwrite });
         sentence([kept("aws_ssm_parameter.a", json!({ "name": "/a" })), new("aws_ssm_parameter.b", values)])
     };
-    assert!(parameter(true).contains("overwrites") && parameter(false).contains("fails"));
+    assert!(parameter(true).contains("overwrites") && parameter(false).contains("will fail"));
 }
 
 #[test]
@@ -162,7 +169,7 @@ fn a_deletion_beside_a_creation_gives_the_moved_block() {
 
     let twin =
         [gone("aws_cloudwatch_metric_alarm.old", values.clone()), kept("aws_cloudwatch_metric_alarm.twin", values)];
-    assert!(sentence(twin).starts_with("The deletion removes an object that is still managed"));
+    assert!(sentence(twin).contains("is deleted, although `aws_cloudwatch_metric_alarm.twin` still manages it"));
 }
 
 #[test]
@@ -170,7 +177,7 @@ fn an_import_is_found_by_its_id_unless_the_old_address_forgets_the_object() {
     let vpc = json!({ "id": "vpc-0123456789abcdef0" });
     let mut imported = kept("aws_vpc.new", vpc.clone());
     imported["change"]["importing"] = vpc.clone();
-    assert!(sentence([kept("aws_vpc.old", vpc.clone()), imported.clone()]).starts_with("The import takes"));
+    assert!(sentence([kept("aws_vpc.old", vpc.clone()), imported.clone()]).contains("is imported, although"));
     assert!(sentence([gone("aws_vpc.old", vpc.clone()), imported.clone()]).contains("`moved` block"));
     assert_eq!(found([doing(&["forget"], gone("aws_vpc.old", vpc)), imported]), [""; 0]);
 }
@@ -195,18 +202,16 @@ fn a_deletion_that_fails_says_what_is_gone_by_then() {
     let bucket =
         |force: bool| gone("aws_s3_bucket.x", json!({ "id": "logs", "bucket": "logs", "force_destroy": force }));
     let block = gone("aws_s3_bucket_public_access_block.x", json!({ "id": "logs", "bucket": "logs" }));
-    let expected = "The deletion fails unless it is empty, and by then `aws_s3_bucket_public_access_block.x` is gone. \
+    let expected = "Deleting bucket `logs` will fail unless it is empty. By then, `aws_s3_bucket_public_access_block.x` will be gone. \
         Empty it, or set `force_destroy` in an earlier apply";
-    assert_eq!(sentence([bucket(false), block.clone()]), expected);
+    assert!(sentence([bucket(false), block.clone()]).ends_with(expected));
     assert_eq!(found([bucket(true), block]), [""; 0]);
 
     // The provider deletes by the stored values, so the same plan cannot lift the protection.
     let table = |protected: bool| json!({ "name": "a", "deletion_protection_enabled": protected });
     let replaced = doing(&["delete", "create"], at("aws_dynamodb_table.x", table(true), table(false)));
-    assert_eq!(
-        sentence([replaced]),
-        "The deletion fails. Switch off `deletion_protection_enabled` in an earlier apply"
-    );
+    let expected = "Deleting table `a` will fail, because it is protected. Turn off `deletion_protection_enabled` in an earlier apply";
+    assert!(sentence([replaced]).ends_with(expected));
     assert_eq!(found([at("aws_dynamodb_table.x", table(true), table(false))]), [""; 0]);
 
     let database = |snapshot: Value| {
@@ -221,10 +226,7 @@ fn a_policy_is_measured_without_white_space() {
     let policy =
         |characters: usize| json!({ "policy": format!("{{\n  \"Id\": \"{}\"\n}}", "a".repeat(characters - 9)) });
     assert_eq!(found([new("aws_iam_policy.x", policy(6144))]), [""; 0]);
-    assert!(
-        sentence([new("aws_iam_policy.x", policy(6145))])
-            .starts_with("The policy has 6145 characters, and AWS accepts 6144")
-    );
+    assert!(sentence([new("aws_iam_policy.x", policy(6145))]).contains("has 6145 characters, and AWS accepts 6144"));
     assert_eq!(found([at("aws_iam_policy.x", policy(100), policy(7000))]), ["apply-may-fail aws_iam_policy.x policy"]);
 }
 
@@ -235,10 +237,21 @@ fn the_first_screen_says_what_remains_and_never_guesses() {
     let without = database(
         json!({ "skip_final_snapshot": true, "delete_automated_backups": true, "backup_retention_period": 7 }),
     );
-    assert_eq!(first_screen([with_snapshot.clone()]), ["remains final snapshot `orders-last` (aws_db_instance.x)"]);
-    assert_eq!(first_screen([without]), ["🔴 remains nothing: its automatic backups go with it (aws_db_instance.x)"]);
+    assert_eq!(
+        first_screen([with_snapshot.clone()]),
+        ["high: Database `aws_db_instance.x` will be destroyed; What remains: final snapshot `orders-last`"]
+    );
+    assert_eq!(
+        first_screen([without]),
+        [
+            "critical: All data in database `aws_db_instance.x` will be lost; It will be destroyed; Its automatic backups go with it"
+        ]
+    );
     let secret = gone("aws_secretsmanager_secret.x", json!({ "recovery_window_in_days": 30 }));
-    assert_eq!(first_screen([secret]), ["remains recoverable for 30 days (aws_secretsmanager_secret.x)"]);
+    assert_eq!(
+        first_screen([secret]),
+        ["high: Secret `aws_secretsmanager_secret.x` will be destroyed; What remains: recoverable for 30 days"]
+    );
     for unclear in [
         marked("final_snapshot_identifier", with_snapshot.clone()),
         marked("skip_final_snapshot", with_snapshot),
@@ -246,7 +259,9 @@ fn the_first_screen_says_what_remains_and_never_guesses() {
     ] {
         assert_eq!(
             first_screen([unclear]),
-            ["🔴 remains the plan cannot tell, so check for a backup (aws_db_instance.x)"]
+            [
+                "critical: Data in database `aws_db_instance.x` may be lost; It will be destroyed; The plan does not show whether a backup exists"
+            ]
         );
     }
     assert_eq!(first_screen([gone("aws_iam_role.x", json!({ "name": "a" }))]), [""; 0]);
@@ -274,15 +289,15 @@ fn a_destroyed_object_names_the_resources_that_still_use_it() {
         (&policy_of_topic, json!({ "topic_arn": QUEUE }), false),
         (&versioning, json!({ "bucket": "company-logs" }), false),
     ] {
-        let expected =
-            format!("🔴 still used {}, by 1 resource: aws_thing.user", destroyed["address"].as_str().unwrap());
-        let expected = if is_used { vec![expected] } else { Vec::new() };
-        assert_eq!(first_screen([destroyed.clone(), kept("aws_thing.user", values.clone())]), expected, "{values}");
+        let text = first_screen([destroyed.clone(), kept("aws_thing.user", values.clone())]).concat();
+        assert_eq!(text.starts_with("high: ") && text.ends_with("It is used by `aws_thing.user`"), is_used, "{values}");
+        assert_eq!(text.is_empty(), !is_used, "{values}");
     }
 
     let uses = json!({ "group": "sg-0123456789abcdef0" });
     let many = (0..25).map(|number| kept(&format!("aws_thing.user[{number}]"), uses.clone()));
-    let expected = "🔴 still used aws_security_group.x, by 25 resources: aws_thing.user[0], aws_thing.user[1], aws_thing.user[2] and 22 more";
+    let expected = "high: Security group `aws_security_group.x` will be destroyed; \
+        It is used by `aws_thing.user[0]`, `aws_thing.user[1]`, `aws_thing.user[2]` and 22 more";
     assert_eq!(first_screen(many.chain([group.clone()])), [expected]);
     assert_eq!(first_screen([group.clone(), at("aws_thing.user", uses.clone(), json!({ "group": "?" }))]), [""; 0]);
     assert_eq!(first_screen([group.clone(), gone("aws_thing.user", uses.clone())]), [""; 0]);
@@ -330,7 +345,7 @@ fn a_hidden_value_decides_no_failure_and_is_in_no_sentence() {
     let database = [gone("aws_db_instance.x", json!({ "final_snapshot_identifier": "s3cret-name-7f3a" }))];
     for (plan, policy) in hiding("final_snapshot_identifier", &database) {
         let (text, facts) = shown(&plan, policy);
-        assert!(!text.contains("s3cret") && facts.concat().contains("cannot tell"), "{text}");
+        assert!(!text.contains("s3cret") && facts.concat().contains("may be lost"), "{text}");
     }
 }
 
@@ -384,13 +399,14 @@ fn a_copy_is_no_comfort_if_the_plan_deletes_a_key_or_takes_its_name_twice() {
     let key = gone("aws_kms_key.k", json!({ "arn": KEY, "deletion_window_in_days": 7 }));
     let database =
         |address: &str, key: &str| gone(address, json!({ "final_snapshot_identifier": "last", "kms_key_id": key }));
-    let of_key = "remains recoverable for 7 days (aws_kms_key.k)";
-    let unreadable = "🔴 remains nothing that can be read once its key `aws_kms_key.k` is deleted (aws_db_instance.a)";
+    let of_key = "high: KMS key `aws_kms_key.k` will be destroyed; What remains: recoverable for 7 days";
+    let unreadable = "critical: Data in database `aws_db_instance.a` will be lost; It will be destroyed; \
+        What remains: nothing that can be read once its key `aws_kms_key.k` is deleted";
     assert_eq!(first_screen([database("aws_db_instance.a", KEY), key.clone()]), [unreadable, of_key]);
     for unclear in
         [database("aws_db_instance.a", "alias/orders"), marked("kms_key_id", database("aws_db_instance.a", "a"))]
     {
-        assert!(first_screen([unclear, key.clone()])[0].contains("cannot tell"));
+        assert!(first_screen([unclear, key.clone()])[0].contains("may be lost"));
     }
     assert!(
         first_screen([database("aws_db_instance.a", &KEY.replace("1234", "9999")), key])[0].contains("final snapshot")
@@ -398,7 +414,10 @@ fn a_copy_is_no_comfort_if_the_plan_deletes_a_key_or_takes_its_name_twice() {
     let twice = first_screen([database("aws_db_instance.a", ""), database("aws_db_instance.b", "")]);
     assert_eq!(
         twice,
-        ["🔴 remains the plan cannot tell, so check for a backup (aws_db_instance.a, aws_db_instance.b)"]
+        [
+            "critical: Data in database `aws_db_instance.a` may be lost; It will be destroyed; The plan does not show whether a backup exists",
+            "critical: Data in database `aws_db_instance.b` may be lost; It will be destroyed; The plan does not show whether a backup exists"
+        ]
     );
 }
 

@@ -31,8 +31,8 @@ fn vendor(account: &str, external_id: &str) -> Value {
 fn a_new_trusted_account_is_named_beside_a_redacted_external_id() {
     for before in [vendor("444455556666", SECRET), Value::Null] {
         let text = judge(&role_change(before, vendor("777788889999", SECRET), &[SECRET])).texts.concat();
-        assert!(text.starts_with("Lets `arn:aws:iam::777788889999:root` assume the role"), "{text}");
-        assert!(text.contains("part of the policy is redacted") && text.contains("other-account"), "{text}");
+        assert!(text.starts_with("Account 777788889999 can assume role"), "{text}");
+        assert!(text.contains("Part of the policy is redacted") && text.contains("other-account"), "{text}");
     }
 }
 
@@ -42,7 +42,7 @@ fn an_inline_policy_is_described_beside_an_unchanged_redacted_one() {
     let role = |action| json!({ "inline_policy": [{ "name": "a", "policy": policy("sqs:Get*") }, { "name": "b", "policy": policy(action) }] });
 
     let text = judge(&role_change(role("s3:GetObject"), role("s3:*"), &[SECRET])).texts.concat();
-    assert!(text.starts_with("Adds `s3:*`") && text.contains("part of the policy is redacted"), "{text}");
+    assert!(text.contains("gains `s3:*`") && text.contains("Part of the policy is redacted"), "{text}");
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn redacted_values_never_influence_a_sentence() {
         let sentences =
             |old, new| judge(&role_change(role("444455556666", old), role("777788889999", new), &secrets)).texts;
         let expected = sentences(SECRET, SECRET);
-        assert!(expected.concat().contains("part of the policy is redacted"), "{expected:?}");
+        assert!(expected.concat().contains("Part of the policy is redacted"), "{expected:?}");
 
         for old in secrets {
             for new in secrets {

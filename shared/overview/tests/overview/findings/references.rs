@@ -128,7 +128,7 @@ fn a_hidden_argument_leaves_the_policy_unknown() {
     let withhold = json!({ "withhold": [{ "types": ["aws_iam_policy_document"], "paths": ["statement"] }] });
     assert!(judge(&plan).texts.concat().contains("PurgeQueue"));
     for judged in [judge(&marked), judge_by(&plan, withhold, GuardContext::default())] {
-        assert!(judged.texts.concat().starts_with("May widen access"), "{:?}", judged.texts);
+        assert!(judged.texts.concat().contains("may widen access"), "{:?}", judged.texts);
         assert!(!format!("{:?}{}", judged.texts, judged.projection).contains("PurgeQueue"));
     }
 }
@@ -140,12 +140,12 @@ fn a_document_with_new_resources_names_them_and_keeps_the_grades_of_what_is_open
         ("sqs:SendMessage", "@aws_sqs_queue.q.arn", "@aws_iam_role.r.arn", "`aws_sqs_queue.q`", ""),
         ("iam:PassRole", "@aws_sqs_queue.q.arn", "@aws_iam_role.r.arn", "`iam:PassRole`", ""),
         ("iam:PassRole", "function", "@aws_iam_role.r.arn", "`iam:PassRole`", "administrative"),
-        ("sqs:SendMessage", "@aws_sqs_queue.q.arn", "function", "May widen", "administrative other-account public"),
+        ("sqs:SendMessage", "@aws_sqs_queue.q.arn", "function", "may widen", "administrative other-account public"),
         (
             "sqs:SendMessage",
             "function",
             "@aws_iam_role.r.unique_id",
-            "May widen",
+            "may widen",
             "administrative other-account public",
         ),
     ];

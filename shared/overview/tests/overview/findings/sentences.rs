@@ -20,7 +20,8 @@ fn described(row: Value, mut policy: Value) -> (String, String) {
     let grades = [Grade::Administrative, Grade::OtherAccount, Grade::Public];
     let counted: Vec<&str> =
         grades.into_iter().filter(|grade| description.counts_as(*grade)).map(Grade::code).collect();
-    let sentence = if shown.is_empty() { description.text } else { format!("{} ({shown})", description.text) };
+    let sentence =
+        if shown.is_empty() { description.to_line() } else { format!("{} ({shown})", description.to_line()) };
     (sentence, if counted.is_empty() { "-".to_owned() } else { counted.join(" ") })
 }
 

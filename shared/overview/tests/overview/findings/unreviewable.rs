@@ -22,12 +22,17 @@ fn is_reviewable(plan: &Value) -> bool {
 fn unknown_definitions_cannot_be_reviewed_but_unknown_identifiers_can() {
     for [resource_type, values, expected] in table(include_str!("unreviewable.txt")) {
         let expected = match expected {
-            "-" => "everything, below".to_owned(),
-            count => format!("below, but {count} cannot be reviewed"),
+            "-" => None,
+            count => Some(format!("{count} cannot be reviewed")),
         };
         for (action, before) in [("create", Value::Null), ("update", json!({}))] {
             let change = entry(&format!("{resource_type}.x"), action, before, parsed(values));
-            assert_eq!(overview(&of_run([change], &json!({}))).shown("below"), expected, "{resource_type} {values}");
+            let warning = overview(&of_run([change], &json!({}))).unreviewable_warning();
+            assert_eq!(
+                warning.map(|one| one.headline.split(", because").next().unwrap().to_owned()),
+                expected,
+                "{resource_type} {values}"
+            );
         }
     }
 }

@@ -23,7 +23,7 @@ fn an_unknown_value_passes_only_if_it_is_proven_unset_and_its_default_is_harmles
     let passes = |plan: &Value| judge_by(plan, json!({ "protect": [] }), GuardContext::default()).outcome.is_eligible();
     assert!(passes(&bucket(json!({ "policy": { "constant_value": null } }))));
     for expression in [json!({}), json!({ "references": ["var.policy"] })] {
-        assert!(judge(&bucket(json!({ "policy": expression }))).texts[0].starts_with("May widen"));
+        assert!(judge(&bucket(json!({ "policy": expression }))).texts[0].contains("may widen"));
     }
     let [mut unproven, mut replaced] = [bucket(json!({})), bucket(json!({}))];
     unproven["configuration"]["root_module"]["module_calls"]["m"] = json!({});

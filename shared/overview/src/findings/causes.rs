@@ -1,0 +1,164 @@
+//! Joins the sentences about one cause: an attribute that is updated, or a resource that is created or destroyed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::display::{inert, list_some};
+use plangate_guardrails::consequences::{Consequence, ConsequenceKind, consequences};
+use plangate_guardrails::record::FindingRecord;
+use plangate_guardrails::{Described, Description, ObjectName, Reason, Severity, code};
+use plangate_plan::actions::Actions;
+
+use super::headlines;
+use super::model::{Finding, Judged, distinct};
+use crate::group::split;
+
+const MAX_DETAILS: usize = 4;
+
+/// One record or consequence.
+struct Part<'a> {
+    /// The address and, for an update, the attribute. `None` for the plan as a whole.
+    cause: Option<(&'a str, Option<&'a str>)>,
+    finding: Finding,
+    /// Whether another part of the same cause makes its sentences unnecessary.
+    is_implied: bool,
+    /// The attribute of a replacement about which nothing specific can be said.
+    unassessed: Option<&'a str>,
+}
+
+/// Returns one finding for each cause, the most severe first.
+pub(super) fn describe<'a>(records: &'a [FindingRecord], judged: &Judged<'a>) -> Vec<Finding> {
+    let consequences = judged.change.map(consequences).unwrap_or_default();
+    let plan = PlanIndex::new(judged, &consequences);
+    let mut described = plangate_guardrails::describe(records, judged.change, judged.account);
+    described.sort_by_key(Described::rank);
+
+    let mut parts = Vec::from_iter(consequences.iter().map(|consequence| plan.consequence_part(consequence)));
+    parts.extend(described.iter().map(|record| plan.record_part(record, judged)));
+    parts.sort_by_key(|part| (part.is_implied, part.finding.severity));
+
+    let by_cause = split(parts.into_iter().enumerate().collect(), |(index, part)| part.cause.ok_or(*index));
+    let joined = by_cause.into_iter().filter_map(|parts| join(parts.into_iter().map(|(_, part)| part).collect()));
+    let mut findings = Vec::from_iter(joined);
+    findings.sort_by_key(|finding| finding.severity);
+    findings
+}
+
+/// The first part has the headline, and the others become details.
+fn join(parts: Vec<Part<'_>>) -> Option<Finding> {
+    let (lead, others) = parts.split_first()?;
+    let stated =
+        || std::iter::once(lead).chain(others.iter().filter(|part| !part.is_implied)).map(|part| &part.finding);
+    let mut sentences = distinct(stated().flat_map(|one| std::iter::once(&one.headline).chain(&one.details)).cloned());
+    let unassessed =
+        list_some(distinct(others.iter().filter_map(|part| part.unassessed)).into_iter().map(code), MAX_DETAILS);
+    sentences.extend((!unassessed.is_empty()).then(|| format!("Unknown or redacted, so not checked: {unassessed}")));
+    let remedy =
+        distinct(stated().filter_map(|one| one.remedy.clone())).into_iter().reduce(|all, next| all + ". " + &next);
+
+    let joined = Finding::union(parts.into_iter().map(|part| part.finding).collect())?;
+    Some(Finding { details: sentences.into_iter().skip(1).collect(), remedy, ..joined })
+}
+
+/// What the plan does at each address.
+struct PlanIndex<'a> {
+    actions: BTreeMap<&'a str, &'a Actions>,
+    /// The removed resources, each with the one that it is destroyed with.
+    removals: BTreeMap<&'a str, Option<&'a str>>,
+    reverts: BTreeSet<&'a str>,
+}
+
+impl<'a> PlanIndex<'a> {
+    fn new(judged: &Judged<'a>, consequences: &[Consequence<'a>]) -> Self {
+        // A deposed object shares its address with the one in use.
+        let resources =
+            judged.change.iter().flat_map(|plan| &plan.resources).filter(|one| one.details.deposed.is_none());
+        let of_kind = |kind| consequences.iter().filter(move |consequence| consequence.kind == kind);
+        Self {
+            actions: resources.map(|resource| (resource.address.as_ref(), &resource.actions)).collect(),
+            removals: of_kind(ConsequenceKind::Removal).map(|one| (one.address, one.owner)).collect(),
+            reverts: of_kind(ConsequenceKind::RevertedDrift).map(|one| one.address).collect(),
+        }
+    }
+
+    /// Follows the owners: a listener's rule belongs to the listener, and that to the load balancer.
+    fn owner(&self, address: &'a str) -> &'a str {
+        const MAX_DEPTH: usize = 4;
+        let owners = std::iter::successors(Some(address), |address| *self.removals.get(address)?);
+        owners.take(MAX_DEPTH).last().unwrap_or(address)
+    }
+
+    fn consequence_part(&self, consequence: &Consequence<'a>) -> Part<'a> {
+        let Consequence { address, description, object, owner, .. } = consequence;
+        let severity = description.severity().unwrap_or(Severity::Medium);
+        let finding =
+            Finding { resources: vec![inert(address)], ..from_description(severity, description, Some(object)) };
+        let cause = if owner.is_some() { self.owner(address) } else { address };
+        Part { cause: Some((cause, None)), finding, is_implied: owner.is_some(), unassessed: None }
+    }
+
+    fn record_part(&self, described: &Described<'a>, judged: &Judged<'_>) -> Part<'a> {
+        let Described { finding: record, description, object } = described;
+        let reason = Reason::of_code(&record.reason);
+        let mut finding = headlines::from_record(record, judged);
+        if let Some(description) = description {
+            let Finding { resources, reasons, settings, .. } = finding;
+            finding = Finding {
+                resources,
+                reasons,
+                settings,
+                ..from_description(described.severity(), description, object.as_ref())
+            };
+        }
+        let Some(address) = record.address.as_deref() else {
+            return Part { cause: None, finding, is_implied: false, unassessed: None };
+        };
+
+        let actions = self.actions.get(address).copied();
+        let is_about_settings = reason.is_some_and(|reason| {
+            reason.is_harm() || matches!(reason, Reason::AccessWidened | Reason::AccessNotUnderstood)
+        });
+        let is_minor = description.as_ref().is_some_and(|description| description.is_minor);
+        let is_vague = description.as_ref().is_some_and(Description::is_about_unseen_value);
+        let is_replaced = actions.is_some_and(Actions::replaces) && self.removals.get(address) == Some(&None);
+        let unassessed = record.path.as_deref().filter(|_| is_vague && is_replaced);
+
+        let is_part_of_removal = match reason {
+            Some(Reason::ProtectedDeleted | Reason::ProtectedReplaced | Reason::ProtectedForgotten) => {
+                self.removals.contains_key(address)
+            }
+            // A deleted bucket does not become public by losing its public access block.
+            _ => is_about_settings && (is_minor || actions == Some(&Actions::Delete)) && self.owner(address) != address,
+        };
+        let is_implied = is_part_of_removal
+            || reason == Some(Reason::DriftPresent) && self.reverts.contains(address)
+            || is_minor
+            || unassessed.is_some();
+        if is_implied || description.as_ref().is_some_and(|description| description.is_certain) {
+            finding.resources = vec![inert(address)];
+        }
+
+        let cause = match actions {
+            _ if is_part_of_removal => Some((self.owner(address), None)),
+            None => None,
+            Some(Actions::Update) => Some((address, record.path.as_deref())),
+            Some(_) => Some((address, None)),
+        };
+        Part { cause, finding, is_implied, unassessed }
+    }
+}
+
+fn from_description(severity: Severity, description: &Description, object: Option<&ObjectName>) -> Finding {
+    let mut details = description.details.clone();
+    if details.len() > MAX_DETAILS + 1 {
+        let more = details.split_off(MAX_DETAILS).len();
+        details.push(format!("The diff shows {more} more such changes"));
+    }
+
+    Finding {
+        details,
+        remedy: description.remedy.clone(),
+        grades: description.grades.clone(),
+        objects: Vec::from_iter(object.cloned()),
+        ..Finding::new(severity, &description.text)
+    }
+}

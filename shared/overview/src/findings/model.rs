@@ -1,0 +1,212 @@
+//! A finding as people read it.
+
+use std::collections::{BTreeSet, HashSet};
+use std::hash::Hash;
+
+use plangate_base::display::{capital, list_some};
+use plangate_guardrails::policy::Limits;
+use plangate_guardrails::{Grade, ObjectName, Severity};
+use plangate_projection::ProjectionView;
+
+use crate::fact::{Fact, FactKind, Weight};
+use crate::members::some_addresses;
+
+/// Stands for the object while findings are compared. Escaped text cannot contain it.
+const PLACEHOLDER: &str = "\u{1}";
+const MAX_NAMED_OBJECTS: usize = 3;
+
+/// What is known about the plan that has the findings. The more is known, the more specific they are.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Judged<'a> {
+    /// The limits of the policy.
+    pub limits: Option<Limits>,
+    /// The redacted plan.
+    pub change: Option<&'a ProjectionView<'a>>,
+    /// Its size in bytes.
+    pub bytes: Option<u64>,
+    /// The account in which the plan acts.
+    pub account: Option<&'a str>,
+}
+
+/// What will happen, and how much it matters. All text is safe to print, has names in backticks, and no final period.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Finding {
+    /// How much it matters.
+    pub severity: Severity,
+    /// What will happen.
+    pub headline: String,
+    /// The addresses of its resources. They have the attribute if the headline does not say what changes.
+    pub resources: Vec<String>,
+    /// Further sentences.
+    pub details: Vec<String>,
+    /// What to do about it.
+    pub remedy: Option<String>,
+    /// The reason codes of the records behind it.
+    pub reasons: Vec<String>,
+    /// The grades of wider access.
+    pub grades: BTreeSet<Grade>,
+    /// The policy settings that cause it.
+    pub settings: Vec<&'static str>,
+    /// What the sentences call the resources.
+    pub(super) objects: Vec<ObjectName>,
+}
+
+impl Finding {
+    /// Creates a finding that has only a headline.
+    #[must_use]
+    pub fn new(severity: Severity, headline: impl Into<String>) -> Self {
+        Self {
+            severity,
+            headline: headline.into(),
+            resources: Vec::new(),
+            details: Vec::new(),
+            remedy: None,
+            reasons: Vec::new(),
+            grades: BTreeSet::new(),
+            settings: Vec::new(),
+            objects: Vec::new(),
+        }
+    }
+
+    /// Whether the guardrails have recorded it. A deletion that the policy allows is described, but is no finding.
+    pub(crate) const fn is_recorded(&self) -> bool {
+        !self.reasons.is_empty()
+    }
+
+    /// Converts it to a row of a first screen. The label is the severity, so it needs no color.
+    #[must_use]
+    pub fn to_fact(&self) -> Fact {
+        let (label, weight) = match self.severity {
+            Severity::Critical => ("CRITICAL", Weight::Danger),
+            Severity::High => ("HIGH", Weight::Danger),
+            Severity::Medium => ("MEDIUM", Weight::Notice),
+            Severity::Low => ("LOW", Weight::Plain),
+        };
+        let label = if self.is_recorded() { label } else { "note" };
+
+        let fact = Fact::new(label, &self.headline, weight).with_kind(FactKind::Finding(self.severity));
+        Fact { resources: self.unnamed_resources(), detail: self.detail(), ..fact }
+    }
+
+    /// Writes the headline and the resources on one line.
+    #[must_use]
+    pub fn to_brief(&self) -> String {
+        match self.unnamed_resources().as_str() {
+            "" => self.headline.clone(),
+            resources => format!("{}, in {resources}", self.headline),
+        }
+    }
+
+    /// Writes all of it on one line.
+    #[must_use]
+    pub fn to_line(&self) -> String {
+        match self.detail().as_str() {
+            "" => self.to_brief(),
+            detail => format!("{}. {detail}", self.to_brief()),
+        }
+    }
+
+    /// Writes the codes, grades and settings, for people who work on the policy.
+    #[must_use]
+    pub fn codes(&self) -> String {
+        let mut text = self.reasons.join(", ");
+        if !self.grades.is_empty() {
+            text += &format!(" ({})", Vec::from_iter(self.grades.iter().map(|grade| grade.code())).join(", "));
+        }
+        if !self.settings.is_empty() {
+            text += &format!(" (policy: {})", self.settings.join(", "));
+        }
+        text
+    }
+
+    /// Like [`Self::to_line`], after [`Self::codes`].
+    #[must_use]
+    pub fn with_code(&self) -> String {
+        format!("{}: {}", self.codes(), self.to_line())
+    }
+
+    fn detail(&self) -> String {
+        Vec::from_iter(self.details.iter().chain(&self.remedy).map(|sentence| format!("{sentence}."))).join(" ")
+    }
+
+    /// The resources, unless the headline names all of them.
+    fn unnamed_resources(&self) -> String {
+        let are_named = self.resources.iter().all(|address| self.headline.contains(&format!("`{address}`")));
+        if are_named { String::new() } else { some_addresses(&self.resources) }
+    }
+
+    /// Findings with equal keys say the same about different objects.
+    pub(crate) fn merge_key(&self) -> impl Eq + Hash + use<> {
+        let noun = self.objects.first().map(|object| object.noun.clone());
+        (self.severity, self.is_recorded(), noun, self.templates(), self.remedy.clone())
+    }
+
+    /// Merges findings that have the same [`Self::merge_key`].
+    pub(crate) fn merge(findings: Vec<Self>) -> Option<Self> {
+        let templates = findings.first()?.templates();
+        let objects = distinct(findings.iter().flat_map(|finding| finding.objects.iter().cloned()));
+        let mut merged = Self { objects, ..Self::union(findings)? };
+
+        let subject = merged.subject();
+        let mut sentences = templates.iter().map(|template| match template.strip_prefix(PLACEHOLDER) {
+            Some(rest) => capital(&subject) + &rest.replace(PLACEHOLDER, &subject),
+            None => template.replace(PLACEHOLDER, &subject),
+        });
+        merged.headline = sentences.next()?;
+        merged.details = sentences.collect();
+        Some(merged)
+    }
+
+    /// Replaces several findings with one that counts them.
+    pub(super) fn summarize(findings: Vec<Self>) -> Option<Self> {
+        let count = findings.len();
+        let all = Self::union(findings)?;
+        if count == 1 {
+            return Some(all);
+        }
+
+        let headline = format!("{count} more of this kind, which the diff shows");
+        Some(Self { headline, details: Vec::new(), remedy: None, objects: Vec::new(), ..all })
+    }
+
+    /// Returns the first finding with the resources, codes and settings of all.
+    pub(super) fn union(findings: Vec<Self>) -> Option<Self> {
+        let resources = distinct(findings.iter().flat_map(|finding| finding.resources.iter().cloned()));
+        let reasons = distinct(findings.iter().flat_map(|finding| finding.reasons.iter().cloned()));
+        let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().copied()));
+        let grades = findings.iter().flat_map(|finding| finding.grades.iter().copied()).collect();
+        Some(Self { resources, reasons, settings, grades, ..findings.into_iter().next()? })
+    }
+
+    /// Names the objects. The result is always singular, so that the verbs of the sentences fit.
+    fn subject(&self) -> String {
+        match self.objects.as_slice() {
+            [] => PLACEHOLDER.to_owned(),
+            [object] => object.to_string(),
+            all @ [first, ..] => {
+                let names = list_some(all.iter().map(|object| &object.name), MAX_NAMED_OBJECTS);
+                format!("each of {} {} ({names})", all.len(), plural(&first.noun))
+            }
+        }
+    }
+
+    fn templates(&self) -> Vec<String> {
+        let subject = self.subject();
+        let sentences = std::iter::once(&self.headline).chain(&self.details);
+        sentences.map(|text| text.replace(&subject, PLACEHOLDER).replace(&capital(&subject), PLACEHOLDER)).collect()
+    }
+}
+
+fn plural(noun: &str) -> String {
+    match noun.strip_suffix('y').filter(|stem| !stem.ends_with(['a', 'e'])) {
+        Some(stem) => format!("{stem}ies"),
+        None if noun.ends_with(['s', 'x']) => format!("{noun} resources"),
+        None => format!("{noun}s"),
+    }
+}
+
+/// Keeps the first of equal items.
+pub(super) fn distinct<T: Clone + Eq + Hash>(items: impl Iterator<Item = T>) -> Vec<T> {
+    let mut seen = HashSet::new();
+    items.filter(|item| seen.insert(item.clone())).collect()
+}

@@ -1,0 +1,116 @@
+//! Shows what the plans of several workspaces have in common once.
+//!
+//! 1. [`crate::items`] cuts each plan into items, such as a resource or an output, and takes the values out of them.
+//! 2. [`shared`] finds equal items by hashing, so the work grows with the total size of the plans.
+//! 3. [`sections`] puts the items that the same workspaces have into one diff, with a table of the values that differ.
+//! 4. [`differences`] names what is unusual, for the first screen.
+//!
+//! Only the text that a reader sees is compared. Two redacted or unknown values look equal, which proves nothing.
+
+mod differences;
+mod sections;
+mod shared;
+mod workspace_names;
+
+use std::cmp::Reverse;
+
+use plangate_guardrails::{Severity, SeverityCounts};
+
+use crate::fact::{Fact, FactKind};
+use crate::findings::{Finding, abridge};
+use crate::group::split;
+use crate::run_summary::RunSummary;
+pub use sections::{DiffSection, ValueRow, ValueTable};
+use workspace_names::WorkspaceNames;
+
+const MAX_NAMED_WORKSPACES: usize = 5;
+
+/// The summary of the runs of several workspaces. The caller passes only runs that its reader is allowed to see.
+#[derive(Debug, Clone)]
+pub struct GroupSummary {
+    /// The rows of the first screen. What several runs have in common is one row.
+    pub facts: Vec<Fact>,
+    /// The findings by severity. One that several workspaces share counts once.
+    pub severities: SeverityCounts,
+    /// The diffs, which together contain every change of every available plan.
+    pub sections: Vec<DiffSection>,
+    /// The positions of the runs whose change is not the common one.
+    pub outliers: Vec<usize>,
+}
+
+impl GroupSummary {
+    /// Groups the runs.
+    #[must_use]
+    pub fn new(runs: &[&RunSummary<'_>]) -> Self {
+        let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace.as_str()).collect());
+        let items = shared::collect(runs);
+        let differences = differences::find(&items, runs, &names);
+        let sections = sections::build(&items, &names);
+
+        let findings = merged_findings(runs, &names);
+        let recorded = findings.iter().filter(|(finding, _)| finding.is_recorded());
+        let severities = recorded.map(|(finding, _)| finding.severity).collect();
+
+        let mut facts =
+            Vec::from_iter(findings.into_iter().map(|(finding, workspaces)| Fact { workspaces, ..finding.to_fact() }));
+        facts.extend(differences.facts);
+        facts.extend(merged_facts(runs, &names));
+        facts.sort_by_key(position);
+        Self { facts, severities, sections, outliers: differences.outliers }
+    }
+}
+
+/// A difference between workspaces comes before the findings that only need a look.
+fn position(fact: &Fact) -> u8 {
+    match fact.kind {
+        FactKind::Partial | FactKind::Unreviewable => 0,
+        FactKind::Finding(Severity::Critical | Severity::High) => 1,
+        FactKind::Comparison => 2,
+        FactKind::Finding(_) => 3,
+        _ if fact.needs_attention() => 4,
+        _ => 5,
+    }
+}
+
+/// Within a severity, the finding of the fewest workspaces comes first.
+fn merged_findings(runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Vec<(Finding, String)> {
+    let all =
+        runs.iter().enumerate().flat_map(|(index, run)| abridge(&run.effects).into_iter().map(move |one| (index, one)));
+    // With other addresses, the row would claim resources for workspaces that do not have them.
+    let mut equal = split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone()));
+    equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity), same.len()));
+
+    let merged = equal.into_iter().filter_map(|same| {
+        let (workspaces, findings): (Vec<_>, Vec<_>) = same.into_iter().unzip();
+        let workspaces = if runs.len() > 1 { names.list(&workspaces, MAX_NAMED_WORKSPACES) } else { String::new() };
+        Some((Finding::merge(findings)?, workspaces))
+    });
+    merged.collect()
+}
+
+fn merged_facts(runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
+    let all = runs.iter().enumerate().flat_map(|(index, run)| run.facts.iter().map(move |fact| (index, fact)));
+    let all = all.filter(|(_, fact)| !fact.is_finding() && (fact.kind != FactKind::Highlight || runs.len() == 1));
+
+    let mut merged = Vec::new();
+    for with_label in split(all.collect(), |(_, fact)| fact.label) {
+        // Only the first expiry matters.
+        let time = |fact: &Fact| fact.at.filter(|_| fact.kind != FactKind::Expiry).map(|at| at.unix_seconds());
+        let mut equal = split(with_label, |&(_, fact)| (&fact.text, &fact.detail, time(fact)));
+        equal.sort_by_key(|same| Reverse(same.len()));
+
+        for same in equal {
+            let mut workspaces = Vec::from_iter(same.iter().map(|(index, _)| *index));
+            workspaces.dedup();
+            let workspaces = if workspaces.len() < runs.len() {
+                names.list(&workspaces, MAX_NAMED_WORKSPACES)
+            } else {
+                String::new()
+            };
+            merged.extend(
+                same.into_iter().min_by_key(|(_, fact)| fact.at).map(|(_, fact)| Fact { workspaces, ..fact.clone() }),
+            );
+        }
+    }
+    merged
+}

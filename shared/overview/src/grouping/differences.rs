@@ -1,0 +1,240 @@
+//! Names the workspaces whose change is not the common one, and how it differs.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use plangate_base::display::{capital, count, list_some};
+use plangate_guardrails::code;
+
+use super::shared::{SharedItem, VaryingLine, variants};
+use super::workspace_names::WorkspaceNames;
+use crate::compare::UNKNOWN;
+use crate::coverage::NOT_COMPARED;
+use crate::fact::{Fact, FactKind, Weight};
+use crate::group::split;
+use crate::items::{Item, quote, quote_line};
+use crate::model::{Content, Line};
+use crate::run_summary::RunSummary;
+
+/// The sections have all differences. The first screen names this many.
+const MAX_NAMED_DIFFERENCES: usize = 6;
+const MAX_LISTED: usize = 3;
+
+#[derive(Default)]
+pub(super) struct Differences {
+    pub(super) facts: Vec<Fact>,
+    pub(super) outliers: Vec<usize>,
+}
+
+pub(super) fn find(items: &[SharedItem], runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Differences {
+    let compared = Vec::from_iter(runs.iter().enumerate().filter_map(|(index, run)| run.plan.map(|_| index)));
+    if compared.len() < 2 {
+        return Differences::default();
+    }
+
+    let mut search = Search { names, compared, unusual: Vec::new(), varying: Vec::new(), has_common_item: false };
+    let changes = items.iter().filter(|shared| shared.item.action().is_some());
+    for mut forms in split(changes.collect(), |shared| shared.item.name()) {
+        forms.sort_by_key(|form| Reverse(form.workspaces.len()));
+        search.compare_forms(&forms);
+    }
+
+    let outliers: BTreeSet<usize> = search.unusual.iter().flat_map(|(workspaces, _)| workspaces).copied().collect();
+    let outliers = Vec::from_iter(outliers);
+    let mut headline = row("compared", search.headline(&outliers), Weight::Plain);
+    headline.detail = not_compared(runs);
+    Differences { facts: std::iter::once(headline).chain(search.into_facts()).collect(), outliers }
+}
+
+fn row(label: &'static str, text: String, weight: Weight) -> Fact {
+    Fact::new(label, text, weight).with_kind(FactKind::Comparison)
+}
+
+fn not_compared(runs: &[&RunSummary<'_>]) -> String {
+    let gaps = runs.iter().filter_map(|run| run.overview.as_ref()?.not_compared());
+    let mut text = match Vec::from_iter(BTreeSet::from_iter(gaps)).as_slice() {
+        [] => NOT_COMPARED.to_owned(),
+        [gaps] => gaps.clone(),
+        [gaps, ..] => format!("{gaps}, among others"),
+    };
+
+    let unread = list_some(runs.iter().filter(|run| run.plan.is_none()).map(|run| &run.workspace), MAX_LISTED);
+    if !unread.is_empty() {
+        text += &format!(". Too large to compare: {unread}");
+    }
+    capital(&text) + "."
+}
+
+struct Search<'s> {
+    names: &'s WorkspaceNames<'s>,
+    compared: Vec<usize>,
+    /// What only some workspaces do.
+    unusual: Vec<(Vec<usize>, String)>,
+    /// The values of common items that differ, without one being usual.
+    varying: Vec<String>,
+    has_common_item: bool,
+}
+
+impl Search<'_> {
+    /// Compares the ways in which one resource changes. The most common form is the first.
+    fn compare_forms(&mut self, forms: &[&SharedItem]) {
+        let present: HashSet<usize> = forms.iter().flat_map(|form| &form.workspaces).copied().collect();
+        let absent = self.compared.len() - present.len();
+        let common = forms.first().filter(|form| form.workspaces.len() > absent.max(1));
+        self.has_common_item |= common.is_some();
+
+        for (index, form) in forms.iter().enumerate() {
+            if index > 0 || common.is_none() {
+                let other = forms.get(usize::from(index == 0)).map(|other| &other.item);
+                self.unusual.push((form.workspaces.clone(), describe(form, other)));
+            }
+            form.varying_lines().for_each(|line| self.compare_values(&form.item, &line));
+        }
+
+        if let Some(common) = common.filter(|_| absent > 0) {
+            let others = self.compared.iter().copied().filter(|index| !present.contains(index));
+            self.unusual.push((others.collect(), format!("{} does not change", code(&common.item.name()))));
+        }
+    }
+
+    fn compare_values(&mut self, item: &Item, varying: &VaryingLine<'_>) {
+        let place = code(&item.place(varying.line));
+        // The provider computes the new value, and the old ones are in the table.
+        if varying.cells.iter().all(|(_, value)| matches!(value, Content::Change(_, after) if after == UNKNOWN)) {
+            return;
+        }
+
+        let (usual, unusual) = self.split_usual(&varying.cells);
+        let usual = variants(&usual);
+        let elsewhere = match usual.as_slice() {
+            [] => return,
+            [(value, _)] => quote(value),
+            all @ [(value, _), ..] => {
+                let values = all.iter().map(|(value, at)| format!("{} in {}", quote(value), self.names.list(at, 1)));
+                self.varying.push(format!("{place} is {}", list_some(values, 2)));
+                format!("like {}", quote(value))
+            }
+        };
+        for (value, workspaces) in variants(&unusual) {
+            self.unusual.push((workspaces, format!("{place} is {} (usually {elsewhere})", quote(value))));
+        }
+    }
+
+    /// Separates the values that follow the strictest pattern which many of them follow. Without one, none is unusual.
+    fn split_usual<'c>(&self, cells: &[Cell<'c>]) -> (Vec<Cell<'c>>, Vec<Cell<'c>>) {
+        let patterns: [fn(&str, &str, &str) -> String; 4] = [
+            |_, before, after| format!("{before}\n{after}"),
+            |_, _, after| after.to_owned(),
+            |workspace, _, after| after.replace(workspace, "\n"),
+            |_, before, after| new_words(before, after),
+        ];
+
+        for pattern in patterns {
+            let mut groups = split(cells.to_vec(), |&(workspace, value)| match value {
+                Content::Change(before, after) => pattern(self.names.get(workspace), before, after),
+                Content::Value(value) => pattern(self.names.get(workspace), "", value),
+                Content::Rows(_) => String::new(),
+            });
+            groups.sort_by_key(|group| Reverse(group.len()));
+            if let Some((usual, others)) = groups.split_first()
+                && usual.len() > 1
+                && usual.len() * 4 >= cells.len()
+            {
+                let mut others = others.concat();
+                others.sort_by_key(|(workspace, _)| *workspace);
+                return (usual.clone(), others);
+            }
+        }
+        (cells.to_vec(), Vec::new())
+    }
+
+    fn headline(&self, outliers: &[usize]) -> String {
+        let total = self.compared.len();
+        let values = if self.varying.is_empty() { "" } else { ", with different values" };
+        let same = format!("Same change in {} workspaces{values}", total - outliers.len());
+        let names = list_some(outliers.iter().map(|index| self.names.get(*index)), MAX_LISTED);
+
+        match outliers.len() {
+            0 => same,
+            differing if total - differing < 2 || !self.has_common_item => {
+                format!("The {total} workspaces have different changes")
+            }
+            1 => format!("{same}; {names} differs"),
+            differing => format!("{same}; these {differing} differ: {names}"),
+        }
+    }
+
+    /// The rarest difference comes first, and one workspace with many does not displace the others.
+    fn into_facts(self) -> Vec<Fact> {
+        let mut seen = HashMap::<&[usize], usize>::new();
+        let mut unusual = Vec::from_iter(self.unusual.iter().map(|(workspaces, text)| {
+            let earlier = seen.entry(workspaces).or_default();
+            *earlier += 1;
+            (*earlier, workspaces, text)
+        }));
+        unusual.sort_by_key(|(earlier, workspaces, _)| (*earlier, workspaces.len()));
+
+        let total = unusual.len() + self.varying.len();
+        let unusual = unusual.into_iter().map(|(_, workspaces, text)| {
+            row("differs", format!("In {}: {text}", self.names.list(workspaces, MAX_LISTED)), Weight::Notice)
+        });
+        let varying = self.varying.iter().take(MAX_LISTED).map(|text| row("differs", text.clone(), Weight::Plain));
+
+        let mut facts = Vec::from_iter(unusual.chain(varying).take(MAX_NAMED_DIFFERENCES));
+        if let more @ 1.. = total - facts.len() {
+            facts.push(row(
+                "differs",
+                format!("The diff shows {}", count(more as u64, "more difference")),
+                Weight::Notice,
+            ));
+        }
+        facts
+    }
+}
+
+type Cell<'c> = (usize, &'c Content);
+
+/// What a change adds to a value: `1.2` for both `a:1.1 → a:1.2` and `b:1.1 → b:1.2`.
+fn new_words(before: &str, after: &str) -> String {
+    let is_separator = |c: char| !c.is_alphanumeric() && c != '.';
+    let known: HashSet<&str> = before.split(is_separator).collect();
+    Vec::from_iter(after.split(is_separator).filter(|word| !known.contains(word))).join(" ")
+}
+
+/// Says what `form` does that the `other` form of the same resource does not.
+fn describe(form: &SharedItem, other: Option<&Item>) -> String {
+    let item = &form.item;
+    let whole = format!("{} {}", code(&item.name()), item.action().unwrap_or_default());
+    let other = other.filter(|other| other.action() == item.action());
+    let theirs: HashMap<&str, &Line> =
+        other.iter().flat_map(|other| other.lines()).map(|line| (line.path.as_str(), line)).collect();
+    let varying: HashSet<&str> = form.varying_lines().map(|varying| varying.line.path.as_str()).collect();
+
+    let mut lines = item.lines();
+    let paths: HashSet<&str> = lines.iter().map(|line| line.path.as_str()).collect();
+    lines.retain(|line| theirs.get(line.path.as_str()) != Some(line));
+    lines.retain(|line| other.is_some() || matches!(line.content, Content::Change(..)) && !line.is_side_effect());
+    lines.sort_by_key(|line| theirs.contains_key(line.path.as_str()) && line.short().is_some());
+
+    let own = lines.into_iter().map(|line| {
+        let value = if varying.contains(line.path.as_str()) {
+            "varies".to_owned()
+        } else {
+            quote_line(&without_rows_of(line, theirs.get(line.path.as_str()).copied()))
+        };
+        format!("{} {value}", code(&line.path))
+    });
+    let missing = other.iter().flat_map(|other| other.lines()).filter(|line| !paths.contains(line.path.as_str()));
+    let changes = list_some(own.chain(missing.map(|line| format!("no change of {}", code(&line.path)))), MAX_LISTED);
+    if changes.is_empty() { whole } else { format!("{whole}, with {changes}") }
+}
+
+/// Reduces a text of several lines to those that the `other` text lacks.
+fn without_rows_of(line: &Line, other: Option<&Line>) -> Line {
+    let mut line = line.clone();
+    if let (Content::Rows(rows), Some(Content::Rows(theirs))) = (&mut line.content, other.map(|other| &other.content)) {
+        let theirs: HashSet<_> = theirs.iter().collect();
+        rows.retain(|row| !theirs.contains(row));
+    }
+    line
+}

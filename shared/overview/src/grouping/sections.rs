@@ -1,0 +1,122 @@
+//! Builds one diff for each set of workspaces that share changes.
+
+use std::cmp::Reverse;
+
+use plangate_base::display::{count, truncate};
+
+use super::shared::{SharedItem, variants};
+use super::workspace_names::WorkspaceNames;
+use crate::group::split;
+use crate::items::{self, Item};
+use crate::model::{Content, Effect, Line, Overview};
+use crate::text::TextStyle;
+
+/// No value of a plan prints like this, because strings have quotes.
+const SEE_TABLE: &str = "(differs by workspace)";
+const MAX_GIST_CHARS: usize = 120;
+
+/// The changes that exactly these workspaces have. All text is safe to print.
+#[derive(Debug, Clone)]
+pub struct DiffSection {
+    /// For example `Same change in 20 workspaces: 2 resources`.
+    pub title: String,
+    /// The positions of its runs.
+    pub runs: Vec<usize>,
+    /// The names of all its workspaces. Empty if the title has the name.
+    pub workspaces: String,
+    /// The diff. It has no counts, because it is only a part of each plan.
+    pub overview: Overview,
+    /// The values that differ between its workspaces.
+    pub tables: Vec<ValueTable>,
+}
+
+/// The values of one attribute.
+#[derive(Debug, Clone)]
+pub struct ValueTable {
+    /// The address and the path.
+    pub place: String,
+    /// The rarest value comes first.
+    pub rows: Vec<ValueRow>,
+}
+
+/// A value, and where it occurs.
+#[derive(Debug, Clone)]
+pub struct ValueRow {
+    /// The names of all workspaces with the value.
+    pub workspaces: String,
+    /// The value, or its change.
+    pub value: String,
+}
+
+impl DiffSection {
+    /// Writes the diff and the tables, without the title.
+    #[must_use]
+    pub fn text(&self, style: &TextStyle<'_>) -> String {
+        let mut text = if self.workspaces.is_empty() { String::new() } else { format!("# in {}\n", self.workspaces) };
+        text += &self.overview.diff(style);
+
+        for table in &self.tables {
+            text += &format!("\n\n# {}", table.place);
+            text.extend(table.rows.iter().map(|row| format!("\n  {} | {}", row.workspaces, row.value)));
+        }
+        text
+    }
+}
+
+/// The section of the most workspaces comes first.
+pub(super) fn build(items: &[SharedItem], names: &WorkspaceNames<'_>) -> Vec<DiffSection> {
+    let by_workspaces = split(items.iter().collect(), |&item| &item.workspaces);
+    let mut sections = Vec::from_iter(by_workspaces.iter().filter_map(|items| section(items, names)));
+    sections.sort_by_key(|section| Reverse(section.runs.len()));
+    sections
+}
+
+fn section(shared: &[&SharedItem], names: &WorkspaceNames<'_>) -> Option<DiffSection> {
+    let runs = shared.first()?.workspaces.clone();
+    let mut tables = Vec::new();
+    let overview =
+        items::to_overview(shared.iter().map(|item| without_varying_values(item, names, &mut tables)).collect());
+
+    let same = if tables.is_empty() { "Same" } else { "Similar" };
+    let (title, workspaces) = match runs.as_slice() {
+        [only] if names.len() == 1 => (format!("Changes in {}", names.get(*only)), String::new()),
+        [only] => (format!("Only in {}", names.get(*only)), String::new()),
+        _ => (format!("{same} change in {} workspaces", runs.len()), names.list(&runs, usize::MAX)),
+    };
+    Some(DiffSection { title: format!("{title}: {}", gist(&overview)), runs, workspaces, overview, tables })
+}
+
+/// Moves the values that differ from an item into `tables`.
+fn without_varying_values(shared: &SharedItem, names: &WorkspaceNames<'_>, tables: &mut Vec<ValueTable>) -> Item {
+    if shared.workspaces.len() == 1 {
+        return shared.original.clone();
+    }
+
+    let mut item = shared.item.clone();
+    let mut lines = item.lines_mut();
+    for varying in shared.varying_lines() {
+        let mut variants = variants(&varying.cells);
+        variants.sort_by_key(|(_, workspaces)| workspaces.len());
+        let rows = variants.into_iter().map(|(content, workspaces)| ValueRow {
+            workspaces: names.list(&workspaces, usize::MAX),
+            value: Line { content: content.clone(), ..varying.line.clone() }.short().unwrap_or_default(),
+        });
+        tables.push(ValueTable { place: shared.item.place(varying.line), rows: rows.collect() });
+
+        if let Some(line) = lines.get_mut(varying.position) {
+            line.content = Content::Value(SEE_TABLE.to_owned());
+        }
+    }
+    item
+}
+
+fn gist(overview: &Overview) -> String {
+    let resources: usize = overview.groups.iter().map(|group| group.members.len()).sum();
+
+    match (overview.groups.as_slice(), overview.common_changes(Effect::Update).as_slice()) {
+        ([], _) => "no resources".to_owned(),
+        ([_], [change]) => truncate(change, MAX_GIST_CHARS),
+        ([group], _) => truncate(&group.title(), MAX_GIST_CHARS),
+        _ => count(resources as u64, "resource"),
+    }
+}

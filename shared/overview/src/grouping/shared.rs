@@ -1,0 +1,85 @@
+//! Finds the items that are equal in several workspaces, apart from their values.
+
+use std::cmp::Reverse;
+use std::collections::HashMap;
+
+use foldhash::fast::RandomState;
+
+use crate::group::split;
+use crate::items::{self, Item};
+use crate::model::{Content, Line};
+use crate::run_summary::RunSummary;
+
+/// An item, and the workspaces that have it.
+pub(super) struct SharedItem {
+    /// The item of the first workspace, as its own diff has it.
+    pub(super) original: Item,
+    /// The same without its identity.
+    pub(super) item: Item,
+    /// Sorted positions of runs.
+    pub(super) workspaces: Vec<usize>,
+    /// For each line of `item`, the value in each of the workspaces.
+    columns: Vec<Vec<Content>>,
+}
+
+/// A line whose value is not the same in all workspaces.
+pub(super) struct VaryingLine<'s> {
+    pub(super) position: usize,
+    pub(super) line: &'s Line,
+    /// Each workspace with its value.
+    pub(super) cells: Vec<(usize, &'s Content)>,
+}
+
+pub(super) fn collect(runs: &[&RunSummary<'_>]) -> Vec<SharedItem> {
+    let mut shared: Vec<SharedItem> = Vec::new();
+    let mut by_shape = HashMap::<Item, usize, RandomState>::default();
+
+    for (workspace, run) in runs.iter().enumerate() {
+        let Some((plan, overview)) = run.plan.zip(run.overview.as_ref()) else { continue };
+        for original in items::from_plan(plan, overview, run.run.findings()) {
+            let mut shape = original.clone().without_identity();
+            let values = Vec::from_iter(shape.lines_mut().into_iter().map(take_value));
+
+            let index = *by_shape.entry(shape).or_insert(shared.len());
+            // A plan can have the same item twice, such as an action that runs twice.
+            if let Some(known) = shared.get_mut(index).filter(|known| known.workspaces.last() != Some(&workspace)) {
+                known.workspaces.push(workspace);
+                known.columns.iter_mut().zip(values).for_each(|(column, value)| column.push(value));
+            } else {
+                let item = original.clone().without_identity();
+                let columns = values.into_iter().map(|value| vec![value]).collect();
+                shared.push(SharedItem { original, item, workspaces: vec![workspace], columns });
+            }
+        }
+    }
+    shared
+}
+
+/// A text of several lines does not fit into a table, so it stays a part of the shape.
+fn take_value(line: &mut Line) -> Content {
+    let blank = Content::Value(String::new());
+    if matches!(line.content, Content::Rows(_)) { blank } else { std::mem::replace(&mut line.content, blank) }
+}
+
+impl SharedItem {
+    pub(super) fn varying_lines(&self) -> impl Iterator<Item = VaryingLine<'_>> {
+        let lines = self.item.lines().into_iter().zip(&self.columns).enumerate();
+        lines.filter(|(_, (_, column))| column.iter().any(|value| Some(value) != column.first())).map(
+            |(position, (line, column))| VaryingLine {
+                position,
+                line,
+                cells: self.workspaces.iter().copied().zip(column).collect(),
+            },
+        )
+    }
+}
+
+/// Returns each distinct value with its workspaces, the most common first.
+pub(super) fn variants<'s>(cells: &[(usize, &'s Content)]) -> Vec<(&'s Content, Vec<usize>)> {
+    let mut equal = split(cells.to_vec(), |&(_, value)| value);
+    equal.sort_by_key(|same| Reverse(same.len()));
+    equal
+        .iter()
+        .filter_map(|same| Some((same.first()?.1, same.iter().map(|(workspace, _)| *workspace).collect())))
+        .collect()
+}

@@ -1,0 +1,99 @@
+//! Everything that an approver sees of one run. The terminal, Slack, comments, pages and the console only lay it out.
+
+use plangate_base::display::inert;
+use plangate_guardrails::SeverityCounts;
+use plangate_guardrails::policy::Limits;
+use plangate_projection::ProjectionView;
+use plangate_records::run::Run;
+use plangate_records::run::upstream_comparison::UpstreamComparison;
+
+use crate::counts::Tense;
+use crate::decision::{Waiting, facts};
+use crate::fact::Fact;
+use crate::findings::{self, Finding, Judged};
+use crate::model::Overview;
+use crate::upstream;
+
+/// What the record of a run does not contain.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct RunContext<'a> {
+    /// The limits of the run's policy.
+    pub limits: Option<Limits>,
+    /// The size of the redacted plan, if the record has that of an older format.
+    pub plan_bytes: Option<u64>,
+    /// What the workspace waits for.
+    pub waiting: Waiting,
+    /// The comparisons that this reader is allowed to see.
+    pub upstream: &'a [UpstreamComparison],
+}
+
+/// The summary of a run. Its text is safe to print.
+#[derive(Debug, Clone)]
+pub struct RunSummary<'a> {
+    /// The record.
+    pub run: &'a Run,
+    /// The name of the workspace.
+    pub workspace: String,
+    /// The diff, if the redacted plan was available.
+    pub overview: Option<Overview>,
+    /// The findings, the most severe first.
+    pub findings: Vec<Finding>,
+    /// The rows of the first screen, findings included.
+    pub facts: Vec<Fact>,
+    /// The findings, and the deletions that the policy allows.
+    pub(crate) effects: Vec<Finding>,
+    pub(crate) plan: Option<&'a ProjectionView<'a>>,
+}
+
+impl<'a> RunSummary<'a> {
+    /// Summarizes a run. Without its `plan`, findings have only the headline of their reason.
+    #[must_use]
+    pub fn new(run: &'a Run, plan: Option<&'a ProjectionView<'a>>, context: RunContext<'_>) -> Self {
+        let overview = plan.map(|plan| Overview::from_run(plan, run));
+        let effects = effects(run, plan, context);
+        let facts = facts(run, overview.as_ref(), &effects, context.waiting);
+
+        let findings = effects.iter().filter(|effect| effect.is_recorded()).cloned().collect();
+        let mut summary =
+            Self { run, workspace: inert(run.workspace_name()), overview, findings, facts, effects, plan };
+        let comparisons = context.upstream.iter().map(|one| upstream::to_fact(one, summary.overview.as_ref()));
+        summary.insert_after_findings(Vec::from_iter(comparisons));
+        summary
+    }
+
+    /// Adds rows that only some readers get.
+    pub fn insert_after_findings(&mut self, facts: impl IntoIterator<Item = Fact>) {
+        let leading = self.facts.iter().take_while(|fact| fact.needs_attention()).count();
+        self.facts.splice(leading..leading, facts);
+    }
+
+    /// Counts the findings by severity.
+    #[must_use]
+    pub fn severities(&self) -> SeverityCounts {
+        self.run.severities.filter(|_| self.plan.is_none()).unwrap_or_else(|| findings::severities(&self.findings))
+    }
+
+    /// Counts the changes as the engine does: `2 to add, 1 to destroy`. Empty for a run without a plan.
+    #[must_use]
+    pub fn tally(&self) -> String {
+        let tense = Tense::of(self.run);
+        let tally = match (&self.overview, self.run.change_counts()) {
+            (Some(overview), _) => overview.tally(tense),
+            (None, Some(counts)) => tense.count(counts),
+            (None, None) => return String::new(),
+        };
+        if tally.is_empty() { "no resource changes".to_owned() } else { tally }
+    }
+}
+
+/// Explains the findings of a run without building its diff.
+#[must_use]
+pub fn explain_run(run: &Run, plan: Option<&ProjectionView<'_>>, context: RunContext<'_>) -> Vec<Finding> {
+    effects(run, plan, context).into_iter().filter(Finding::is_recorded).collect()
+}
+
+fn effects(run: &Run, plan: Option<&ProjectionView<'_>>, context: RunContext<'_>) -> Vec<Finding> {
+    let bytes = context.plan_bytes.or(run.projection.as_ref().map(|projection| projection.object.bytes));
+    let judged = Judged { limits: context.limits, change: plan, bytes, account: Some(run.own_account()) };
+    findings::with_consequences(run.findings(), &judged)
+}
