@@ -10,6 +10,7 @@ pub mod notices;
 pub(crate) mod open_run_stats;
 pub mod readers;
 pub mod reviewer_test;
+pub mod run_batches;
 pub mod sweep;
 pub mod trial;
 pub mod witness;

@@ -11,3 +11,4 @@ pub mod project;
 pub mod request_approval;
 pub mod review;
 pub mod review_workspace;
+mod stored_summary;

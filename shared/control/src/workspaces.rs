@@ -13,4 +13,5 @@ pub(crate) mod state_origin;
 pub mod state_tracker;
 pub mod stops;
 pub mod upstream;
+pub mod upstream_comparisons;
 pub mod workspace_overview;

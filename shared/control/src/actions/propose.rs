@@ -412,6 +412,8 @@ pub(crate) async fn record_with(
         agreements: Vec::new(),
         decision: None,
         redactions: Vec::new(),
+        severities: None,
+        kept_replacements: None,
         interruptible: false,
         apply: None,
         drift: None,

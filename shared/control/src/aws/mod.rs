@@ -1,10 +1,10 @@
 //! The stores on AWS. Only this folder knows the SDK.
 
 mod app_key;
+mod async_function;
 mod bedrock;
 #[cfg(test)]
 mod bedrock_tests;
-mod configure_function;
 mod dynamo;
 mod ecs;
 mod error;
@@ -28,8 +28,8 @@ use aws_smithy_http_client::tls;
 use aws_smithy_runtime_api::client::http::{HttpClient as _, http_client_fn};
 
 pub use app_key::KmsAppKey;
+pub use async_function::AsyncFunction;
 pub use bedrock::Bedrock;
-pub use configure_function::ConfigureFunction;
 pub use dynamo::DynamoStore;
 pub use ecs::{EcsTasks, Task};
 pub use eventbridge::EventBridge;

@@ -1,14 +1,19 @@
 //! The messages in Slack about runs and changes of the configuration: where each is, and what it shows. One process at a time changes a message, so an older
 //! status never replaces a newer one.
 
+use std::collections::BTreeMap;
+
 use plangate_base::digest::Digest;
 use plangate_base::ids::{ChangeId, Person, RunId};
+use plangate_base::purpose::PullRequestId;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::EventKind;
 use plangate_records::audit::measure::{Measurement, Metric};
+use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run, Surface};
 use serde::{Deserialize, Serialize};
 
+use crate::documents::find_workspace;
 use crate::error::Error;
 use crate::ports::store::{Item, Key, Store, Write};
 use crate::table::keys::notice_key;
@@ -31,6 +36,30 @@ pub struct Notice {
     /// Since when posting the next content has failed, if it has.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub failing_since: Option<Timestamp>,
+    /// The runs of a pull request's message that have awaited approval. Releases before 0.5 never read such a notice.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub runs: BTreeMap<RunId, Announcement>,
+}
+
+/// What a channel has been told about a run of a pull request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Announcement {
+    /// Nothing yet, because other runs are still being planned.
+    Held,
+    /// That it awaits approval.
+    Announced,
+    /// Also that its plan expires soon.
+    Reminded,
+}
+
+/// How long a run is held back for the other plans of its pull request.
+const MAX_HOLD_SECONDS: u32 = 300;
+
+/// Whether a run that awaits approval must be announced without the others.
+#[must_use]
+pub fn is_overdue(run: &Run, now: Timestamp) -> bool {
+    run.urgent().is_some() || run.expires_soon(now) || run.updated_at.seconds_until(now) >= MAX_HOLD_SECONDS
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -53,8 +82,15 @@ struct StoredLease {
 pub enum Topic<'a> {
     /// A run, from its request for approval to its end.
     Run(&'a RunId),
-    /// The runs of a pull request, of which this is the newest.
-    Together(&'a RunId),
+    /// All runs of a pull request in one channel.
+    PullRequest {
+        /// The pull request.
+        id: &'a PullRequestId,
+        /// The channel.
+        channel: &'a str,
+        /// The run that has changed. A failure is recorded in its chain.
+        run: &'a RunId,
+    },
     /// A state change outside plangate that the run has detected.
     ExternalChange(&'a RunId),
     /// The drift that the run has found.
@@ -82,7 +118,7 @@ impl<'a> Topic<'a> {
     pub const fn run(self) -> Option<&'a RunId> {
         match self {
             Self::Run(run)
-            | Self::Together(run)
+            | Self::PullRequest { run, .. }
             | Self::ExternalChange(run)
             | Self::Drift(run)
             | Self::StateLock(run)
@@ -95,11 +131,13 @@ impl<'a> Topic<'a> {
         }
     }
 
-    fn key(self) -> Key {
+    /// Returns the key of the notice.
+    #[must_use]
+    pub fn key(self) -> Key {
         match self {
             Self::Run(run) => notice_key(run.as_str(), "NOTICE"),
             Self::ExternalChange(run) => notice_key(run.as_str(), "OUTSIDE"),
-            Self::Together(run) => notice_key(run.as_str(), "TOGETHER"),
+            Self::PullRequest { id, channel, .. } => notice_key(&id.to_string().to_ascii_lowercase(), channel),
             Self::Drift(run) => notice_key(run.as_str(), "DRIFT"),
             Self::StateLock(run) => notice_key(run.as_str(), "LOCK"),
             Self::FailedApply(run) => notice_key(run.as_str(), "FAILED"),
@@ -159,6 +197,28 @@ pub async fn needs_reminder(store: &dyn Store, run: &Run, now: Timestamp) -> Res
         && find(store, Topic::Reminder(&run.id)).await?.is_none_or(|notice| notice.shown.is_none()))
 }
 
+/// Whether Slack has to be told something about a run only because time has passed.
+///
+/// # Errors
+/// The table does not respond, or a notice is corrupt.
+pub async fn is_due(store: &dyn Store, run: &Run, now: Timestamp) -> Result<bool, Error> {
+    if needs_reminder(store, run, now).await? {
+        return Ok(true);
+    }
+    let is_waiting = run.status == Status::AwaitingApproval && !run.plan_expired(now) && is_overdue(run, now);
+    let Some(source) = run.pull_request().filter(|_| is_waiting) else { return Ok(false) };
+    let Some(slack) = find_workspace(store, &run.workspace).await?.and_then(|spec| spec.slack) else {
+        return Ok(false);
+    };
+
+    let notice = find(store, Topic::PullRequest { id: &source.id, channel: &slack.channel, run: &run.id }).await?;
+    Ok(match notice.as_ref().and_then(|notice| notice.runs.get(&run.id)) {
+        Some(Announcement::Held) => true,
+        Some(Announcement::Announced) => run.expires_soon(now),
+        Some(Announcement::Reminded) | None => false,
+    })
+}
+
 /// Takes the lease of a message. `channel` is where a new message will be posted. The caller reads the run or the
 /// change afterwards, so it never shows an older status than the previous lease did.
 ///
@@ -175,7 +235,13 @@ pub async fn acquire<'a>(
         let version = item.as_ref().map_or(0, |item| item.version);
         let stored: Option<StoredNotice> = item.as_ref().map(rows::read).transpose()?;
         let (notice, current) = stored.map_or((None, None), |stored| (Some(stored.notice), stored.lease));
-        let fresh = || Notice { channel: channel.to_owned(), posted: None, shown: None, failing_since: None };
+        let fresh = || Notice {
+            channel: channel.to_owned(),
+            posted: None,
+            shown: None,
+            failing_since: None,
+            runs: BTreeMap::new(),
+        };
         let notice = notice.unwrap_or_else(fresh);
         let leased = |version| LeasedNotice { topic, version, notice: notice.clone() };
         if let Some(current) = current.filter(|current| current.until > lease.at) {

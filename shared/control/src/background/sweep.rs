@@ -17,7 +17,7 @@ use crate::actions::cancel::{cancel_if_open, make_way};
 use crate::actions::freeze::resume;
 use crate::approvals::agreements::drop_lapsed;
 use crate::approvals::candidates::{can_be_approved, shortage};
-use crate::background::notices::needs_reminder;
+use crate::background::notices;
 use crate::background::open_run_stats::OpenRunStats;
 use crate::conditions::show_late_findings;
 use crate::configuration::configure::retirement::DELETED;
@@ -253,7 +253,7 @@ async fn sweep_run(
             if !run.plan_expired(now) && show_late_findings(context, run, "sweep").await?.is_some() {
                 return Ok(SweptRun::Unchanged);
             }
-            if needs_reminder(store, run, now).await? {
+            if notices::is_due(store, run, now).await? {
                 // `notify` follows the table's stream, so the next version of the record wakes it. So does that of another writer.
                 return match store.transact(vec![row.put()?]).await {
                     Ok(()) | Err(StoreError::Conflict) => Ok(SweptRun::Unchanged),

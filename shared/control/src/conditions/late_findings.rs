@@ -1,7 +1,7 @@
 //! Shows approvers what has happened since a run was evaluated.
 
 use plangate_base::ids::RunId;
-use plangate_guardrails::add_required_approvals;
+use plangate_guardrails::{Severity, add_required_approvals};
 use plangate_records::audit::EventKind;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, Run};
@@ -65,6 +65,11 @@ async fn attempt(context: &StepContext<'_>, id: &RunId, function: &str) -> Resul
     // The run is in the same transaction, so nothing counts as shown after a decision.
     let policy = pinned_policy(store, &pinned.policy).await?;
     add_required_approvals(&policy, &findings, &mut row.run.required_approvals);
+    if let Some(mut severities) = row.run.severities {
+        let new = outcome.findings.iter().filter(|finding| !row.run.findings().contains(finding));
+        new.for_each(|finding| severities.add(Severity::from_record(finding)));
+        row.run.severities = Some(severities);
+    }
     row.run.guardrails = Some(outcome.clone());
     row.run.updated_at = now;
     let event = EventKind::GuardrailsEvaluated { outcome, approvals: row.run.required_approvals.clone() };

@@ -32,6 +32,7 @@ use crate::ports::store::Store;
 use crate::runs::task_ahead::TaskAhead;
 use crate::runs::terminate::{Termination, terminate};
 use crate::steps::project::{StoredDocument, guard_context, read_document, redactions};
+use crate::steps::stored_summary::StoredSummary;
 use crate::table::keys::{apply_history_key, state_tracker_key, stops_key};
 use crate::table::prefetch::PrefetchedStore;
 use crate::table::retry::{Attempt, commit};
@@ -41,6 +42,7 @@ use crate::workspaces::last_applied::{last_applied, offered_paths};
 use crate::workspaces::owned_objects::{self, Match};
 use crate::workspaces::readers::{self, Impact};
 use crate::workspaces::stops::{self, Stops};
+use crate::workspaces::upstream_comparisons;
 
 /// The next state of the run's execution.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -101,7 +103,7 @@ pub async fn guard(
     let workspace = &row.run.workspace;
     store.prefetch(&[apply_history_key(workspace), state_tracker_key(workspace), stops_key(workspace)]).await?;
     let history = ApplyHistory::load(&store, &row.run.workspace).await?;
-    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown } =
+    let Evaluation { outcome, mut approvals, setup, paths, targets, readers, matches, shown, summary } =
         evaluate(&store, context, engine, installation, &row.run, &history).await?;
     add_people(&mut approvals, &row.run);
     let refusal = match row.run.kind == Kind::Applicable && context.format.allows(Feature::TeamRules) {
@@ -129,7 +131,10 @@ pub async fn guard(
             row.run.paths = paths.clone();
         }
         row.run.readers = readers.clone().filter(|_| context.format.allows(Feature::Readers));
-        let beside = Vec::from_iter(owned_objects::put_matches(run, &matches)?.into_iter().chain(shown.put(run)?));
+        row.run.severities = summary.severities;
+        row.run.kept_replacements = summary.kept_replacements;
+        let mut beside = Vec::from_iter(owned_objects::put_matches(run, &matches)?.into_iter().chain(shown.put(run)?));
+        beside.extend(upstream_comparisons::put(run, &summary.upstream, now)?);
         let mut events = Vec::new();
         if !targets.is_empty() && context.format.allows(Feature::ProviderTargets) {
             row.run.providers = targets.clone();
@@ -210,6 +215,7 @@ struct Evaluation {
     readers: Option<Readers>,
     matches: Vec<Match>,
     shown: ShownReasons,
+    summary: StoredSummary,
 }
 
 async fn evaluate(
@@ -254,7 +260,7 @@ async fn evaluate(
     let unknown = || PlanSetup { reads_own_path: true, ..PlanSetup::default() };
     let mut setup = parsed.as_ref().ok().and_then(PlanDocument::setup).cloned().unwrap_or_else(unknown);
     let (former_targets, former_versions) =
-        applied.map(|run| (run.providers, run.provider_versions)).unwrap_or_default();
+        applied.as_ref().map(|run| (run.providers.clone(), run.provider_versions.clone())).unwrap_or_default();
     setup.providers = providers::versions(&setup.providers, &former_versions);
     let mut provider_findings =
         if targets.is_empty() { Vec::new() } else { providers::findings(&targets, &former_targets, context.format) };
@@ -281,7 +287,7 @@ async fn evaluate(
             matches.push(Match::new(projection.addresses().displayed(&claim.address), workspace));
         }
     }
-    let context = GuardContext {
+    let judged = GuardContext {
         installation: Some(installation.clone()),
         provider_findings,
         history_findings,
@@ -290,9 +296,12 @@ async fn evaluate(
         format: Some(context.format),
         ..guard_context(pinned)
     };
-    let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &context);
+    let outcome = Guardrails::evaluate_with(engine, parsed.as_ref(), projection.as_ref(), &policy, &judged);
     let record = outcome.record(pinned.policy, policy.own_rules.as_ref().map(CustomRules::digest));
+    let plan = parsed.as_ref().ok().zip(projection.as_ref());
+    let summary = StoredSummary::new(context, run, applied.as_ref(), plan, &record.findings, judged.account.as_deref());
     Ok(Evaluation {
+        summary: Box::pin(summary).await?,
         outcome: record,
         approvals: outcome.approvals().to_vec(),
         paths: setup.paths(offered),
@@ -316,5 +325,6 @@ fn not_evaluated(pinned: &PinnedWorkspace, policy: Option<&Policy>, paths: Optio
         readers: None,
         matches: Vec::new(),
         shown: ShownReasons::default(),
+        summary: StoredSummary::default(),
     }
 }

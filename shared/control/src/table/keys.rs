@@ -209,6 +209,11 @@ pub(crate) fn indexed_objects_key(workspace: &WorkspaceId) -> Key {
     Key::new(drift_check_key(workspace).pk, "OBJECTS")
 }
 
+/// The key of a run's comparisons with upstream workspaces. Releases before 0.5 never read it.
+pub(crate) fn upstream_comparisons_key(run: &RunId) -> Key {
+    Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "UPSTREAM")
+}
+
 /// The key of the other workspaces that own objects of a run. It is beside the confirmation.
 pub(crate) fn matches_key(run: &RunId) -> Key {
     Key::new(format!("CHAIN#{}", Chain::Run(run.clone())), "OWNERS")

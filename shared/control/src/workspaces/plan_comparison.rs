@@ -1,8 +1,10 @@
 //! Compares the redacted plans of two runs: whether they touch the same resources, and whether one reverts the other.
 
 mod reverts;
+mod stopped_values;
 mod touched;
 
 pub use self::reverts::{Revert, keeps, revert};
 pub(crate) use self::reverts::{is_full, undoes};
+pub(crate) use self::stopped_values::{StoppedSide, may_return};
 pub(crate) use self::touched::Touched;

@@ -78,7 +78,7 @@ pub(crate) async fn undoes(objects: &dyn Objects, earlier: &Run, later: &Run) ->
     compared.await.unwrap_or(true)
 }
 
-async fn compare(
+pub(super) async fn compare(
     objects: &dyn Objects,
     one: &Run,
     other: &Run,
@@ -109,7 +109,7 @@ fn by_address<'r, 'a, V>(resources: &'r [ResourceChange<'a, V>]) -> BTreeMap<&'r
     resources.iter().map(|one| (one.address.as_ref(), one)).collect()
 }
 
-fn attribute<'r, V>(resource: &'r ResourceChange<'_, V>, path: &str) -> Option<&'r Attribute<V>> {
+pub(super) fn attribute<'r, V>(resource: &'r ResourceChange<'_, V>, path: &str) -> Option<&'r Attribute<V>> {
     resource.attributes.get(resource.attributes.binary_search_by(|one| one.path.as_str().cmp(path)).ok()?)
 }
 

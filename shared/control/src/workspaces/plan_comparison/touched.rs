@@ -9,7 +9,7 @@ use plangate_records::run::lifecycle::Status;
 use crate::ports::objects::{Objects, read_to_compare};
 
 /// A key that a projection hides. Each projection numbers them anew.
-const HIDDEN_KEY: &str = "[\"(sensitive";
+pub(super) const HIDDEN_KEY: &str = "[\"(sensitive";
 
 /// The resources, outputs and actions that a plan changes.
 #[derive(Debug)]
@@ -27,7 +27,11 @@ impl Touched {
             None => None,
         };
         let view = bytes.as_deref().and_then(|bytes| ProjectionView::parse(bytes).ok());
-        view.map_or(Self::Unknown, |view| Self::These(addresses(&view)))
+        view.map_or(Self::Unknown, |view| Self::by_plan(&view))
+    }
+
+    pub(crate) fn by_plan(plan: &ProjectionView<'_>) -> Self {
+        Self::These(addresses(plan))
     }
 
     /// Whether `other` is known to change something that this does not.

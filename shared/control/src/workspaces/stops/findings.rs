@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use plangate_base::ids::RunId;
 use plangate_base::types::Kind;
-use plangate_guardrails::{Finding, Reason};
+use plangate_guardrails::{CORRECTION_PREFIX, Finding, Reason};
 use plangate_records::run::Run;
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,7 @@ use crate::context::StepContext;
 use crate::error::Error;
 use crate::ports::store::Store;
 use crate::table::rows::RunRow;
-use crate::workspaces::plan_comparison::Touched;
+use crate::workspaces::plan_comparison::{StoppedSide, Touched, may_return};
 
 /// How much of a stopped change a run may bring back.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -78,12 +78,19 @@ pub(crate) async fn compare(
         let overlap = if !touched.may_overlap(&stopped) {
             Overlap::Nothing
         } else if is_own || remaining.is_empty() {
-            findings.push(finding(stop.to_string()));
             Overlap::Whole
         } else {
-            findings.push(finding(format!("a part of {stop}")));
             Overlap::Part(Some(remaining).filter(can_be_stored))
         };
+        findings.extend(match overlap {
+            Overlap::Nothing => None,
+            _ if Box::pin(is_correction(context, stop, run)).await? => {
+                Some(finding(format!("{CORRECTION_PREFIX}{stop}")))
+            }
+            Overlap::Whole => Some(finding(stop.to_string())),
+            Overlap::Part(_) => Some(finding(format!("a part of {stop}"))),
+        });
+
         let pull_request = stop.pull_request.as_ref().map(|id| id.number);
         compared.push(ComparedStop {
             run: stop.run.clone(),
@@ -94,6 +101,17 @@ pub(crate) async fn compare(
         });
     }
     Ok(findings)
+}
+
+/// Whether `run` is known to set none of the stopped values.
+async fn is_correction(context: &StepContext<'_>, stop: &Stop, run: &Run) -> Result<bool, Error> {
+    let Some(stopped) = planned(context.store, &stop.run).await?.filter(|_| !stop.has_older) else { return Ok(false) };
+    let side = if matches!(stop.cause, Cause::RolledBack | Cause::UrgentFix) {
+        StoppedSide::Before
+    } else {
+        StoppedSide::After
+    };
+    Ok(!may_return(context.objects, &stopped, side, run).await)
 }
 
 /// How much of `stop` the approvers of `run` were shown.

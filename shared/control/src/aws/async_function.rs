@@ -1,4 +1,4 @@
-//! Calling the function `configure`, which carries out what was decided about changes of the configuration.
+//! Invokes a Lambda function without waiting for its result.
 
 use async_trait::async_trait;
 use aws_config::SdkConfig;
@@ -9,32 +9,40 @@ use crate::aws::review_function::LAMBDA;
 use crate::ports::change_worker::ChangeWorker;
 use crate::ports::workflow::WorkflowError;
 
-/// The function `configure` of an installation.
+/// A function of an installation.
 #[derive(Debug, Clone)]
-pub struct ConfigureFunction {
+pub struct AsyncFunction {
     lambda: Service,
     name: String,
 }
 
-impl ConfigureFunction {
+impl AsyncFunction {
     /// The function with this name.
     #[must_use]
     pub fn new(config: &SdkConfig, name: String) -> Self {
         Self { lambda: Service::new(&super::timeouts::patient(config), LAMBDA), name }
     }
-}
 
-#[async_trait]
-impl ChangeWorker for ConfigureFunction {
-    async fn start(&self) -> Result<(), WorkflowError> {
+    /// Queues an event for the function.
+    ///
+    /// # Errors
+    /// Lambda did not confirm that it has the event.
+    pub async fn invoke(&self, event: Vec<u8>) -> Result<(), WorkflowError> {
         let path = format!("/2015-03-31/functions/{}/invocations", self.name);
         let headers = vec![
             ("content-type", "application/octet-stream".to_owned()),
             // Lambda answers as soon as it has the event.
             ("x-amz-invocation-type", "Event".to_owned()),
         ];
-        let post = Post { path, headers, body: b"{}".to_vec() };
+        let post = Post { path, headers, body: event };
         let answer = self.lambda.send("Invoke", post, |_| Some(())).await;
         answer.map_err(|error| WorkflowError { call: "Invoke", error: kind(&error) })
+    }
+}
+
+#[async_trait]
+impl ChangeWorker for AsyncFunction {
+    async fn start(&self) -> Result<(), WorkflowError> {
+        self.invoke(b"{}".to_vec()).await
     }
 }

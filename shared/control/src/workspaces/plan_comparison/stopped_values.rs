@@ -1,0 +1,177 @@
+//! Whether a plan sets the values of a stopped change again. This decides only the severity of the finding.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_guardrails::revisions::is_revision;
+use plangate_plan::actions::Actions;
+use plangate_plan::value::Value;
+use plangate_projection::{ProjectionView, ResourceChange, Shown};
+use plangate_records::run::Run;
+
+use super::reverts::{attribute, compare};
+use super::touched::HIDDEN_KEY;
+use crate::ports::objects::Objects;
+
+/// Which values of a plan people have stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StoppedSide {
+    /// Those that a rollback or an urgent fix has replaced.
+    Before,
+    /// Those that a rejected or canceled run wanted.
+    After,
+}
+
+type Resource<'a> = ResourceChange<'a, Value<'a>>;
+type Side<'v, 'a> = Option<&'v Shown<Value<'a>>>;
+/// The scalars of a value, each with its path. Positions in lists are no part of a path.
+type Leaves = BTreeSet<(String, String)>;
+
+/// Returns `false` only if `run` is known to set none of the stopped values.
+pub(crate) async fn may_return(objects: &dyn Objects, stopped: &Run, side: StoppedSide, run: &Run) -> bool {
+    let test: for<'a> fn(&ProjectionView<'a>, &ProjectionView<'a>) -> bool = match side {
+        StoppedSide::Before => |stopped, plan| in_plan(stopped, StoppedSide::Before, plan),
+        StoppedSide::After => |stopped, plan| in_plan(stopped, StoppedSide::After, plan),
+    };
+    compare(objects, stopped, run, test).await.unwrap_or(true)
+}
+
+fn in_plan<'a>(stopped: &ProjectionView<'a>, side: StoppedSide, plan: &ProjectionView<'a>) -> bool {
+    let cannot_be_paired = |resource: &Resource<'_>| {
+        resource.address.contains(HIDDEN_KEY)
+            || resource.details.previous_address.is_some()
+            || resource.details.deposed.is_some()
+    };
+    if stopped.resources.iter().chain(&plan.resources).any(cannot_be_paired) || !plan.plan.invocations.is_empty() {
+        return true;
+    }
+
+    let resources: BTreeMap<_, _> = plan.resources.iter().map(|resource| (&resource.address, resource)).collect();
+    let changed = stopped.resources.iter().filter(|resource| !resource.actions.only_reads());
+    let mut results =
+        Vec::from_iter(changed.filter_map(|old| Some(in_resource(old, side, resources.get(&old.address)?))));
+
+    let outputs: BTreeMap<_, _> = plan.outputs.iter().map(|output| (&output.name, output)).collect();
+    for old in stopped.outputs.iter().filter(|output| !output.actions.is_no_op() && output.after != Shown::Unknown) {
+        let new = outputs.get(&old.name);
+        results.extend(new.map(|new| in_value([old.before.as_ref(), Some(&old.after)], side, Some(&new.after))));
+    }
+    results.is_empty() || results.contains(&true)
+}
+
+fn in_resource<'a>(stopped: &Resource<'a>, side: StoppedSide, new: &Resource<'a>) -> bool {
+    // What was stopped can be the creation or the deletion itself.
+    let is_edit = |resource: &Resource<'_>| resource.actions == Actions::Update || is_revision(resource);
+    if !is_edit(new) || !(is_edit(stopped) || stopped.actions.replaces()) || new.details.import.is_some() {
+        return true;
+    }
+
+    // A value that the provider computes follows from the others.
+    let changed = stopped
+        .attributes
+        .iter()
+        .filter(|one| !one.stays() && (one.after != Some(Shown::Unknown) || one.origin.is_some()));
+    let results = changed.map(|old| {
+        attribute(new, &old.path)
+            .is_none_or(|new| in_value([old.before.as_ref(), old.after.as_ref()], side, new.after.as_ref()))
+    });
+    results.reduce(|one, other| one || other).unwrap_or(true)
+}
+
+fn in_value([before, after]: [Side<'_, '_>; 2], side: StoppedSide, new: Side<'_, '_>) -> bool {
+    let (accepted, stopped) = if side == StoppedSide::After { (before, after) } else { (after, before) };
+    let [Some(accepted), Some(stopped), Some(new)] = [accepted, stopped, new].map(leaves) else { return true };
+    // Only the order or the grouping has changed, which leaves do not show.
+    if accepted == stopped {
+        return !accepted.is_empty();
+    }
+
+    let added = &stopped - &accepted;
+    let changed_paths: BTreeSet<&String> = added.iter().map(|(path, _)| path).collect();
+    let mut removed = accepted.difference(&stopped).filter(|(path, _)| !changed_paths.contains(path));
+    !added.is_disjoint(&new) || removed.any(|leaf| !new.contains(leaf))
+}
+
+/// Returns `None` for an unknown or redacted value.
+fn leaves(side: Side<'_, '_>) -> Option<Leaves> {
+    let mut leaves = Leaves::new();
+    match side {
+        Some(Shown::Known(value)) => collect(value, "", &mut leaves),
+        Some(Shown::Unknown | Shown::Sensitive) => return None,
+        None => {}
+    }
+    Some(leaves)
+}
+
+fn collect(value: &Value<'_>, path: &str, leaves: &mut Leaves) {
+    match value {
+        Value::Null => {}
+        Value::Array(elements) => elements.iter().for_each(|element| collect(element, path, leaves)),
+        Value::Object(fields) => {
+            fields.iter().for_each(|(key, field)| collect(field, &format!("{path}.{key}"), leaves))
+        }
+        Value::String(text) => match Value::of_document(text) {
+            Some(document) => collect(&document, path, leaves),
+            None => leaves.extend(text.lines().map(|line| (path.to_owned(), line.trim().to_owned()))),
+        },
+        scalar => drop(leaves.insert((path.to_owned(), scalar.to_json()))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use plangate_plan::document::PlanDocument;
+    use plangate_projection::Projection;
+    use serde_json::{Value as Json, json};
+
+    use super::*;
+
+    fn returns(stopped: Json, side: StoppedSide, new: Json) -> bool {
+        let [stopped, new] = [stopped, new].map(|change| {
+            let plan = json!({"format_version": "1.2", "resource_changes": [{"address": "a.b", "type": "a", "change": change}]});
+            Projection::from_plan(&PlanDocument::parse_untrusted(plan.to_string().as_bytes()).unwrap(), &Default::default())
+        });
+        in_plan(&stopped.view().unwrap(), side, &new.view().unwrap())
+    }
+
+    fn update(before: &Json, after: &Json) -> Json {
+        json!({"actions": ["update"], "before": {"v": before, "arn": "a"}, "after": {"v": after}, "after_unknown": {"arn": true}})
+    }
+
+    #[test]
+    fn only_other_values_are_a_correction() {
+        let policy = |sid, action| json!(json!({"Statement": [{"Sid": sid, "Action": action}]}).to_string());
+        for (accepted, stopped, new, expected) in [
+            (json!(2), json!(30), json!(3), false),
+            (json!(2), json!(30), json!(30), true),
+            (json!({"n": 2, "m": 1}), json!({"n": 30, "m": 1}), json!({"n": 2, "m": 5}), false),
+            (json!({"n": 2, "m": 1}), json!({"n": 30, "m": 1}), json!({"n": 30, "m": 5}), true),
+            (json!(["a"]), json!(["a", "bad"]), json!(["bad", "c", "a"]), true),
+            (json!(["a", "b"]), json!(["a"]), json!(["a", "c"]), true),
+            (json!(["a", "b"]), json!(["b", "a"]), json!(["b", "a", "c"]), true),
+            (policy("a", "s3:Get"), policy("a", "*"), policy("renamed", "*"), true),
+            (policy("a", "s3:Get"), policy("a", "*"), policy("a", "s3:Put"), false),
+            (json!("a\n"), json!("a\nrm\n"), json!("b\n  rm\n"), true),
+        ] {
+            let new = || update(&accepted, &new);
+            assert_eq!(returns(update(&accepted, &stopped), StoppedSide::After, new()), expected, "rejected {stopped}");
+            assert_eq!(
+                returns(update(&stopped, &accepted), StoppedSide::Before, new()),
+                expected,
+                "rolled back {stopped}"
+            );
+        }
+    }
+
+    #[test]
+    fn what_cannot_be_compared_may_return() {
+        for (field, value) in [
+            ("after_sensitive", json!({"v": true})),
+            ("after_unknown", json!({"v": true})),
+            ("actions", json!(["delete", "create"])),
+        ] {
+            let mut new = update(&json!(2), &json!(3));
+            new[field] = value;
+            assert!(returns(update(&json!(2), &json!(30)), StoppedSide::After, new), "{field}");
+        }
+    }
+}
