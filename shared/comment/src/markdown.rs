@@ -37,6 +37,11 @@ pub(crate) fn html_code(text: &str) -> String {
     format!("<code>{}</code>", text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;"))
 }
 
+/// Keeps inline Markdown inside one cell of a table, where even a code span ends at a pipe.
+pub(crate) fn cell(markdown: &str) -> String {
+    markdown.replace("\\|", "\\ |").replace('|', "\\|")
+}
+
 /// Sentences with names in backticks, on one line. Everything that is not a plain word becomes a code span, because forges find
 /// mentions, references, links and emoji also behind a backslash. The result must not begin a line.
 pub(crate) fn sentences(text: &str) -> String {
@@ -81,6 +86,17 @@ fn is_plain(word: &str) -> bool {
     word.chars().all(|c| c.is_alphabetic() || "-/'".contains(c))
         || word.split('-').all(|part| digits(part, 4))
         || word.split(':').all(|part| digits(part, 2))
+}
+
+/// Joins the first lines that fit into `room`, and counts the others.
+pub(crate) fn take_fitting(lines: impl Iterator<Item = String>, mut room: usize) -> (String, usize) {
+    let mut lines = lines.peekable();
+    let mut text = String::new();
+    while let Some(line) = lines.next_if(|line| length(line) <= room) {
+        room -= length(&line);
+        text += &line;
+    }
+    (text, lines.count())
 }
 
 #[cfg(test)]

@@ -1,18 +1,21 @@
-//! The one comment of plangate on a pull request: a summary for each workspace, with folded details.
+//! The one comment of plangate on a pull request: one table, the findings by severity, folded diffs, and one next step.
 
 mod details;
-mod summary;
+mod model;
+mod next_steps;
+mod table;
 
-use plangate_base::display::{inert, moment_utc};
-use plangate_base::purpose::CommitId;
-use plangate_projection::ProjectionView;
-use plangate_records::advice::NextStep;
+use plangate_base::display::{count, inert, moment_utc, truncate};
+use plangate_overview::{FactKind, GroupSummary, RunSummary, SeverityCounts};
 use plangate_records::pull_request::CommandAnswer;
-use plangate_records::run::Run;
-use plangate_wire::RunView;
+use plangate_records::run::lifecycle::Status;
 
+use self::model::{Entry, TEXT};
+pub use self::model::{PullRequestComment, Section, SectionContent};
+use self::next_steps::NextSteps;
 use crate::LIMIT;
-use crate::markdown::{code, length, sentences};
+use crate::facts::{fact_row, settings_line, summarize};
+use crate::markdown::{code, length, sentences, take_fitting};
 
 /// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
 /// one run, which an earlier release has written.
@@ -21,82 +24,68 @@ const MARKER: &str = "<!-- plangate\npull request -->\n";
 /// The most answers to commands, and the most characters of all of them.
 const ANSWERS: (usize, usize) = (10, 8_000);
 
-/// The most characters of a text from elsewhere in a summary.
-const TEXT: usize = 1_000;
-
-/// What the comment shows.
-#[derive(Debug)]
-pub struct PullRequestComment<'a> {
-    /// The commit that the comment is about.
-    pub commit: &'a CommitId,
-    /// The workspaces that the commit affects, in the order of their names. The comment moves those with findings up.
-    pub workspaces: &'a [Section<'a>],
-    /// The number of workspaces that it does not affect.
-    pub unaffected: usize,
-    /// The commands that plangate has read, oldest first. The newest ones are shown.
-    pub answers: &'a [CommandAnswer],
-    /// Whether plangate reads commands in this pull request now.
-    pub takes_commands: bool,
-    /// What holds for the whole pull request, for example that forks are not planned. Names in it stand in backticks.
-    pub notice: Option<&'a str>,
-}
-
-/// A workspace in the comment.
-#[derive(Debug, Clone, Copy)]
-pub struct Section<'a> {
-    /// The name of the workspace.
-    pub name: &'a str,
-    /// The folder, relative to the top of the repository.
-    pub folder: &'a str,
-    /// The result.
-    pub content: SectionContent<'a>,
-    /// The command that proposes the change, if that is possible now.
-    pub next: Option<&'a NextStep>,
-    /// Whether people can approve and reject the run in a comment.
-    pub can_decide: bool,
-    /// What has to happen before the change can be applied, in sentences. Names in them stand in backticks.
-    pub missing: &'a [String],
-}
-
-/// The result for a workspace.
-#[derive(Debug, Clone, Copy)]
-pub enum SectionContent<'a> {
-    /// The pipeline has not proposed it yet.
-    Waiting,
-    /// The pipeline could not propose it, for this reason.
-    Failed(&'a str),
-    /// It can be planned only when these workspaces are applied. Their names are in backticks.
-    Deferred(&'a str),
-    /// The workspace runs a later commit: that of this run.
-    AppliedWith(&'a Run),
-    /// It was applied, and this run has applied a configuration without it since.
-    Undone(&'a Run),
-    /// This later merge or commit has taken the change back before it was applied.
-    Reverted(&'a str),
-    /// A run, plan-only or applicable. Its failure names the file, the line and the resource, and nothing of the engine's text (`R54`).
-    Run {
-        /// The run.
-        view: &'a RunView,
-        /// Its change, if there is one and it fits into the memory.
-        change: Option<&'a ProjectionView<'a>>,
-    },
-}
+/// Room for the lines that say what is left out.
+const MARGIN: usize = 400;
 
 /// The comment in Markdown. It is never longer than [`crate::LIMIT`].
 #[must_use]
 pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
-    let (head, answers, commands) = (head(comment), answers(comment.answers), commands(comment));
-    let room = LIMIT.saturating_sub(length(&head) + length(&answers) + length(&commands));
-    let mut sections = comment.workspaces.to_vec();
-    sections.sort_by_cached_key(summary::place);
-    let summary = summary::of_all(&sections, room);
-    let details = details::of_all(&sections, room.saturating_sub(length(&summary)));
-    format!("{head}{summary}{answers}{details}{commands}")
+    let summaries = Vec::from_iter(comment.workspaces.iter().map(summary));
+    let group = GroupSummary::new(&Vec::from_iter(summaries.iter().flatten()));
+    let mut positions = 0..;
+    let entries = Vec::from_iter(comment.workspaces.iter().zip(&summaries).map(|(section, summary)| {
+        let position = summary.as_ref().and_then(|_| positions.next());
+        let is_outlier = position.is_some_and(|position| group.outliers.binary_search(&position).is_ok());
+        Entry { section, summary: summary.as_ref(), position, is_outlier }
+    }));
+
+    // The pull request itself shows the commit, and the next step has the expiry.
+    let facts = group.facts.iter().filter(|fact| !matches!(fact.kind, FactKind::Source | FactKind::Expiry));
+    let (alerts, context): (Vec<_>, Vec<_>) =
+        facts.partition(|fact| fact.needs_attention() || fact.kind == FactKind::Highlight);
+    let (mut alerts, missing_alerts) = take_fitting(alerts.into_iter().map(fact_row), LIMIT / 4);
+    if missing_alerts > 0 {
+        alerts += &format!("- **This is a summary:** {missing_alerts} more lines do not fit into a comment.\n");
+    }
+    let top = [head(comment, group.severities), table::write(&entries, LIMIT / 8), alerts].concat();
+
+    let steps = NextSteps::new(comment.workspaces);
+    let findings = Vec::from_iter(summaries.iter().flatten().flat_map(|summary| summary.findings.iter().cloned()));
+    let context = take_fitting(context.into_iter().map(fact_row), LIMIT / 16).0
+        + &settings_line(&findings)
+        + &next_steps::commands(comment);
+    let errors = details::errors(comment.workspaces, LIMIT / 8);
+    let end = answers(comment.answers) + &steps.first;
+
+    let room = LIMIT
+        .saturating_sub(MARGIN + [&top, &context, &errors, &end].into_iter().map(|part| length(part)).sum::<usize>());
+    let reserved = length(&details::runs(&entries, &steps.others, |_| true, room / 2));
+    let diffs = details::diffs(&group.sections, room.saturating_sub(reserved + MARGIN));
+    let is_shown = |position| missing_alerts == 0 && !diffs.incomplete.contains(&position);
+    let runs = details::runs(&entries, &steps.others, is_shown, room.saturating_sub(length(&diffs.text)));
+
+    let runs = if entries.is_empty() { runs } else { details::fold("Runs and commands", false, &(runs + &context)) };
+    [top, diffs.text, errors, runs, end].concat()
 }
 
-fn head(comment: &PullRequestComment<'_>) -> String {
-    let mut text = format!("{MARKER}### plangate\n\n");
+fn summary<'a>(section: &Section<'a>) -> Option<RunSummary<'a>> {
+    let SectionContent::Run { view, change } = section.content else { return None };
+    if view.run.status == Status::NoChanges || view.run.projection.is_none() {
+        return None;
+    }
+
+    let mut summary = summarize(view, change);
+    summary.workspace = inert(section.name);
+    Some(summary)
+}
+
+fn head(comment: &PullRequestComment<'_>, severities: SeverityCounts) -> String {
     let affected = comment.workspaces.len();
+    let workspaces = if affected > 1 { format!(" across {affected} workspaces") } else { String::new() };
+    let findings = severities
+        .highest()
+        .map(|(severity, number)| format!(": {}{workspaces}", count(number, &format!("{severity} finding"))));
+    let mut text = format!("{MARKER}### plangate{}\n\n", findings.unwrap_or_default());
     let all = affected + comment.unaffected;
     if all > 0 {
         let count = if affected == 0 { "none".to_owned() } else { affected.to_string() };
@@ -106,7 +95,7 @@ fn head(comment: &PullRequestComment<'_>) -> String {
     if let Some(notice) = comment.notice {
         // A sentence must not begin a line.
         let start = if all > 0 { " " } else { "**Note:** " };
-        text += &format!("{start}{}", sentences(&shortened(notice, TEXT)));
+        text += &format!("{start}{}", sentences(&truncate(notice, TEXT)));
     }
     text + "\n\n"
 }
@@ -118,10 +107,10 @@ fn answers(answers: &[CommandAnswer]) -> String {
         let row = format!(
             "- {} {} by {}, {}: {}\n",
             if answer.done { "✅" } else { "❌" },
-            code(&inert(&shortened(&answer.command, 200))),
-            code(&inert(&shortened(&answer.by, 100))),
+            code(&inert(&truncate(&answer.command, 200))),
+            code(&inert(&truncate(&answer.by, 100))),
             moment_utc(answer.at),
-            sentences(&shortened(&answer.text, TEXT)),
+            sentences(&truncate(&answer.text, TEXT)),
         );
         if length(&text) + length(&row) > ANSWERS.1 {
             break;
@@ -129,33 +118,6 @@ fn answers(answers: &[CommandAnswer]) -> String {
         text += &row;
     }
     if text.is_empty() { text } else { format!("\n**Newest commands**\n\n{text}") }
-}
-
-/// The commands that are possible now.
-fn commands(comment: &PullRequestComment<'_>) -> String {
-    if !comment.takes_commands || comment.workspaces.is_empty() {
-        return String::new();
-    }
-    let any = |is_possible: fn(&Section<'_>) -> bool| comment.workspaces.iter().any(is_possible);
-    let commands = [
-        (true, "`/plangate plan` makes new plans"),
-        (any(|section| section.next.is_some()), "`/plangate apply` applies the changes"),
-        (any(summary::can_cancel), "`/plangate cancel` ends runs that are not being applied yet"),
-        (true, "`/plangate help` explains the commands"),
-    ];
-    let possible = commands.iter().filter(|(is_possible, _)| *is_possible).map(|(_, text)| *text);
-    let possible = possible.collect::<Vec<_>>().join(", ");
-    format!(
-        "\n**Commands** for a new comment: {possible}. With names behind it, a command is for these workspaces only.\n"
-    )
-}
-
-/// The beginning of a text that is too long.
-fn shortened(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
-        Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
-        None => text.to_owned(),
-    }
 }
 
 #[cfg(test)]

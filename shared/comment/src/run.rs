@@ -1,27 +1,21 @@
 //! The comment about one run, which a pipeline writes.
 
-use plangate_base::display::{inert, moment_utc};
-use plangate_overview::{Explained, Fact, Marks, Overview, Tense, TextStyle, Waiting, Weight, facts, settings};
+use plangate_base::display::{capital, inert};
+use plangate_overview::{Marks, Overview, RunSummary, TextStyle};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
-use crate::markdown::{code, fenced, length, link, sentences};
-use crate::{LIMIT, findings};
+use crate::LIMIT;
+use crate::facts::{fact_row, settings_line, summarize};
+use crate::markdown::{code, fenced, length, link};
 
 /// The maximum number of lines in the summary of a long change.
 const OUTLINE: usize = 40;
 
 /// A longer change is folded, in lines.
 const OPEN: usize = 30;
-
-/// The last fact, if the whole change follows.
-pub(crate) fn shown_row(overview: &Overview) -> String {
-    let shown = overview.shown("below");
-    // Only redacted changes are named here, and their addresses must not be read as markup.
-    format!("- shown: {}\n", if overview.unreadable.is_empty() { shown } else { code(&shown) })
-}
 
 /// The hidden first line. The next comment for the same workspace replaces the comment that begins with it.
 fn marker(run: &Run) -> String {
@@ -31,33 +25,27 @@ fn marker(run: &Run) -> String {
 /// The comment about one run. `change` is the verified projection, if there is one.
 #[must_use]
 pub fn of_run(view: &RunView, change: Option<&ProjectionView<'_>>) -> String {
-    let overview = change.map(|change| Overview::from_run(change, &view.run));
-    let findings = findings(view, change);
-    let head = head(view, &findings, overview.as_ref());
-    let Some(overview) = overview else { return bounded(&head, "") };
+    let summary = summarize(view, change);
+    let head = head(view, &summary);
+    let RunSummary { overview: Some(overview), findings, .. } = summary else { return bounded(&head, "") };
     let text = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
-    let whole =
-        format!("{head}{}\n{}{}{}", shown_row(&overview), folded(&text), settings_line(&findings), commands(view));
+    let whole = format!("{head}\n{}{}{}", folded(&text), settings_line(&findings), commands(view));
     if length(&whole) <= LIMIT {
         return whole;
     }
     summarized(&view.run, &head, &overview)
 }
 
-fn head(view: &RunView, findings: &[Explained], overview: Option<&Overview>) -> String {
+fn head(view: &RunView, summary: &RunSummary<'_>) -> String {
     let run = &view.run;
     let name = inert(run.workspace_name());
     let mut text =
         format!("{}\n### plangate: {}, {}\n\n", marker(run), code(&name), run.qualified(run.status.in_words()));
-    if let Some(overview) = overview {
-        let summary = overview.summary.trim_start_matches("Plan: ").trim_end_matches('.');
-        let tally = overview.tally(Tense::of(run));
-        text += &format!("{}\n\n", if tally.is_empty() { summary } else { &tally });
+    if run.projection.is_some() {
+        text += &format!("{}\n\n", summary.tally());
     }
-    for fact in facts_of(view, findings, overview) {
-        text += &fact_row(&fact);
-    }
-    let mut row = |label: &str, value: &str| text += &format!("- {label}: {value}\n");
+    text.extend(summary.facts.iter().map(fact_row));
+    let mut row = |label: &str, value: &str| text += &format!("- {}: {value}\n", capital(label));
     if let Some(failure) = &run.failure {
         row("failure", &format!("{} {}", code(failure.reason.code()), code(&inert(&failure.detail))));
     }
@@ -74,28 +62,6 @@ fn head(view: &RunView, findings: &[Explained], overview: Option<&Overview>) -> 
     text
 }
 
-/// The facts of a decision. A run that is queued later does not update the comment, so it never says that none waits.
-pub(crate) fn facts_of(view: &RunView, findings: &[Explained], overview: Option<&Overview>) -> Vec<Fact> {
-    let waiting = view.waiting();
-    let waiting = Waiting { queued: waiting.queued.filter(|count| *count > 0), ..waiting };
-    facts(&view.run, overview, findings, waiting)
-}
-
-pub(crate) fn fact_row(fact: &Fact) -> String {
-    let text = match (fact.label, fact.at) {
-        (_, Some(at)) => sentences(&format!("{} {}", fact.text, moment_utc(at))),
-        ("lock" | "approval" | "also", _) => sentences(&fact.text),
-        _ => code(&fact.text),
-    };
-    let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
-    format!("- {}{}: {text}\n", fact.sign(), fact.label)
-}
-
-/// The settings of the policy behind the findings, below the change.
-pub(crate) fn settings_line(findings: &[Explained]) -> String {
-    settings(findings).map_or(String::new(), |names| format!("\nPolicy settings: {}\n", code(&names)))
-}
-
 /// The change in a block, which is folded if it is long.
 fn folded(text: &str) -> String {
     let lines = text.lines().count();
@@ -107,7 +73,7 @@ fn folded(text: &str) -> String {
 }
 
 /// The commands that approve or reject the run, if it waits for approval.
-pub(crate) fn commands(view: &RunView) -> String {
+fn commands(view: &RunView) -> String {
     let run = &view.run;
     match view.projection_digest() {
         Some(digest) if run.status == Status::AwaitingApproval => format!(
@@ -144,6 +110,11 @@ fn bounded(head: &str, rest: &str) -> String {
     if length(&whole) <= LIMIT {
         return whole;
     }
-    let kept: Vec<&str> = head.lines().take_while(|line| !line.starts_with("```")).collect();
+    let mut used = 0;
+    let fits = |line: &&str| {
+        used += length(line) + 1;
+        used <= LIMIT / 2
+    };
+    let kept: Vec<&str> = head.lines().take_while(fits).collect();
     format!("{}\n\n**The rest is too long for a comment.** Read it with `plangate show`.\n", kept.join("\n"))
 }

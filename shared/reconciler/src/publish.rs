@@ -11,6 +11,7 @@ use plangate_control::runs::page_links::PageLinks;
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::LockRow;
 use plangate_control::waiting::{apply_hours, queue};
+use plangate_control::workspaces::upstream_comparisons;
 use plangate_forge::{CallError, Forge, PullRequestFacts, ShownStatus, State, Status};
 use plangate_projection::ProjectionView;
 use plangate_records::audit::measure::{Measurement, Metric};
@@ -129,6 +130,7 @@ impl Publisher<'_> {
         if run.status == RunStatus::AwaitingApproval {
             view.apply_hours = apply_hours::view(self.store, &run.workspace, self.now).await.ok().flatten();
             view.queue = self.queue(run).await;
+            view.upstream = upstream_comparisons::find(self.store, run).await.unwrap_or_default();
         }
         RunDetails { view, change: self.change(run, room).await }
     }

@@ -1,81 +1,86 @@
-//! The folded details of each workspace. They share the room that the summary leaves.
+//! The folded parts of the comment: the diffs, and the runs with the commands that decide them.
 
-use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
-use plangate_base::display::{inert, inert_line};
-use plangate_overview::{FactKind, Marks, Overview, TextStyle};
-use plangate_projection::ProjectionView;
+use plangate_base::display::{count, inert, inert_line};
+use plangate_overview::{DiffSection, Marks, TextStyle};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
-use super::summary::urgency;
-use super::{Section, SectionContent};
-use crate::markdown::{code, fenced, html_code, length};
-use crate::run::{commands, fact_row, facts_of, settings_line, shown_row};
-use crate::{LIMIT, findings};
+use super::model::{Entry, Section, SectionContent};
+use crate::LIMIT;
+use crate::markdown::{code, fenced, html_code, length, link, take_fitting};
 
-/// The lines of the summaries of a change that is too long, from the longest to the shortest.
-const OUTLINES: [usize; 5] = [40, 20, 10, 5, 3];
+/// The lines of the summaries of a diff that is too long, from the longest to the shortest.
+const OUTLINE_LINES: [usize; 4] = [40, 10, 5, 3];
+/// A single diff of at most this many lines is not folded.
+const MAX_OPEN_LINES: usize = 30;
 
-/// What the last line needs, if details are left out.
-const LAST_LINE: usize = 300;
+/// The diffs that fit.
+pub(super) struct Diffs {
+    pub(super) text: String,
+    /// The positions of the runs of which a part is missing.
+    pub(super) incomplete: BTreeSet<usize>,
+}
 
-/// The facts that the pull request or the line of the workspace shows.
-const SHOWN: [FactKind; 2] = [FactKind::Source, FactKind::Expiry];
+/// Each diff gets the same share of the room, and what the short ones leave goes to the long ones.
+pub(super) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
+    let style = TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() };
+    let mut wholes = Vec::from_iter(sections.iter().enumerate().map(|(index, section)| {
+        let text = section.text(&style);
+        let is_open = sections.len() == 1 && text.lines().nth(MAX_OPEN_LINES).is_none();
+        (index, section, fold(&html_code(&section.title), is_open, &fenced("diff", &text)))
+    }));
+    wholes.sort_by_key(|(.., whole)| whole.len());
 
-/// The details of all workspaces. Each gets the same share of the room. What is left of it is for the long ones, the most urgent last, because
-/// the share only grows.
-pub(super) fn of_all(sections: &[Section<'_>], room: usize) -> String {
-    let is_open = sections.len() == 1;
-    let folded = |section: &Section<'_>| -> Vec<String> {
-        forms(section).iter().map(|form| fold(section.name, is_open, form)).collect()
-    };
-    let mut folds: Vec<_> = sections.iter().map(folded).enumerate().filter(|(_, forms)| !forms.is_empty()).collect();
-    let count = folds.len();
-    let (mut room, mut shown) = (room.saturating_sub(LAST_LINE), Vec::new());
-    let equal_share = room / count.max(1);
-    folds.sort_by_cached_key(|(index, forms)| {
-        let is_long = forms.first().is_some_and(|form| length(form) > equal_share);
-        (is_long, Reverse(sections.get(*index).map(urgency)))
-    });
-    for (done, (index, forms)) in folds.into_iter().enumerate() {
-        let share = room / (count - done);
-        if let Some(form) = forms.into_iter().find(|form| length(form) <= share) {
+    let mut shown = Vec::new();
+    let mut incomplete = BTreeSet::new();
+    for (done, (index, section, whole)) in wholes.into_iter().enumerate() {
+        let share = room / (sections.len() - done);
+        if length(&whole) > share {
+            incomplete.extend(&section.runs);
+        }
+        let mut forms = std::iter::once(whole).chain(OUTLINE_LINES.into_iter().map(|lines| outline(section, lines)));
+        if let Some(form) = forms.find(|form| length(form) <= share) {
             room -= length(&form);
             shown.push((index, form));
         }
     }
-    let left_out = count - shown.len();
+
     shown.sort_unstable();
-    let mut text: String = shown.into_iter().map(|(_, form)| form).collect();
-    if left_out > 0 {
+    let mut text: String = shown.iter().map(|(_, form)| form.as_str()).collect();
+    if let missing @ 1.. = sections.len() - shown.len() {
         text += &format!(
-            "\nThe details of {left_out} workspaces are left out, because a comment has at most {LIMIT} characters. To read them, \
-             call `plangate show` with the id behind the workspace.\n"
+            "\nLeft out, because a comment has at most {LIMIT} characters: {}.\n",
+            count(missing as u64, "diff")
         );
     }
-    text
+    Diffs { text, incomplete }
 }
 
-fn fold(name: &str, is_open: bool, text: &str) -> String {
+fn outline(section: &DiffSection, lines: usize) -> String {
+    let outline = fenced("text", &section.overview.outline(lines).join("\n"));
+    fold(
+        &html_code(&section.title),
+        false,
+        &format!("**This is a summary, because the change is too long.**\n\n{outline}"),
+    )
+}
+
+pub(super) fn fold(title: &str, is_open: bool, text: &str) -> String {
     let open = if is_open { " open" } else { "" };
-    format!("\n<details{open}><summary>{}</summary>\n\n{text}\n</details>\n", html_code(&inert(name)))
+    format!("\n<details{open}><summary>{title}</summary>\n\n{text}\n</details>\n")
 }
 
-/// The details at several lengths, the longest first. Empty if the summary has everything.
-fn forms(section: &Section<'_>) -> Vec<String> {
-    match section.content {
-        SectionContent::Failed(why) if why.trim().lines().count() > 1 => vec![quoted(why)],
-        SectionContent::Run { view, .. } if view.run.status == Status::NoChanges || view.run.projection.is_none() => {
-            Vec::new()
+/// Folds the errors of the pipeline of which the table has only the first line.
+pub(super) fn errors(sections: &[Section<'_>], room: usize) -> String {
+    let folds = sections.iter().filter_map(|section| match section.content {
+        SectionContent::Failed(why) if why.trim().lines().nth(1).is_some() => {
+            Some(fold(&html_code(&format!("Error in {}", inert(section.name))), false, &quoted(why)))
         }
-        SectionContent::Run { view, change: Some(change) } => of_change(section, view, change),
-        SectionContent::Run { view, change: None } => {
-            let show = code(&format!("plangate show {}", view.run.id));
-            vec![format!("**The change is too long for a comment.** Read it before you decide: {show}\n")]
-        }
-        _ => Vec::new(),
-    }
+        _ => None,
+    });
+    take_fitting(folds, room).0
 }
 
 /// A text of several lines. GitLab executes commands such as `/close` at the beginning of a line, also in some code blocks.
@@ -84,43 +89,55 @@ fn quoted(text: &str) -> String {
     fenced("text", &lines.collect::<Vec<_>>().join("\n"))
 }
 
-fn of_change(section: &Section<'_>, view: &RunView, change: &ProjectionView<'_>) -> Vec<String> {
-    let overview = Overview::from_run(change, &view.run);
-    let findings = findings(view, Some(change));
-    let facts = facts_of(view, &findings, Some(&overview));
-    let facts: String = facts.iter().filter(|fact| !SHOWN.contains(&fact.kind)).map(fact_row).collect();
-    let whole = overview.text(&TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() });
-    let mut forms = Vec::new();
-    if length(&whole) <= LIMIT {
-        let below = settings_line(&findings) + &decisions(section, view);
-        forms.push(format!("{facts}{}\n{}{below}", shown_row(&overview), fenced("diff", &whole)));
-    }
-    // A decision needs the whole change, so a summary has no commands for it.
-    let show = code(&format!("plangate show {}", view.run.id));
-    let summary = |lines| {
-        let outline = fenced("text", &overview.outline(lines).join("\n"));
-        format!(
-            "**This is a summary, because the change is too long.** Read the whole change before you decide: {show}\n\n{outline}"
-        )
+/// Lists the workspaces. A decision needs the whole change, so only a run that `is_shown` has commands for one.
+pub(super) fn runs(entries: &[Entry<'_>], steps: &[String], is_shown: impl Fn(usize) -> bool, room: usize) -> String {
+    let line = |(entry, step): (&Entry<'_>, &String)| {
+        let Section { name, folder, content, .. } = entry.section;
+        let mut line = format!("- {}", code(&inert(name)));
+        line.extend((!folder.is_empty()).then(|| format!(" in {}", code(&inert(folder)))));
+        let mut below = String::new();
+        if let SectionContent::Run { view, change } = content {
+            let page = view.page.as_ref().and_then(|page| link("the whole change", page));
+            line += &format!(" ({})", Vec::from_iter(page.into_iter().chain([code(view.run.id.as_str())])).join(", "));
+            below = match entry.position {
+                Some(position) if change.is_some() && is_shown(position) => decisions(entry.section, view),
+                Some(_) => {
+                    format!("  - The change is too long for a comment. Read it with `plangate show {}`\n", view.run.id)
+                }
+                None => String::new(),
+            };
+        }
+        line.extend((!step.is_empty()).then(|| format!(". {step}")));
+        format!("{line}\n{below}")
     };
-    forms.extend(OUTLINES.map(|lines| format!("{facts}\n{}", summary(lines))));
-    forms.extend(OUTLINES.last().map(|lines| summary(*lines)));
-    forms
+    if let (text, 0) = take_fitting(entries.iter().zip(steps).map(line), room) {
+        return text;
+    }
+
+    let short = entries.iter().map(|Entry { section, .. }| match section.content {
+        SectionContent::Run { view, .. } => format!("- {} (`{}`)\n", code(&inert(section.name)), view.run.id),
+        _ => format!("- {}\n", code(&inert(section.name))),
+    });
+    match take_fitting(short, room) {
+        (text, 0) => text,
+        (text, more) => format!("{text}- and {more} more. `plangate runs` lists their runs.\n"),
+    }
 }
 
-/// The commands that approve or reject the run, if it waits for approval.
 fn decisions(section: &Section<'_>, view: &RunView) -> String {
-    let mut text = commands(view);
-    if let Some(digest) = view.projection_digest().filter(|_| section.can_decide && !text.is_empty()) {
-        let name = inert(section.name);
-        let reject = code(&format!("/plangate reject {name} REASON"));
-        text += &match view.run.approvers() {
-            None => {
-                let approve = code(&format!("/plangate approve {name} {digest}"));
-                format!("\nOr in a comment: {approve} or {reject}\n")
-            }
-            Some(_) => format!("\nYou can reject it in a comment, too: {reject}\n"),
-        };
+    let Some(digest) = view.projection_digest().filter(|_| view.run.status == Status::AwaitingApproval) else {
+        return String::new();
+    };
+    let id = &view.run.id;
+    let name = inert(section.name);
+
+    let mut approve = format!("`plangate approve {id} --projection {digest}`");
+    let mut reject = format!("`plangate reject {id} --reason TEXT`");
+    if section.can_decide {
+        reject = code(&format!("/plangate reject {name} REASON"));
+        if view.run.approvers().is_none() {
+            approve = format!("{} or {approve}", code(&format!("/plangate approve {name} {digest}")));
+        }
     }
-    text
+    format!("  - Approve: {approve}\n  - Reject: {reject}\n")
 }

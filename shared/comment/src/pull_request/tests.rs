@@ -1,9 +1,12 @@
 use plangate_base::types::Kind;
 use plangate_plan::document::PlanDocument;
 use plangate_projection::Projection;
+use plangate_projection::ProjectionView;
+use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_secrets::RedactionPolicy;
+use plangate_wire::RunView;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use pulldown_cmark::{Event, Options, Parser, Tag};
@@ -140,7 +143,12 @@ fn check(text: &str) -> Result<(), TestCaseError> {
                 let title = html.strip_prefix("<details open>").or_else(|| html.strip_prefix("<details>"));
                 let name =
                     title.and_then(|title| title.strip_prefix("<summary><code>")?.strip_suffix("</code></summary>"));
-                prop_assert!(html == "</details>" || name.is_some_and(|name| !name.contains(['<', '>'])), "{html}");
+                prop_assert!(
+                    html == "</details>"
+                        || title == Some("<summary>Runs and commands</summary>")
+                        || name.is_some_and(|name| !name.contains(['<', '>'])),
+                    "{html}"
+                );
             }
             Event::Start(Tag::Link { dest_url, .. }) => {
                 prop_assert!(dest_url.starts_with("https://pages.example.com/run-"), "{dest_url}");
@@ -153,7 +161,16 @@ fn check(text: &str) -> Result<(), TestCaseError> {
                 prop_assert!(!text.contains("www.") && !text.contains(":smile:") && !text.contains("GH-12"), "{text}");
             }
             Event::Start(
-                Tag::Paragraph | Tag::Heading { .. } | Tag::List(None) | Tag::Item | Tag::Strong | Tag::HtmlBlock,
+                Tag::Paragraph
+                | Tag::Heading { .. }
+                | Tag::List(None)
+                | Tag::Item
+                | Tag::Strong
+                | Tag::HtmlBlock
+                | Tag::Table(_)
+                | Tag::TableHead
+                | Tag::TableRow
+                | Tag::TableCell,
             )
             | Event::End(_)
             | Event::Text(_)
@@ -213,16 +230,16 @@ proptest! {
     })]
 
     #[test]
-    fn details_share_the_room(counts in prop::collection::vec(prop_oneof![0_usize..4, 50_usize..100], 1..30)) {
+    fn details_share_the_room(counts in prop::collection::vec(prop_oneof![1_usize..4, 50_usize..100], 1..30)) {
         let view = run(Kind::PlanOnly, Status::Planned, "shop");
-        let changes: Vec<_> = counts.iter().map(|count| change(*count, "value")).collect();
+        let changes: Vec<_> = counts.iter().enumerate().map(|(at, count)| change(*count, &format!("v{at}"))).collect();
         let changes: Vec<_> = changes.iter().map(|change| ProjectionView::parse(change.bytes()).unwrap()).collect();
         let contents = changes.iter().map(|change| SectionContent::Run { view: &view, change: Some(change) });
         let workspaces: Vec<_> = contents.map(|content| section("shop", content)).collect();
         let text = comment(&workspaces);
         check(&text)?;
         // Thirty workspaces have room for a summary each, and a short change is always whole.
-        prop_assert_eq!(text.matches("<details").count(), counts.len());
+        prop_assert_eq!(text.matches("<details").count(), counts.len() + 1);
         let short = counts.iter().filter(|count| **count < 4).count();
         prop_assert!(text.matches("```diff").count() >= short);
     }
@@ -251,28 +268,7 @@ fn each_workspace_has_its_state_and_the_next_step() {
         section("test", SectionContent::Failed("no lock file\nrun `tofu init`")),
         section("tools", SectionContent::Waiting),
     ]);
-    let (id, commit) = (&planned.run.id, "`01234567`");
-    let page = format!("([the whole change](https://pages.example.com/{id}?key=a_b-c), `{id}`)");
-    let too_long = format!("**The change is too long for a comment.** Read it before you decide: `plangate show {id}`");
-    let expected = format!(
-        "<!-- plangate\npull request -->\n### plangate\n\nCommit {commit} affects 4 of 6 workspaces.\n\n\
-         - 🟡 **`production`** in `envs/live`: 1 to add, 1 to change, **1 to replace**, not applied yet. \
-         An apply needs an approving review. Next: `/plangate apply production`. {page}\n\
-         - ❌ **`staging`**: failed: `apply` failed; exit code 1: error in `main.tf` line 6, `aws_s3_bucket.logs`. \
-         Next: read the apply log, and propose the remaining changes or the former \
-         configuration; \
-         a part of the change may have been made. \
-         The log: `plangate log {id} apply`. `/plangate apply staging` repeats it. {page}\n  \
-         - 🟠 finding: `The change widens access: aws_security_group.web (ingress)`\n\
-         - ❌ **`test`**: not planned: no lock file.\n\
-         - ⏳ **`tools`**: waits for the pipeline.\n\n\
-         <details><summary><code>production</code></summary>\n\n{too_long}\n\n</details>\n\n\
-         <details><summary><code>staging</code></summary>\n\n{too_long}\n\n</details>\n\n\
-         <details><summary><code>test</code></summary>\n\n```text\n  no lock file\n  run `tofu init`\n```\n\n</details>\n\n\
-         **Commands** for a new comment: `/plangate plan` makes new plans, `/plangate apply` applies the changes, \
-         `/plangate help` explains the commands. With names behind it, a command is for these workspaces only.\n"
-    );
-    assert_eq!(text, expected);
+    assert_eq!(text, include_str!("tests/four_workspaces.txt"));
 }
 
 #[test]
@@ -287,9 +283,9 @@ fn two_hundred_workspaces_fit_and_none_is_missing() {
     let workspaces: Vec<_> = names.iter().enumerate().map(|(index, name)| section(name, content(index))).collect();
     let text = comment(&workspaces);
     check(&text).unwrap();
-    assert!(names.iter().all(|name| text.contains(&format!(" `{name}`: "))), "{text}");
-    assert!(text.contains("workspaces are left out, because a comment has at most 65536 characters."), "{text}");
-    assert!(text.contains("<summary><code>workspace-003</code></summary>"), "the one that waits has its details");
+    assert!(names.iter().all(|name| text.contains(&format!("- `{name}` ("))), "{text}");
+    assert!(text.contains("| `workspace-000` and 198 more |") && text.contains("| `workspace-003` |"), "{text}");
+    assert_eq!(text.matches("```diff").count(), 1);
 }
 
 #[test]
@@ -329,7 +325,7 @@ fn of_a_thousand_workspaces_the_most_urgent_are_named() {
     let workspaces: Vec<_> = names.iter().enumerate().map(|(index, name)| section(name, content(index))).collect();
     let text = comment(&workspaces);
     check(&text).unwrap();
-    assert!(text.contains("- ❌ `990-") && text.contains(" more workspaces, none of them more urgent."), "{text}");
+    assert!(text.contains("|---|\n| `990-") && text.contains("` and 998 more |"), "{text}");
 }
 
 #[test]

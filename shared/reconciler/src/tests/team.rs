@@ -13,5 +13,6 @@ mod partial_plans;
 mod repository;
 mod simulation;
 mod stops;
+mod summaries;
 mod unknown_merges;
 mod ways_out;

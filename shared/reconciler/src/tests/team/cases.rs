@@ -90,7 +90,7 @@ async fn a_workspace_is_reserved_from_the_apply_to_the_merge() {
     assert_eq!(team.world.applies().len(), 2);
 
     team.merges(&[1], ANA, Method::Squash).await;
-    shows(&team, 1, "applied: 1 to add. Approved by `cleo`.");
+    shows(&team, 1, "| `+1` | None | ✅ Applied, approved by `cleo` |");
     team.pushes(2, BOB).await;
     team.reviews(2, DAN).await;
     team.says(2, BOB, "apply").await;
@@ -111,7 +111,7 @@ async fn closing_says_what_remains_and_the_apply_after_an_unlock_is_a_rollback()
     assert!(events.iter().any(|event| event.bytes.contains("reservation-ended") && event.bytes.contains("bob")));
     team.says(2, BOB, "apply").await;
     let text = told(&team.waiting().await.unwrap());
-    has(&text, "This is a rollback, which can undo what was applied: #1");
+    has(&text, "This is a rollback, which can undo #1");
     has(&text, "also destroys terraform_data.r1");
     team.approves(CLEO).await;
     has(&team.host.get().status(1), "Replaced by #2");
@@ -138,9 +138,13 @@ async fn the_forge_is_asked_again_after_the_approval_even_without_a_webhook() {
         |pull| pull.approval = None,
         |pull| pull.facts.target_branch = "wip".to_owned(),
     ];
-    for (change, why) in
-        changes.into_iter().zip(["a draft", "requests changes", "code owner", "needs a review", "targets `wip`"])
-    {
+    for (change, why) in changes.into_iter().zip([
+        "a draft",
+        "requests changes",
+        "code owner",
+        "needs a review",
+        "the target branch is now `wip`",
+    ]) {
         let mut team = two(before_merge()).await;
         team.says(1, ANA, "apply").await;
         change(team.host.get().pull(1));
@@ -234,7 +238,7 @@ async fn a_pull_request_without_changes_can_become_the_current_configuration() {
     team.estate = team.host.get().pull(1).own.clone();
     team.merges(&[1], ANA, Method::Merge).await;
     team.says(1, ANA, "accept").await;
-    has(&told(&team.waiting().await.unwrap()), "becomes the current one");
+    has(&told(&team.waiting().await.unwrap()), "will use this configuration");
     assert!(!team.approves(ANA).await && team.approves(BOB).await && team.applies.len() == 1);
 }
 

@@ -82,7 +82,7 @@ pub(super) enum Mishap {
 /// What an approver reads about a run.
 pub(super) fn told(run: &Run) -> String {
     let facts = facts(run, None, &explain(run.findings(), &Judged::default()), Waiting::default());
-    facts.iter().map(|fact| format!("{}: {}\n", fact.label, fact.text)).collect()
+    facts.iter().map(|fact| format!("{}: {} {}{}\n", fact.label, fact.text, fact.resources, fact.detail)).collect()
 }
 
 impl Team {
@@ -393,4 +393,8 @@ impl Team {
         self.requests += 1;
         self.requests
     }
+}
+
+pub(super) fn has_stop(run: &Run) -> bool {
+    run.findings().iter().any(|finding| finding.reason == "stopped-change")
 }

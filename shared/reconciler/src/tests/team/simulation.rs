@@ -260,8 +260,7 @@ impl Day {
             let approver = PEOPLE.into_iter().find(|(_, name)| *name == run.decision.as_ref().unwrap().by.name());
             // An automatic approval shows the run to no person.
             let told = if approver.is_some() { told(run) } else { String::new() };
-            let (is_rollback, shows_stop) =
-                (told.contains("This is a rollback"), told.contains("may bring back what was stopped"));
+            let (is_rollback, shows_stop) = (told.contains("This is a rollback"), told.contains("This may bring back"));
             let added = after - before;
             let lost = &(before - after) - &repository.withdrawn;
             if approver.is_none() && run.is_from_forge() {

@@ -7,7 +7,7 @@ use plangate_records::run::lifecycle::Status;
 use plangate_wire::{ReportedResult, ReportedWorkspace};
 use serde_json::{Value, json};
 
-use super::gate::{Team, told};
+use super::gate::{Team, has_stop, told};
 use super::repository::Method;
 use crate::tests::fake_forge::commit;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, World, workspace};
@@ -24,7 +24,7 @@ async fn open_stops(world: &World, number: u8) -> Vec<String> {
 /// The waiting run names the stop, and its approval ends it.
 async fn is_shown_and_overruled(team: &mut Team, stop: &str) {
     let text = told(&team.waiting().await.unwrap());
-    assert!(text.contains(&format!("This may bring back what was stopped: {stop}")), "{text}");
+    assert!(text.contains(&format!("This may bring back {stop}")), "{text}");
     assert!(team.approves(DAN).await);
     assert_eq!(open_stops(&team.world, 1).await, [""; 0]);
 }
@@ -97,7 +97,7 @@ async fn a_review_after_the_merge_takes_its_stop_back_and_a_revert_ends_it_for_g
         assert_eq!(open_stops(&team.world, 1).await.len(), 1);
         if is_reviewed {
             team.reviews(1, DAN).await;
-            assert!(!told(&team.waiting().await.unwrap()).contains("was stopped"));
+            assert!(!has_stop(&team.waiting().await.unwrap()));
         } else {
             reverts(&mut team).await;
             team.webhook(1).await;

@@ -11,7 +11,7 @@ use plangate_wire::Problem;
 use serde_json::{Value, json};
 
 use super::cases::{has, shows};
-use super::gate::{Mishap, STAGING, Team, told};
+use super::gate::{Mishap, STAGING, Team, has_stop, told};
 use super::repository::Method;
 use crate::tests::world::{ANA, BOB, CLEO, DAN, EVE, workspace};
 use crate::wakes::concerned;
@@ -64,7 +64,7 @@ async fn the_approver_renews_both_environments_in_the_morning_and_approves_alone
         assert_eq!(unapplied.text, "#1 is merged, and not applied, because a plan has expired");
         assert_eq!(last(&unapplied).line(), format!("plangate renew {}", staging.id));
         assert_eq!(team.steps_of(BOB, &staging.id).await, [last(&unapplied).clone()]);
-        shows(&team, 1, "Next: `/plangate renew`.");
+        shows(&team, 1, "`/plangate renew`");
         match is_comment {
             true => team.says(1, BOB, "renew").await,
             false => team.takes(BOB, last(&unapplied)).await.unwrap(),
@@ -72,12 +72,12 @@ async fn the_approver_renews_both_environments_in_the_morning_and_approves_alone
         for place in [STAGING, 1] {
             let run = team.waiting().await.unwrap();
             assert_eq!((&run.workspace, &run.proposer), (&workspace(place), &staging.proposer));
-            assert!(!told(&run).contains("what was stopped"));
+            assert!(!has_stop(&run));
             assert!(team.estate.is_empty() && !team.approves(ANA).await && team.approves(BOB).await);
         }
         assert_eq!((team.estate.len(), team.staging.as_ref()), (1, Some(&team.estate)));
         assert_eq!(team.problems(BOB).await, []);
-        shows(&team, 1, "Approved by `bob`");
+        shows(&team, 1, "approved by `bob`");
     }
 }
 
@@ -161,7 +161,7 @@ async fn a_waiting_run_whose_merge_is_reverted_is_canceled() {
         let run = team.run(&run.id).await;
         assert_eq!(run.status, Status::Canceled);
         has(&told(&run), "canceled: by plangate: This change was reverted by #2.");
-        shows(&team, 1, "reverted by #2, and not applied");
+        shows(&team, 1, "Not applied: reverted by #2");
         assert_eq!(team.problems(DAN).await, []);
         team.loses_webhooks = false;
         team.says(1, ANA, "apply").await;
@@ -227,7 +227,7 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
     team.says(2, BOB, "apply test --urgent the shop is down --cancel-waiting").await;
     let urgent = team.waiting().await.unwrap();
     assert_eq!(urgent.urgent().unwrap().as_str(), "the shop is down");
-    shows(&team, 1, "canceled");
+    shows(&team, 1, "Canceled");
     assert!(team.run(&holder.id).await.has_made_way());
     assert!(!team.approves(BOB).await && team.approves(DAN).await);
     assert_eq!(team.estate.len(), 2);
@@ -237,7 +237,7 @@ async fn an_urgent_comment_needs_the_right_and_a_second_person_and_can_cancel_th
     team.host.get().removes = fixed;
     team.lands(CLEO, DAN).await;
     team.says(3, CLEO, "apply").await;
-    assert!(!told(&team.waiting().await.unwrap()).contains("what was stopped"));
+    assert!(!has_stop(&team.waiting().await.unwrap()));
 }
 
 #[tokio::test]

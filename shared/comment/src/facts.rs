@@ -1,0 +1,41 @@
+//! The summary of a run as a pull request may see it, and its rows in Markdown.
+
+use plangate_base::display::{capital, moment_utc};
+use plangate_overview::{Fact, FactKind, Finding, RunContext, RunSummary, Weight, settings};
+use plangate_projection::ProjectionView;
+use plangate_wire::RunView;
+
+use crate::markdown::{code, sentences};
+
+/// Leaves out what the readers of a repository are not known to be allowed to see.
+pub(crate) fn summarize<'a>(view: &'a RunView, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
+    let upstream = Vec::from_iter(view.upstream.iter().filter(|comparison| comparison.from_same_repository).cloned());
+    RunSummary::new(&view.run, plan, RunContext { upstream: &upstream, ..view.context() })
+}
+
+/// Writes one item of a list.
+pub(crate) fn fact_row(fact: &Fact) -> String {
+    let text = match fact.at {
+        Some(at) => sentences(&format!("{} {}", fact.text, moment_utc(at))),
+        None if fact.is_prose() || matches!(fact.kind, FactKind::Lock | FactKind::Approval) => sentences(&fact.text),
+        None => code(&fact.text),
+    };
+    let text = if fact.weight == Weight::Danger { format!("**{text}**") } else { text };
+    let mut row = format!("- {}{}: {text}", fact.sign(), capital(&fact.label.to_lowercase()));
+
+    let workspaces = (!fact.workspaces.is_empty()).then(|| sentences(&format!("in {}", fact.workspaces)));
+    let location =
+        Vec::from_iter(workspaces.into_iter().chain((!fact.resources.is_empty()).then(|| code(&fact.resources))));
+    if !location.is_empty() {
+        row += &format!(" ({})", location.join(": "));
+    }
+    if !fact.detail.is_empty() {
+        row += &format!(". {}", sentences(&fact.detail));
+    }
+    row + "\n"
+}
+
+/// Names the policy settings behind the findings.
+pub(crate) fn settings_line(findings: &[Finding]) -> String {
+    settings(findings).map_or(String::new(), |names| format!("\nPolicy settings: {}\n", code(&names)))
+}

@@ -1,0 +1,121 @@
+//! What people do next. The comment ends with one step, and the others are among the details of each workspace.
+
+use plangate_base::display::{capital, inert, list_some, moment_utc, truncate};
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_records::advice::NextStep;
+use plangate_records::run::engine_log::failed_phase;
+use plangate_records::run::lifecycle::Status;
+use plangate_records::run::wording::State;
+use plangate_wire::RunView;
+
+use super::model::{PullRequestComment, Section, SectionContent, TEXT};
+use super::table::status;
+use crate::markdown::{code, link, sentences};
+
+const APPLY: &str = "/plangate apply";
+
+/// The next step of each workspace, and the most urgent one.
+pub(super) struct NextSteps {
+    /// The paragraph with the most urgent step.
+    pub(super) first: String,
+    /// For each workspace, its step unless that is the first.
+    pub(super) others: Vec<String>,
+}
+
+impl NextSteps {
+    pub(super) fn new(sections: &[Section<'_>]) -> Self {
+        // Without a name, the command applies every workspace that can be applied.
+        let is_ready = |section: &&Section<'_>| status(section).0 != State::Failed;
+        let applicable = Vec::from_iter(sections.iter().filter(|section| section.next.is_some()));
+        let applies_all = applicable.len() > 1 && applicable.iter().all(is_ready);
+
+        let steps = Vec::from_iter(sections.iter().map(|section| step(section, applies_all)));
+        let all = || sections.iter().zip(&steps).filter(|(_, step)| !step.is_empty());
+        let Some((_, first)) = all().min_by_key(|(section, _)| (status(section).0, expiry(section).is_none())) else {
+            return Self { first: String::new(), others: steps };
+        };
+
+        let concerned = Vec::from_iter(all().filter(|(_, step)| *step == first).map(|(section, _)| section));
+        let names = list_some(concerned.iter().map(|section| code(&inert(section.name))), 3);
+        let place = if concerned.len() < sections.len() { format!(" For {names}:") } else { String::new() };
+        let mut text = format!("\n**Next:**{place} {first}");
+        if let Some(at) = concerned.iter().filter_map(|section| expiry(section)).min() {
+            text += &format!(" Decide before {}.", moment_utc(at));
+        }
+        if let [Section { content: SectionContent::Run { view, .. }, .. }] = concerned.as_slice() {
+            text.extend(view.page.as_ref().and_then(|page| link("Open the plan", page)).map(|link| format!(" {link}")));
+        }
+
+        let others = steps.iter().map(|step| if step == first { String::new() } else { step.clone() });
+        Self { first: text + "\n", others: others.collect() }
+    }
+}
+
+fn expiry(section: &Section<'_>) -> Option<Timestamp> {
+    let SectionContent::Run { view, .. } = section.content else { return None };
+    view.run.plan.as_ref().filter(|_| view.run.status == Status::AwaitingApproval).map(|plan| plan.expires_at)
+}
+
+fn step(section: &Section<'_>, applies_all: bool) -> String {
+    let view = if let SectionContent::Run { view, .. } = section.content { Some(view) } else { None };
+    let mut texts = view.map(run_step).unwrap_or_default();
+    if matches!(section.content, SectionContent::Failed(_)) {
+        texts.push("Fix the cause, and run the pipeline again.".to_owned());
+    }
+    texts.extend(section.missing.iter().map(|text| sentences(&truncate(text, TEXT))));
+
+    if let Some(NextStep { command: Some(command), by, .. }) = section.next {
+        let command = if applies_all && *command == format!("{APPLY} {}", section.name) { APPLY } else { command };
+        let aim = match view.map(|view| &view.run) {
+            Some(run) if run.options.is_partial() => "For the whole change",
+            Some(run) if run.kind == Kind::Applicable && run.status.is_terminal() => "To try again",
+            _ => "To apply",
+        };
+        texts.push(format!("{aim}: {}.", code(&inert(command))));
+        texts.extend(by.as_ref().map(|by| format!("It has to come from {}.", sentences(by))));
+    }
+    texts.join(" ")
+}
+
+fn run_step(view: &RunView) -> Vec<String> {
+    let run = &view.run;
+    match run.status {
+        Status::AwaitingApproval => vec!["Read the whole change, then approve or reject it.".to_owned()],
+        Status::Rejected => vec![format!("Read the reason with {}.", code(&format!("plangate show {}", run.id)))],
+        Status::Failed => {
+            let is_unchanged = run
+                .apply
+                .as_ref()
+                .is_some_and(|apply| apply.state_before.is_some() && apply.state_before == apply.state_after);
+            let next = match &view.next_step {
+                _ if is_unchanged => Some("Nothing was changed.".to_owned()),
+                step => step.as_ref().map(|step| format!("{}.", capital(&sentences(step)))),
+            };
+            // The log is for people who may read logs.
+            let log = failed_phase(run).map(|phase| code(&format!("plangate log {} {phase}", run.id)));
+            next.into_iter().chain(log.map(|command| format!("The log: {command}."))).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// Lists the commands that are possible now.
+pub(super) fn commands(comment: &PullRequestComment<'_>) -> String {
+    let Some(example) = comment.workspaces.first().filter(|_| comment.takes_commands) else { return String::new() };
+    let any = |is_possible: fn(&Section<'_>) -> bool| comment.workspaces.iter().any(is_possible);
+    let commands =
+        [(true, "plan"), (any(|section| section.next.is_some()), "apply"), (any(can_cancel), "cancel"), (true, "help")];
+
+    let possible =
+        commands.iter().filter(|(is_possible, _)| *is_possible).map(|(_, verb)| format!("`/plangate {verb}`"));
+    let example = code(&inert(&format!("/plangate plan {}", example.name)));
+    format!("\nCommands: {}. To plan one workspace: {example}\n", Vec::from_iter(possible).join(", "))
+}
+
+/// Whether `/plangate cancel` has an effect.
+fn can_cancel(section: &Section<'_>) -> bool {
+    let SectionContent::Run { view, .. } = section.content else { return false };
+    let is_late = matches!(view.run.status, Status::Approved | Status::Applying);
+    view.run.kind == Kind::Applicable && !view.run.status.is_terminal() && !is_late
+}

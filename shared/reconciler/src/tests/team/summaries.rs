@@ -1,0 +1,34 @@
+//! What the step `guard` stores for the approver's summary.
+
+use plangate_control::workspaces::upstream_comparisons;
+use plangate_records::run::Choice;
+
+use super::auto_approval::{auto_approval, releasing_team};
+use crate::tests::world::{ANA, BOB, DAN};
+
+#[tokio::test]
+async fn production_is_compared_with_the_staging_runs_that_it_has_not_followed_yet() {
+    let mut team = releasing_team(true).await;
+    team.configures(1, auto_approval(false)).await;
+
+    // The second pull request does not affect staging. The rejection leaves production behind, so the last run combines two.
+    for (applies, high_findings, choice) in [
+        (Some(1), 0, Choice::Approve),
+        (None, 0, Choice::Approve),
+        (Some(1), 0, Choice::Reject),
+        (Some(2), 1, Choice::Approve),
+    ] {
+        let number = team.lands(ANA, BOB).await;
+        let run = team.waiting().await.unwrap();
+        let comparison = upstream_comparisons::find(&team.world.store, &run).await.unwrap().pop();
+
+        assert_eq!(comparison.as_ref().map(|comparison| comparison.runs.len()), applies, "#{number}");
+        // The service lists all resources, so it differs once production has one of its own.
+        if let Some(comparison) = comparison {
+            assert_eq!(comparison.differences.len(), usize::from(number > 3), "{comparison:?}");
+            assert!(comparison.from_same_repository);
+        }
+        assert_eq!(run.severities.map_or(0, |severities| severities.high), high_findings);
+        assert!(team.decides(DAN, choice).await);
+    }
+}
