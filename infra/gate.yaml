@@ -2364,6 +2364,10 @@ Resources:
             Effect: Allow
             Action: lambda:InvokeFunction
             Resource: !GetAtt ConfigureFunction.Arn
+          - Sid: DecideBatchesLater # the event is Slack's request, whose signature is checked again
+            Effect: Allow
+            Action: lambda:InvokeFunction
+            Resource: !Sub arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${GateName}-slack
           - Sid: ReadSlacksSecrets
             Effect: Allow
             Action: ssm:GetParameter
@@ -2394,7 +2398,7 @@ Resources:
       Code: {S3Bucket: !Ref CodeBucket, S3Key: !Sub "${CodePrefix}/slack.zip"}
       Role: !GetAtt SlackRole.Arn
       MemorySize: !If [HasLeastMemory, 512, 1024]
-      Timeout: 5
+      Timeout: 120
       ReservedConcurrentExecutions: !If [ReservesSlack, !Ref SlackConcurrency, !Ref AWS::NoValue]
       LoggingConfig: {LogGroup: !Ref FunctionLogGroup}
       TracingConfig: {Mode: Active}

@@ -249,7 +249,7 @@ class Story:
         self.narrator.output(f"(to alice alone) {word}")
         self.check("another approver" in word and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
         self.press(message, bob, "bob")
-        self.slack.wait(lambda: message.headline.endswith(": applied"), "the message to say that it is applied", SECONDS)
+        self.slack.wait(lambda: message.headline.endswith("✅ Applied"), "the message to say that it is applied", SECONDS)
         self.check(not message.buttons and b"postgres-17" in self.state()[0] and self.run(run["id"])["plan"]["artifact"] == run["plan"]["artifact"],
                    "exactly the plan that bob saw is applied")
         return run, version, self.state()
@@ -272,7 +272,7 @@ class Story:
         for name in ("second-policy/plan.json", "policy.json"):
             shutil.copy(ROOT / "examples" / name, self.folder)
         said = self.alice.does("guard", "plan.json", "--policy", "policy.json", expect=REFUSED)
-        self.check("same-object: The creation overwrites" in said, "the approver would be told")
+        self.check("same-object" in said and "overwrites" in said, "the approver would be told")
 
     def read_the_record(self, run, version_before, state_after):
         self.narrator.chapter("The record of a run", "The record of the database change has the people, the digest, the versions, and the identity of the state before and after.")
@@ -399,10 +399,10 @@ class Story:
         self.github.review(pull, "bob")
         self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
         self.github.comment(pull, "alice", "/plangate apply")
-        self.shows(pull, "awaiting approval")
+        self.shows(pull, "Awaiting approval")
         self.narrator.tell("", "(the last apply is not in this repository, so the pull request could undo it, and a person decides)")
         self.bob.does("approve", "--pull-request", str(pull.number), "--yes")
-        self.shows(pull, ": applied")
+        self.shows(pull, "✅ Applied")
         run = self.last_run()
         self.check(run["status"] == "applied" and run["proposer"]["person"] == "alice", "the comment has proposed a run, as alice")
         self.check(self.github.checks(pull)["plangate/shop"].state == "success", "the status of the commit has passed, so the pull request can be merged")

@@ -383,7 +383,7 @@ def check_part(part):
         require("{" in part["format"], "a format without a token")
         return
     fields = {"type", "text", "url"} if part["type"] == "link" else {"type", "text"}
-    require(part.get("style", {"bold": True}) == {"bold": True}, f"a style that is not known here: {part}")
+    require(part.get("style", {"bold": True}) in ({"bold": True}, {"code": True}), f"a style that is not known here: {part}")
     require(set(part) - {"style"} == fields and part["text"], f"not a text: {part}")
     require(len(part["text"]) <= 3000, f"a text of {len(part['text'])} characters")
 

@@ -27,6 +27,8 @@ def _part(part: dict[str, Any]) -> str:
     if part["type"] == "link":
         return f'<a href="{html.escape(part["url"], quote=True)}">{html.escape(part["text"])}</a>'
     text = html.escape(part["text"])
+    if part.get("style", {}).get("code"):
+        text = f"<code>{text}</code>"
     return f"<b>{text}</b>" if part.get("style", {}).get("bold") else text
 
 

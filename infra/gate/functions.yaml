@@ -125,7 +125,7 @@ functions:
       bot's token for a form that must open within three seconds.
     condition: HasSlack
     memory: 1024 # for processor time, which Lambda assigns by memory: a cold start must answer within Slack's three seconds
-    timeout: 5
+    timeout: 120 # for a batch of 100 runs. The function itself ends a request of Slack in time
     concurrency: Slack
     variables:
     - PLANGATE_MACHINE_APPLICABLE

@@ -14,6 +14,7 @@ use plangate_control::runs::confirmations;
 use plangate_control::runs::phase_logs::PART_LIMIT;
 use plangate_control::runs::projections;
 use plangate_control::table::rows::RunRow;
+use plangate_control::workspaces::upstream_comparisons;
 use plangate_records::audit::Chain;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::log_parts::{MAX_PARTS, names_next_part};
@@ -75,6 +76,8 @@ pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run:
     waiting::add_to(context, &mut run, None).await?;
     next_steps::add_to(context, caller, &mut run).await;
     owners::add_to(context, caller, &mut run).await?;
+    run.upstream = upstream_comparisons::find(context.store, &run.run).await?;
+    run.upstream.retain(|comparison| caller.may(Action::Read, Some(&comparison.workspace)));
     run.limits = judged_limits(context.store, &run.run).await;
     if run.run.status.is_terminal() {
         run.bundle_purged = purged_bundle(context.store, &run.run.workspace, &run.run.bundle.digest).await?;

@@ -1,11 +1,13 @@
 //! `POST /decide`: approves, rejects or renews the runs of a form, each by its own token.
 
 use askama::Template;
+use futures_util::future::join_all;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_control::actions::decide;
 use plangate_control::{Error, Refusal, renewals, sessions};
 use plangate_records::config::grant::Action;
+use plangate_records::run::batch::MAX_BATCH_RUNS;
 use plangate_records::run::{Choice, Run};
 use plangate_wire::{DecisionRequest, Reason};
 
@@ -18,7 +20,8 @@ use crate::events::api_gateway::HttpRequest;
 use crate::secret::Secret;
 
 /// The most runs of one form.
-pub(super) const MOST_RUNS: usize = 25;
+pub(super) const MOST_RUNS: usize = MAX_BATCH_RUNS;
+pub(super) const MAX_CONCURRENT_RUNS: usize = 10;
 
 /// The button that was pressed.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -74,14 +77,19 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
     let tokens: Option<Vec<Token>> = texts.into_iter().map(|text| Token::verify(visit.session, text)).collect();
     let tokens = tokens.ok_or_else(|| invalid("this form belongs to another session. Open the run again"))?;
 
-    let mut outcomes = Vec::new();
-    for token in tokens {
+    let handle = async |token: &Token| {
         let done =
-            Box::pin(act(visit, &token, button, reason)).await.map_err(|error| refusal(error, request.request_id()));
+            Box::pin(act(visit, token, button, reason)).await.map_err(|error| refusal(error, request.request_id()));
         if done.as_ref().is_err_and(|refusal| refusal.reason == Reason::NotPermitted) {
             console.record_refusal(visit.caller.identity(), request).await;
         }
-        outcomes.push(outcome(visit, token.run, button, done).await);
+        outcome(visit, token.run.clone(), button, done).await
+    };
+
+    // A renewal also renews the runs that come after it.
+    let mut outcomes = Vec::new();
+    for tokens in tokens.chunks(if button == Button::Renew { 1 } else { MAX_CONCURRENT_RUNS }) {
+        outcomes.extend(join_all(tokens.iter().map(&handle)).await);
     }
     answer(visit, outcomes)
 }

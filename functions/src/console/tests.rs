@@ -1,6 +1,7 @@
 //! The console over stores in memory. `tests/e2e/console/test_console.py` has the browser and a real provider.
 
 mod decisions;
+mod grouping;
 mod growth;
 mod id_tokens;
 mod pages;

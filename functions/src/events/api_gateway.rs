@@ -29,6 +29,9 @@ pub struct HttpRequest {
     body: Option<String>,
     #[serde(default)]
     is_base64_encoded: bool,
+    /// Whether the function has passed the request on to itself. API Gateway never sets this.
+    #[serde(default)]
+    pub(crate) deferred: bool,
 }
 
 #[derive(Debug, Deserialize)]

@@ -14,6 +14,8 @@ use crate::runtime::Cached;
 pub(crate) trait Messenger: Send + Sync {
     /// Posts a message, and returns its id.
     async fn post(&self, channel: &str, message: &Message) -> Result<String, CallError>;
+    /// Posts a reply to a message, which the channel sees too.
+    async fn broadcast(&self, channel: &str, thread: &str, message: &Message) -> Result<(), CallError>;
     /// Replaces a posted message.
     async fn update(&self, channel: &str, posted: &str, message: &Message) -> Result<(), CallError>;
     /// Posts a text that only one user sees.
@@ -75,6 +77,10 @@ impl Messenger for SlackMessenger {
         checked(UPDATES.call(self.0.update(channel, posted, message)).await)
     }
 
+    async fn broadcast(&self, channel: &str, thread: &str, message: &Message) -> Result<(), CallError> {
+        checked(POSTS.call(self.0.post_to(channel, Some(thread), message)).await).map(drop)
+    }
+
     async fn reply(&self, channel: &str, user: &str, text: &str) -> Result<(), CallError> {
         checked(REPLIES.call(self.0.tell(channel, user, text)).await)
     }
@@ -86,7 +92,7 @@ pub(crate) struct Backoff {
     /// The pauses between the calls of one invocation.
     pauses: Vec<Duration>,
     /// The longest pause in one invocation. If Slack asks for a longer one, the call is left to a later invocation.
-    longest: Duration,
+    pub(crate) longest: Duration,
     /// After how many seconds of failures a message is given up.
     pub(crate) give_up_after: u32,
 }

@@ -25,6 +25,7 @@ mod findings;
 mod messenger;
 mod proposer;
 mod pull_request_message;
+mod pull_request_runs;
 mod rate_limit;
 mod replies;
 mod run_message;
@@ -124,7 +125,6 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
                     Box::pin(notifier.post_failed_apply(&run)).await?;
                     notifier.tell_proposer(&run).await?;
                     notifier.update_holder_message(&run).await?;
-                    Box::pin(notifier.update_pull_request_message(&run)).await?;
                     shown
                 };
                 notified.instrument(span).await?;

@@ -1,88 +1,216 @@
-//! The message about all runs of a pull request in one channel.
+//! Posts and updates the one message about all runs of a pull request in a channel.
 
+use std::collections::BTreeMap;
+
+use futures_util::future::try_join_all;
 use plangate_base::ids::RunId;
+use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
 use plangate_control::Error;
-use plangate_control::background::notices::{self, Topic};
+use plangate_control::background::notices::{self, Announcement, LeasedNotice, Topic};
+use plangate_control::background::run_batches;
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::pull_requests::records;
-use plangate_control::table::rows::RunRow;
-use plangate_control::waiting::decision::waiting;
-use plangate_overview::Waiting;
+use plangate_guardrails::policy::Limits;
+use plangate_records::advice::NextStep;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
-use plangate_slack::{CallError, Message, Subject};
+use plangate_slack::{CallError, ListedRun, Message, PullRequestRuns, Subject, Surroundings};
 
+use crate::browser::pull_request_path;
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
+use crate::notify::pull_request_runs::{self, ChannelRun};
 
-/// A pull request with more workspaces gets no such message: each change of a run would read all the others.
-const MOST_WORKSPACES: usize = 20;
+/// For the redacted plans of one message. Parsed, they take several times as much memory.
+const MAX_PLAN_BYTES: u64 = 4 * 1024 * 1024;
+const MAX_CONCURRENT_READS: usize = 10;
+const LEASE_ATTEMPTS: u32 = 40;
+
+/// What is read for a run that the message shows in full.
+#[derive(Default)]
+struct RunDetails {
+    projection: Option<Vec<u8>>,
+    limits: Option<Limits>,
+    next: Vec<NextStep>,
+    surroundings: Surroundings,
+}
+
+/// What to send.
+struct Update {
+    message: Message,
+    short: Message,
+    /// A reply that notifies the channel.
+    news: Option<Message>,
+    announcements: BTreeMap<RunId, Announcement>,
+}
 
 impl<C> Notifier<'_, C> {
-    /// Posts the message as soon as all runs have their plans, so that none joins it while somebody reads it, and updates it.
+    /// Brings the message up to date after `run` has changed.
     ///
     /// # Errors
     /// As [`update_run_message`](Self::update_run_message).
-    pub(crate) async fn update_pull_request_message<M: Messenger>(&self, run: &Run) -> Result<(), Error>
+    pub(crate) async fn update_pull_request_message<M: Messenger>(
+        &self,
+        id: &PullRequestId,
+        run: &Run,
+    ) -> Result<(), Error>
     where
         C: AsyncFn() -> Result<M, CallError>,
     {
-        let Some(source) = run.pull_request().filter(|_| run.status >= Status::AwaitingApproval) else { return Ok(()) };
-        let Some(channel) = self.channel_of(run).await? else { return Ok(()) };
-        let ids: Vec<RunId> = records::find(self.store, &source.id).await?.runs.into_values().collect();
-        if !(2..=MOST_WORKSPACES).contains(&ids.len()) {
+        if run.kind != Kind::Applicable || run.status < Status::AwaitingApproval && run.status != Status::Queued {
             return Ok(());
         }
-        let runs = self.applies_in(&channel, &ids).await?;
-        let Some(newest) = runs.iter().map(|run| &run.id).max() else { return Ok(()) };
-        let are_several = runs.iter().filter(|run| run.status == Status::AwaitingApproval).count() > 1;
-        if runs.iter().any(|run| run.status < Status::AwaitingApproval)
-            || !are_several && notices::find(self.store, Topic::Together(newest)).await?.is_none()
-        {
+        let Some(slack) = find_workspace(self.store, &run.workspace).await?.and_then(|spec| spec.slack) else {
+            return Ok(());
+        };
+        let channel = slack.channel.as_str();
+        let topic = Topic::PullRequest { id, channel, run: &run.id };
+        if run.status != Status::AwaitingApproval && notices::find(self.store, topic).await?.is_none() {
             return Ok(());
         }
-        let leased = notices::acquire(self.store, Topic::Together(newest), &channel, self.lease()).await?;
-        // The runs are read again after the lease, so no other process shows older statuses later.
-        let mut read = Vec::new();
-        for run in self.applies_in(&channel, &ids).await? {
-            let waits = Waiting { frozen: false, ..waiting(self.store, &run, self.now).await? };
-            let projection = if run.status == Status::AwaitingApproval { self.projection(&run).await? } else { None };
-            read.push((projection, judged_limits(self.store, &run).await, waits, run));
+
+        // The runs are read after the lease, so no other process shows older statuses later.
+        let mut leased = self.wait_for_lease(topic, channel).await?;
+        match self.prepare(id, &run.id, &mut leased).await {
+            Ok(Some(update)) => self.send(leased, update).await,
+            nothing => notices::release(self.store, leased, None, self.now).await.and(nothing.map(drop)),
         }
-        let subjects = read.iter().map(|(projection, limits, waits, run)| {
-            (
-                Subject {
-                    run,
-                    workspace: run.workspace_name(),
-                    projection: projection.as_deref(),
-                    limits: *limits,
-                    next: &[],
-                },
-                *waits,
-            )
-        });
-        let subjects: Vec<_> = subjects.collect();
-        let message = Message::together(source.id.number, &subjects);
-        if leased.notice.shown == Some(message.digest()) {
-            return notices::release(self.store, leased, None, self.now).await;
-        }
-        self.show(leased, &message, Some(&Message::together_without_changes(source.id.number, &subjects))).await
     }
 
-    async fn channel_of(&self, run: &Run) -> Result<Option<String>, Error> {
-        Ok(find_workspace(self.store, &run.workspace).await?.and_then(|spec| Some(spec.slack?.channel)))
-    }
-
-    async fn applies_in(&self, channel: &str, ids: &[RunId]) -> Result<Vec<Run>, Error> {
-        let mut runs = Vec::new();
-        for id in ids {
-            let run = RunRow::load(self.store, id).await?.run;
-            if run.kind == Kind::Applicable && self.channel_of(&run).await?.as_deref() == Some(channel) {
-                runs.push(run);
+    /// The runs of a pull request change at the same time, so contention is usual.
+    async fn wait_for_lease<'t>(&self, topic: Topic<'t>, channel: &str) -> Result<LeasedNotice<'t>, Error> {
+        for _ in 0..LEASE_ATTEMPTS {
+            match notices::acquire(self.store, topic, channel, self.lease()).await {
+                Err(Error::Contended) => tokio::time::sleep(self.backoff.longest / LEASE_ATTEMPTS).await,
+                result => return result,
             }
         }
-        runs.sort_by(|one, other| one.workspace_name().cmp(other.workspace_name()));
-        Ok(runs)
+        Err(Error::Contended)
+    }
+
+    /// Returns `None` if there is nothing to send.
+    async fn prepare(
+        &self,
+        id: &PullRequestId,
+        changed: &RunId,
+        leased: &mut LeasedNotice<'_>,
+    ) -> Result<Option<Update>, Error> {
+        let notice = &mut leased.notice;
+        let recorded = records::find(self.store, id).await?.runs.into_values();
+        let ids = recorded.chain(notice.runs.keys().chain([changed]).cloned()).collect();
+        let mut runs = pull_request_runs::load(self.store, &notice.channel, ids).await?;
+        // The record also names runs of later merges that contain this one.
+        runs.retain(|listed| listed.run.pull_request().is_some_and(|source| source.id.is_same(id)));
+
+        // A run counts as announced only when Slack has accepted that.
+        let announcements = pull_request_runs::announcements(&runs, &notice.runs, self.now);
+        let known = |id: &RunId| notice.runs.get(id).copied().unwrap_or(Announcement::Held);
+        notice.runs = announcements.keys().map(|id| (id.clone(), known(id))).collect();
+        let is_held = |run: &Run| {
+            run.status == Status::AwaitingApproval && announcements.get(&run.id) == Some(&Announcement::Held)
+        };
+        let waits = |run: &Run| run.status == Status::AwaitingApproval && !is_held(run);
+        if notice.posted.is_none() && !runs.iter().any(|listed| waits(&listed.run)) {
+            return Ok(None);
+        }
+
+        let details = self.read_details(&runs, &notice.channel, |run| runs.len() == 1 || waits(run)).await?;
+        let listed = Vec::from_iter(runs.iter().zip(&details).map(|(ChannelRun { run, workspace }, details)| {
+            let RunDetails { projection, limits, next, surroundings } = details;
+            let subject =
+                Subject { run, workspace: &workspace.name, projection: projection.as_deref(), limits: *limits, next };
+            ListedRun { subject, surroundings, is_held: is_held(run) }
+        }));
+        let console = self.console.map(|url| format!("{url}{}", pull_request_path(id)));
+        let all =
+            PullRequestRuns { number: id.number, channel: &notice.channel, console: console.as_deref(), runs: &listed };
+        let built = all.to_message();
+        if notice.shown == Some(built.message.digest()) && notice.runs == announcements {
+            return Ok(None);
+        }
+
+        // The short form has no other buttons.
+        for batch in &built.batches {
+            run_batches::store(self.store, batch, self.now).await?;
+        }
+        let reaching = |stage| {
+            let is_new = |id| announcements.get(id) == Some(&stage) && notice.runs.get(id) != Some(&stage);
+            Vec::from_iter(
+                runs.iter().filter(|listed| is_new(&listed.run.id)).map(|listed| listed.workspace.name.as_str()),
+            )
+        };
+        let news = Message::pull_request_news(
+            id.number,
+            &reaching(Announcement::Announced),
+            &reaching(Announcement::Reminded),
+        );
+        Ok(Some(Update { message: built.message, short: all.to_short_message().message, news, announcements }))
+    }
+
+    async fn read_details(
+        &self,
+        runs: &[ChannelRun],
+        channel: &str,
+        is_shown: impl Fn(&Run) -> bool,
+    ) -> Result<Vec<RunDetails>, Error> {
+        let size = |run: &Run| run.projection.as_ref().map_or(0, |projection| projection.object.bytes);
+        let mut by_size = Vec::from_iter(runs.iter().map(|listed| &listed.run).filter(|run| is_shown(run)));
+        by_size.sort_by_key(|run| size(run));
+        let mut total = 0;
+        by_size.retain(|run| {
+            total += size(run);
+            total <= MAX_PLAN_BYTES
+        });
+
+        let read = async |ChannelRun { run, workspace }: &ChannelRun| {
+            if !is_shown(run) {
+                return Ok(RunDetails::default());
+            }
+            Ok::<_, Error>(RunDetails {
+                projection: if by_size.iter().any(|small| small.id == run.id) {
+                    self.projection(run).await?
+                } else {
+                    None
+                },
+                limits: judged_limits(self.store, run).await,
+                next: if runs.len() == 1 { self.next_steps(run, workspace).await? } else { Vec::new() },
+                surroundings: self.surroundings(run, channel).await?,
+            })
+        };
+        let mut details = Vec::new();
+        for runs in runs.chunks(MAX_CONCURRENT_READS) {
+            details.extend(try_join_all(runs.iter().map(&read)).await?);
+        }
+        Ok(details)
+    }
+
+    async fn send<M: Messenger>(&self, mut leased: LeasedNotice<'_>, update: Update) -> Result<(), Error>
+    where
+        C: AsyncFn() -> Result<M, CallError>,
+    {
+        let Update { message, short, news, announcements } = update;
+        let channel = &leased.notice.channel;
+        let called = async {
+            let messenger = (self.connect)().await?;
+            let show = |posted| self.backoff.show(&messenger, channel, posted, &message, Some(&short));
+            let Some(posted) = leased.notice.posted.as_deref() else { return show(None).await };
+
+            match (show(Some(posted)).await, &news) {
+                // Somebody has deleted the message, or it is too old to edit.
+                (Err(CallError::Never { .. }), Some(_)) => show(None).await,
+                (Ok(posted), Some(news)) => {
+                    self.backoff.retry(async || messenger.broadcast(channel, &posted, news).await).await?;
+                    Ok(posted)
+                }
+                (result, _) => result,
+            }
+        };
+
+        let called = called.await;
+        if !matches!(called, Err(CallError::Later { .. })) {
+            leased.notice.runs = announcements;
+        }
+        self.release(leased, called, message.digest()).await
     }
 }

@@ -10,12 +10,13 @@ use plangate_control::credentials::{self, Service};
 use plangate_control::documents::{find_workspace, judged_limits};
 use plangate_control::table::rows::{LockRow, RunRow};
 use plangate_control::waiting::decision::waiting;
+use plangate_control::workspaces::upstream_comparisons;
 use plangate_overview::Waiting;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::lock::LockState;
 use plangate_slack::message::PROJECTION_LIMIT;
-use plangate_slack::{CallError, Message, Subject, is_token_refused};
+use plangate_slack::{CallError, Message, Subject, Surroundings, is_token_refused};
 
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
@@ -31,6 +32,10 @@ impl<C> Notifier<'_, C> {
         C: AsyncFn() -> Result<M, CallError>,
     {
         let known = notices::find(self.store, Topic::Run(&run.id)).await?;
+        // A run that an earlier release has posted keeps its own message.
+        if let (None, Some(source)) = (&known, run.pull_request()) {
+            return Box::pin(self.update_pull_request_message(&source.id, run)).await;
+        }
         if known.is_none() && run.status != Status::AwaitingApproval {
             return Ok(());
         }
@@ -47,8 +52,20 @@ impl<C> Notifier<'_, C> {
         let next = &self.next_steps(&run, &workspace).await?;
         let subject =
             Subject { run: &run, workspace: &workspace.name, projection: projection.as_deref(), limits, next };
+        let surroundings = self.surroundings(&run, &channel).await?;
+        let message_of = |subject: &Subject<'_>| Message::of(subject, &surroundings);
+        let message = message_of(&subject);
+        let decided_before = leased.notice.posted.is_none() && run.status != Status::AwaitingApproval;
+        if decided_before || leased.notice.shown == Some(message.digest()) {
+            return notices::release(self.store, leased, None, self.now).await;
+        }
+        self.show(leased, &message, Some(&message_of(&subject.without_change()))).await
+    }
+
+    /// Reads what a message in `channel` says besides the run itself.
+    pub(crate) async fn surroundings(&self, run: &Run, channel: &str) -> Result<Surroundings, Error> {
         let page = match &self.pages {
-            Some(links) => links.of(&run, self.now).await.unwrap_or_else(|error| {
+            Some(links) => links.of(run, self.now).await.unwrap_or_else(|error| {
                 // The message is useful without the link.
                 tracing::warn!(run = %run.id, %error, "the message has no link to the page");
                 None
@@ -56,14 +73,14 @@ impl<C> Notifier<'_, C> {
             None => None,
         };
         // The end of a freeze would not update the message. A press during one is answered with its reason.
-        let waiting = Waiting { frozen: false, ..waiting(self.store, &run, self.now).await? };
-        let message_of = |subject: &Subject<'_>| Message::of(subject, waiting, page.as_deref());
-        let message = message_of(&subject);
-        let decided_before = leased.notice.posted.is_none() && run.status != Status::AwaitingApproval;
-        if decided_before || leased.notice.shown == Some(message.digest()) {
-            return notices::release(self.store, leased, None, self.now).await;
+        let waiting = Waiting { frozen: false, ..waiting(self.store, run, self.now).await? };
+
+        let mut upstream = Vec::new();
+        for comparison in upstream_comparisons::find(self.store, run).await? {
+            let slack = find_workspace(self.store, &comparison.workspace).await?.and_then(|spec| spec.slack);
+            upstream.extend(slack.filter(|slack| slack.channel == channel).map(|_| comparison));
         }
-        self.show(leased, &message, Some(&message_of(&subject.without_change()))).await
+        Ok(Surroundings { waiting, upstream, page, console: self.console.map(|url| format!("{url}/runs/{}", run.id)) })
     }
 
     /// If `run` has joined or left the queue, updates the message about the run that it waits for.

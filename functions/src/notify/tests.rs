@@ -1,6 +1,7 @@
 //! What people see of a run, whatever Slack does meanwhile.
 
 mod changes;
+mod pull_requests;
 
 use std::sync::{Arc, Mutex};
 
@@ -81,7 +82,11 @@ impl Messenger for Wall {
         self.asked(format!("post {channel}: {}", headline(message))).map(|()| "1.2".to_owned())
     }
     async fn update(&self, channel: &str, posted: &str, message: &Message) -> Result<(), CallError> {
+        *self.blocks.lock().unwrap() = serde_json::to_string(&message.blocks).unwrap();
         self.asked(format!("update {channel}/{posted}: {}", headline(message)))
+    }
+    async fn broadcast(&self, channel: &str, thread: &str, message: &Message) -> Result<(), CallError> {
+        self.asked(format!("broadcast {channel}/{thread}: {}", message.text))
     }
     async fn reply(&self, channel: &str, user: &str, text: &str) -> Result<(), CallError> {
         self.asked(format!("tell {channel}/{user}: {text}"))
@@ -238,9 +243,9 @@ async fn a_run_is_shown_once_it_waits_and_followed_to_its_end() {
     assert_eq!(
         seen,
         [
-            "post C0CHANGES: payments: a change waits for approval",
+            "post C0CHANGES: payments: a change is awaiting approval",
             "update C0CHANGES/1.2: payments: approved",
-            "update C0CHANGES/1.2: payments: being applied",
+            "update C0CHANGES/1.2: payments: applying",
             "update C0CHANGES/1.2: payments: applied",
         ]
     );
@@ -335,7 +340,7 @@ async fn a_message_that_is_refused_for_its_size_is_replaced_by_its_short_form() 
     world.becomes(Status::AwaitingApproval).await;
     world.wall.fails(1, &CallError::never("msg_blocks_too_long"));
     world.changed(1).await.unwrap();
-    assert_eq!(world.wall.calls(), ["post C0CHANGES: payments: a change waits for approval"; 2]);
+    assert_eq!(world.wall.calls(), ["post C0CHANGES: payments: a change is awaiting approval"; 2]);
     assert!(!*world.wall.buttons.lock().unwrap(), "nothing is decided without the change");
     world.changed(2).await.unwrap();
     assert!(world.wall.calls().is_empty() && world.recorded().await.is_empty(), "that is the message");

@@ -15,7 +15,7 @@ use plangate_control::runs::page_links::{has_page, open};
 use plangate_control::runs::projections;
 use plangate_control::table::rows::RunRow;
 use plangate_control::waiting::decision::waiting;
-use plangate_overview::{Judged, Overview, explain};
+use plangate_overview::{RunContext, RunSummary};
 use plangate_page::{Page, RunPart, content_security_policy, notice};
 use plangate_projection::ProjectionView;
 use plangate_records::run::Run;
@@ -108,12 +108,12 @@ async fn page(sources: &Sources<'_>, run: &Run) -> Result<Option<String>, Error>
     let bytes = projections::read(sources.objects, stored, PROJECTION_LIMIT).await?;
     let change = ProjectionView::parse(&bytes).map_err(projections::invalid)?;
     let limits = judged_limits(sources.store, run).await;
-    let judged = Judged { limits, change: Some(&change), bytes: Some(stored.bytes), account: Some(run.own_account()) };
-    let findings = explain(run.findings(), &judged);
     let waiting = waiting(sources.store, run, sources.now).await?;
-    let part = RunPart { run, findings: &findings, at: sources.now, waiting };
-    let overview = Overview::from_run(&change, run);
-    Ok(Some(
-        Page { heading: run.workspace_name(), run: Some(part), overview: &overview, projection: stored.digest }.html(),
-    ))
+
+    // A link is for one run, so the page has no comparison with others.
+    let summary = &RunSummary::new(run, Some(&change), RunContext { limits, waiting, ..RunContext::default() });
+    let part = RunPart { summary, at: sources.now };
+    let page =
+        |overview| Page { heading: run.workspace_name(), run: Some(part), overview, projection: stored.digest }.html();
+    Ok(summary.overview.as_ref().map(page))
 }

@@ -8,8 +8,8 @@ use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
 use plangate_control::StepContext;
 use plangate_control::aws::{
-    self, AwsReviewers, CloudWatchLogs, ConfigureFunction, DynamoStore, EcsTasks, EventBridge, GuardFunction,
-    KmsAppKey, KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
+    self, AsyncFunction, AwsReviewers, CloudWatchLogs, DynamoStore, EcsTasks, EventBridge, GuardFunction, KmsAppKey,
+    KmsPageKey, KmsSigner, S3Objects, SsmParameters, StepFunctions,
 };
 use plangate_control::configuration::document_write::ConfigurationRules;
 use plangate_control::table::metered::MeteredStore;
@@ -139,8 +139,14 @@ impl Clients {
 
     /// The function `configure` of this installation.
     #[must_use]
-    pub fn configure_function(&self) -> ConfigureFunction {
-        ConfigureFunction::new(&self.config, format!("{}-configure", installation_and_function().0))
+    pub fn configure_function(&self) -> AsyncFunction {
+        AsyncFunction::new(&self.config, format!("{}-configure", installation_and_function().0))
+    }
+
+    /// The function `slack`, which invokes itself for work that takes longer than Slack waits.
+    #[must_use]
+    pub fn slack_function(&self) -> AsyncFunction {
+        AsyncFunction::new(&self.config, format!("{}-slack", installation_and_function().0))
     }
 
     /// The automatic reviewers. `rules` evaluates those without a model.

@@ -1,9 +1,11 @@
 //! Answering an interaction in Slack: a pressed button, or the submitted reason of a rejection.
 
+use async_trait::async_trait;
 use plangate_base::digest::Digest;
 use plangate_control::access::{Caller, identify_slack, not_permitted};
 use plangate_control::actions::callbacks::{ActionResult, PrivateReply, decide_once, is_first_delivery, store_reply};
 use plangate_control::configuration::held_changes;
+use plangate_control::ports::workflow::WorkflowError;
 use plangate_control::refused_callers::{RefusedCallers, RefusedRequest};
 use plangate_control::table::metered::emit;
 use plangate_control::table::rows::RunRow;
@@ -20,12 +22,28 @@ use crate::slack::changes::Changes;
 use crate::slack::modals::Modals;
 use crate::slack::replies;
 
+/// Has the present request handled again, without Slack's time limit.
+#[async_trait]
+pub(crate) trait Deferral: Send + Sync {
+    async fn defer(&self) -> Result<(), WorkflowError>;
+}
+
+/// What a person does with each run of a batch.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum BatchAction<'a> {
+    Approve,
+    Reject(&'a str),
+    Renew,
+}
+
 /// What an interaction is answered with.
 pub(crate) struct Interactions<'a> {
     pub(crate) context: StepContext<'a>,
     pub(crate) modals: &'a dyn Modals,
     pub(crate) changes: Changes<'a>,
     pub(crate) refused_callers: &'a RefusedCallers,
+    /// `None` if the request was deferred already.
+    pub(crate) deferral: Option<&'a dyn Deferral>,
 }
 
 impl Interactions<'_> {
@@ -63,6 +81,10 @@ impl Interactions<'_> {
         let about = &pressed.about;
         let reply = match (self.identify(&pressed.sender).await?, pressed.button) {
             (None, _) => Some(replies::unknown(&pressed.sender)),
+            (Some(caller), button @ (Button::Approve | Button::Renew)) if about.target == Target::Batch => {
+                let action = if button == Button::Approve { BatchAction::Approve } else { BatchAction::Renew };
+                self.act_on_batch(&caller, &pressed.sender.user, &pressed.action, &about.shown, action).await?
+            }
             (Some(caller), Button::Approve) if !pressed.others.is_empty() => self.approve_all(&caller, pressed).await?,
             (Some(caller), Button::Approve) => self.decide(&caller, &pressed.action, about, None).await?,
             (Some(caller), Button::Reject) => self.ask_for_reason(&caller, pressed).await?,
@@ -71,7 +93,7 @@ impl Interactions<'_> {
         if let Some(text) = reply {
             let run = match &about.target {
                 Target::Run(run) => Some(run.clone()),
-                Target::Change(_) => None,
+                Target::Change(_) | Target::Batch => None,
             };
             let (channel, user) = (pressed.channel.clone(), pressed.sender.user.clone());
             let reply = PrivateReply { run, channel, user, text };
@@ -81,7 +103,7 @@ impl Interactions<'_> {
     }
 
     /// Renews a run. Returns the reply to the person if that was refused.
-    async fn renew(&self, caller: &Caller, target: &Target) -> Result<Option<String>, Error> {
+    pub(super) async fn renew(&self, caller: &Caller, target: &Target) -> Result<Option<String>, Error> {
         let Target::Run(run) = target else { return Ok(Some(replies::not_renewed(&not_permitted()))) };
         match Box::pin(renewals::renew(&self.context, caller, run)).await {
             Ok(_) => Ok(None),
@@ -94,7 +116,7 @@ impl Interactions<'_> {
         }
     }
 
-    /// Approves each run of a press by itself. Returns the reply about those that were refused.
+    /// Approves each run of a button that release 0.4 has posted. Returns the reply about those that were refused.
     async fn approve_all(&self, caller: &Caller, pressed: &Pressed) -> Result<Option<String>, Error> {
         let mut replies = Vec::new();
         for about in std::iter::once(&pressed.about).chain(&pressed.others) {
@@ -108,6 +130,10 @@ impl Interactions<'_> {
     async fn submitted(&self, submitted: &Submitted) -> Result<HttpAnswer, Error> {
         let reply = match self.identify(&submitted.sender).await? {
             None => Some(replies::unknown(&submitted.sender)),
+            Some(caller) if submitted.about.target == Target::Batch => {
+                let Submitted { sender, about, reason, action } = submitted;
+                self.act_on_batch(&caller, &sender.user, action, &about.shown, BatchAction::Reject(reason)).await?
+            }
             Some(caller) => {
                 let about = &submitted.about;
                 match self.decide(&caller, &submitted.action, about, Some(&submitted.reason)).await {
@@ -147,7 +173,7 @@ impl Interactions<'_> {
     }
 
     /// Approves, or rejects for a reason. Returns the reply to the person if the decision was refused.
-    async fn decide(
+    pub(super) async fn decide(
         &self,
         caller: &Caller,
         action: &Digest,
@@ -168,6 +194,7 @@ impl Interactions<'_> {
             Target::Change(change) => {
                 self.changes.decide(&self.context, caller, change, about.shown, rejection).await?
             }
+            Target::Batch => Some(not_permitted()),
         };
         let Some(refusal) = refusal else {
             tracing::info!(on = %target, approved = rejection.is_none(), %person, "decided");
@@ -192,6 +219,8 @@ impl Interactions<'_> {
                 Err(Error::Refused(_)) => false,
                 Err(error) => return Err(error),
             },
+            // The form reveals nothing, and each run is checked when it is submitted.
+            Target::Batch => true,
         };
         if !may_decide {
             self.audit_refusal(caller.identity(), &format!("decide:{target}"), Reason::NotPermitted).await;

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use std::time::Duration;
 
 use plangate_base::time::Timestamp;
+use plangate_control::Error;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::table::metered::emit;
 use plangate_records::audit::measure::{Doubt, Measurement};
@@ -13,6 +14,7 @@ use tokio::time::Instant;
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::runtime::{Clients, FunctionError, add_request_to_log, optional_env, run_on_events};
 
+mod batches;
 mod changes;
 mod decode;
 mod interactions;
@@ -22,8 +24,9 @@ mod signing;
 #[cfg(test)]
 mod tests;
 
+use batches::SecondInvocation;
 use changes::Changes;
-use interactions::Interactions;
+use interactions::{Deferral, Interactions};
 use modals::SlackModals;
 use signing::{SigningSecrets, VerificationError};
 
@@ -55,6 +58,12 @@ pub async fn serve() -> Result<(), lambda_runtime::Error> {
 async fn handle(clients: &'static Clients, request: HttpRequest, now: Timestamp) -> Result<HttpAnswer, FunctionError> {
     add_request_to_log(request.request_id());
     let call_until = Instant::now() + CALL_TIMEOUT;
+    if request.deferred {
+        let answer = answer(clients, &request, now, call_until).await;
+        // After an error, Lambda tries again. Each run is still decided only once.
+        return if answer.status_code == 503 { Err(Error::Contended.into()) } else { Ok(answer) };
+    }
+
     let answered = tokio::time::timeout(TIMEOUT, answer(clients, &request, now, call_until)).await;
     Ok(answered.unwrap_or_else(|_| {
         // A decision that was made is effective, and the run's message will show it.
@@ -79,7 +88,13 @@ async fn answer(clients: &'static Clients, request: &HttpRequest, now: Timestamp
             return HttpAnswer::status(503);
         }
     };
+    let second = SecondInvocation {
+        function: clients.slack_function(),
+        request: request.signed(&body),
+        request_id: request.request_id(),
+    };
     let interactions = Interactions {
+        deferral: (!request.deferred).then_some(&second as &dyn Deferral),
         context: clients.context(now),
         refused_callers: &REFUSED_CALLERS,
         modals: &MODALS.with(parameters, call_until),

@@ -17,6 +17,13 @@ const NAMED: usize = 10;
 /// The reply if the result of a decision is unknown.
 pub(crate) const UNAVAILABLE: &str = "plangate did not answer in time. If the message still has buttons, try again.";
 
+/// The reply if the runs behind a button are no longer stored.
+pub(crate) const UNKNOWN_BATCH: &str =
+    "This button is out of date. `plangate runs --waiting` lists the runs that await approval.";
+
+/// The reply if a run has a finding that the message did not show.
+pub(crate) const NEW_FINDING: &str = "The run has a new finding. Read the updated message, and decide again.";
+
 /// The reply to a user without a principal. It reveals nothing about the run.
 pub(crate) fn unknown(sender: &Sender) -> String {
     format!(
@@ -30,6 +37,7 @@ pub(crate) fn no_modal(target: &Target) -> String {
     let command = match target {
         Target::Run(run) => format!("plangate reject {run}"),
         Target::Change(change) => format!("plangate config reject {change}"),
+        Target::Batch => "plangate reject RUN".to_owned(),
     };
     format!("Slack did not open the form. Try again, or reject it with `{command} --reason TEXT`.")
 }
@@ -47,7 +55,7 @@ pub(crate) async fn refused(
     refusal: &Refusal,
 ) -> Result<String, Error> {
     let what = match target {
-        Target::Run(_) => "run",
+        Target::Run(_) | Target::Batch => "run",
         Target::Change(_) => "change",
     };
     let mut text = match refusal.reason {

@@ -1,5 +1,6 @@
 //! What comes of interactions, over the stores in memory.
 
+mod batches;
 mod changes;
 
 use std::sync::Mutex;
@@ -25,7 +26,7 @@ use tokio::time::Instant;
 
 use crate::events::api_gateway::{HttpAnswer, HttpRequest};
 use crate::slack::changes::Changes;
-use crate::slack::interactions::Interactions;
+use crate::slack::interactions::{Deferral, Interactions};
 use crate::slack::modals::Modals;
 use crate::slack::signing::{SigningSecrets, VerificationError};
 use crate::testing::{
@@ -64,6 +65,14 @@ impl ChangeWorker for Calls {
     }
 }
 
+#[async_trait]
+impl Deferral for Calls {
+    async fn defer(&self) -> Result<(), WorkflowError> {
+        self.0.fetch_add(1, Ordering::SeqCst);
+        Ok(())
+    }
+}
+
 #[derive(Default)]
 struct World {
     fixture: Fixture,
@@ -71,6 +80,7 @@ struct World {
     parameters: MemoryParameters,
     requests: AtomicUsize,
     calls: Calls,
+    deferrals: Calls,
 }
 
 fn digest() -> Digest {
@@ -144,7 +154,9 @@ impl World {
     async fn send(&self, event: Value) -> HttpAnswer {
         let request = format!("request-{}", self.requests.fetch_add(1, Ordering::SeqCst));
         let mut event = event;
-        event["requestContext"] = json!({ "requestId": request, "http": { "method": "POST" } });
+        if event["requestContext"].is_null() {
+            event["requestContext"] = json!({ "requestId": request, "http": { "method": "POST" } });
+        }
         let event: HttpRequest = serde_json::from_value(event).unwrap();
         let Some(body) = event.body() else { return HttpAnswer::status(400) };
         let secrets = SigningSecrets::new();
@@ -160,6 +172,7 @@ impl World {
             context: self.context(),
             modals: &self.forms,
             changes,
+            deferral: (!event.deferred).then_some(&self.deferrals as &dyn Deferral),
             refused_callers: &Default::default(),
         };
         interactions.answer(&verified, event.request_id()).await

@@ -57,6 +57,10 @@
   Effect: Allow
   Action: lambda:InvokeFunction
   Resource: !GetAtt ConfigureFunction.Arn
+- Sid: DecideBatchesLater # the event is Slack's request, whose signature is checked again
+  Effect: Allow
+  Action: lambda:InvokeFunction
+  Resource: !Sub arn:${AWS::Partition}:lambda:${AWS::Region}:${AWS::AccountId}:function:${GateName}-slack
 - Sid: ReadSlacksSecrets
   Effect: Allow
   Action: ssm:GetParameter

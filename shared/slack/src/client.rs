@@ -67,10 +67,21 @@ impl Client {
     /// # Errors
     /// Slack did not, or nobody knows whether it did.
     pub async fn post(&self, channel: &str, message: &Message) -> Result<String, CallError> {
-        let body = json!({
+        self.post_to(channel, None, message).await
+    }
+
+    /// Like [`Self::post`]. With a `thread`, the message is a reply to that message, which the channel sees too.
+    ///
+    /// # Errors
+    /// Slack did not post it, or did not respond.
+    pub async fn post_to(&self, channel: &str, thread: Option<&str>, message: &Message) -> Result<String, CallError> {
+        let mut body = json!({
             "channel": channel, "text": message.text, "blocks": message.blocks, "parse": "none", "link_names": false,
             "unfurl_links": false, "unfurl_media": false
         });
+        if let (Some(thread), Some(fields)) = (thread, body.as_object_mut()) {
+            fields.extend([("thread_ts".to_owned(), json!(thread)), ("reply_broadcast".to_owned(), json!(true))]);
+        }
         let answer = self.call("chat.postMessage", &body).await?;
         let named = |ts: &String| (1..=64).contains(&ts.len()) && ts.bytes().all(|b| b.is_ascii_digit() || b == b'.');
         answer.ts.filter(named).ok_or_else(|| CallError::later("no_timestamp"))

@@ -1,66 +1,109 @@
 //! The facts of a decision as lines below each other, which a phone can show. Slack reads no markup in rich text.
 
-use plangate_base::display::capital;
-use plangate_overview::{Fact, FactKind, Weight};
+use plangate_base::display::{capital, truncate};
+use plangate_overview::{Fact, Weight};
 use serde_json::{Value, json};
 
-use crate::text::{cut, date, length};
+use crate::text::{TEXT_LIMIT, date, length};
 
-/// The most characters of a fact: the first number with which all facts together fit into [`ROOM`].
-const LENGTHS: [usize; 3] = [600, 200, 60];
+/// The most characters of each part of a fact: the first number with which all facts fit into [`ROOM`].
+const LENGTHS: [usize; 3] = [800, 200, 60];
 /// The characters of a message that the facts may take.
 const ROOM: usize = 7_000;
-/// The facts that begin a paragraph: who and why, and what a decision means.
-const PARAGRAPHS: [FactKind; 2] = [FactKind::Proposer, FactKind::Lock];
 
-/// The blocks with `facts`, and behind the last one a link to the `page` of the change. As a button, each click on it would be
-/// sent to plangate.
-pub(crate) fn blocks(facts: &[Fact], page: Option<&str>) -> Vec<Value> {
-    let mut blocks = Vec::new();
-    for most in LENGTHS {
-        let paragraphs = facts.chunk_by(|_, next| !PARAGRAPHS.contains(&next.kind));
-        let mut paragraphs: Vec<Vec<Value>> = paragraphs.map(|facts| paragraph(facts, most)).collect();
-        if let (Some(last), Some(page)) = (paragraphs.last_mut(), page) {
-            last.extend([text("\n"), link(page, "Read the whole change in a browser")]);
-        }
-        let block =
-            |parts| json!({ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": parts }] });
-        blocks = paragraphs.into_iter().map(block).collect();
-        if length(&json!(blocks).to_string()) <= ROOM {
-            break;
-        }
+/// The blocks with `facts`. If they are too many, the last of those that need attention are counted instead.
+pub(crate) fn blocks(facts: &[Fact]) -> Vec<Value> {
+    if let Some(blocks) = complete_blocks(facts) {
+        return blocks;
     }
-    blocks
+
+    let (alerts, context): (Vec<_>, Vec<_>) = facts.iter().cloned().partition(Fact::needs_attention);
+    let attempts = [24, 16, 8, 4, 2, 1].into_iter().filter_map(|max| {
+        let mut kept = Vec::from_iter(alerts.iter().take(max).chain(context.iter().take(max)).cloned());
+        kept.push(Fact::new("not shown", format!("{} more lines", facts.len() - kept.len()), Weight::Danger));
+        complete_blocks(&kept)
+    });
+    attempts.take(1).flatten().collect()
 }
 
-fn paragraph(facts: &[Fact], most: usize) -> Vec<Value> {
+/// The blocks with all of `facts`, if they fit.
+pub(crate) fn complete_blocks(facts: &[Fact]) -> Option<Vec<Value>> {
+    let (alerts, context) = facts.split_at(facts.iter().take_while(|fact| fact.needs_attention()).count());
+    let paragraphs = || [alerts, context].into_iter().filter(|facts| !facts.is_empty());
+
+    let mut attempts =
+        LENGTHS.into_iter().map(|max| Vec::from_iter(paragraphs().map(|facts| rich_text(&paragraph(facts, max)))));
+    attempts.find(|blocks| length(&json!(blocks).to_string()) <= ROOM)
+}
+
+/// A line of links. As buttons, each click on them would be sent to plangate.
+pub(crate) fn links(links: &[(Option<&str>, &str)]) -> Option<Value> {
+    let links = links.iter().filter_map(|(url, label)| Some(link((*url)?, label)));
+    let parts = Vec::from_iter(links.flat_map(|link| [text(" · "), link]).skip(1));
+    (!parts.is_empty()).then(|| rich_text(&parts))
+}
+
+pub(crate) fn rich_text(parts: &[Value]) -> Value {
+    json!({ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": parts }] })
+}
+
+fn paragraph(facts: &[Fact], max_chars: usize) -> Vec<Value> {
     let mut parts = Vec::new();
     let mut last = "";
     for fact in facts {
         let start = if parts.is_empty() { "" } else { "\n" };
-        let (label, value) = (capital(fact.label), cut(&fact.text, most));
-        let sign = fact.sign();
-        if fact.weight == Weight::Danger {
-            parts.push(bold(&format!("{start}{sign}{label}: {value}")));
-        } else if fact.label == last {
-            let bullet = if sign.is_empty() { "• " } else { sign };
-            parts.push(text(&format!("{start}{bullet}{value}")));
-        } else {
-            parts.push(bold(&format!("{start}{sign}{label}: ")));
-            match value.split_once("://").filter(|_| fact.is_link) {
-                // The proposer names this address, so the text shows where it leads.
-                Some((_, shown)) => parts.push(link(&fact.text, shown)),
-                None if value.is_empty() => {}
-                None => parts.push(text(&if fact.at.is_some() { format!("{value} ") } else { value })),
-            }
+        let label = format!("{start}{}{}: ", fact.sign(), capital(&fact.label.to_lowercase()));
+        parts.push(if fact.label == last && !fact.is_finding() { text("\n• ") } else { bold(&label) });
+        last = fact.label;
+
+        let value = truncate(&fact.text, max_chars);
+        match value.split_once("://").filter(|_| fact.is_link) {
+            // The proposer names this URL, so the text shows where it leads.
+            Some((_, shown)) => parts.push(link(&fact.text, shown)),
+            None if value.is_empty() => {}
+            None if fact.is_prose() => parts.extend(prose(&value)),
+            None => parts.push(text(&if fact.at.is_some() { format!("{value} ") } else { value })),
         }
         parts.extend(fact.at.map(date));
-        last = fact.label;
+
+        match truncate(&fact.location(), max_chars) {
+            location if location.is_empty() => {}
+            location if fact.is_finding() => parts.push(text(&format!("\n{location}"))),
+            location => parts.push(text(&format!(" ({location})"))),
+        }
+        if !fact.detail.is_empty() {
+            parts.push(text(&format!("\n{}", truncate(&fact.detail.replace('`', ""), max_chars))));
+        }
     }
-    parts
+    join_plain_texts(parts)
 }
 
-fn text(text: &str) -> Value {
+/// Sets the names between backticks as code.
+fn prose(sentence: &str) -> impl Iterator<Item = Value> {
+    let pieces = sentence.split('`').enumerate().filter(|(_, piece)| !piece.is_empty());
+    pieces.map(|(index, piece)| {
+        if index % 2 == 0 { text(piece) } else { json!({ "type": "text", "text": piece, "style": { "code": true } }) }
+    })
+}
+
+/// Slack's limit counts the JSON around each part, too.
+fn join_plain_texts(parts: Vec<Value>) -> Vec<Value> {
+    let plain =
+        |part: &Value| part.get("text").and_then(Value::as_str).filter(|words| *part == text(words)).map(str::to_owned);
+    let mut joined: Vec<Value> = Vec::new();
+    for part in parts {
+        match joined.last().and_then(plain).zip(plain(&part)).map(|(first, second)| first + &second) {
+            Some(both) if length(&both) <= TEXT_LIMIT => {
+                joined.pop();
+                joined.push(text(&both));
+            }
+            _ => joined.push(part),
+        }
+    }
+    joined
+}
+
+pub(crate) fn text(text: &str) -> Value {
     json!({ "type": "text", "text": text })
 }
 

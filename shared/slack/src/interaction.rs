@@ -21,8 +21,8 @@ pub const REASON_MODAL: &str = "plangate.reason";
 /// The block, and the action in it, in which the reason stands.
 pub const REASON: &str = "reason";
 
-/// The most runs that one press approves. Slack waits three seconds for the answer.
-pub const MOST_TOGETHER: usize = 5;
+/// The most runs in a button that release 0.4 has posted.
+const MOST_TOGETHER: usize = 5;
 
 /// What an interaction is about, and what was shown. Written into buttons and modals, and on its way back compared with the record and
 /// never believed.
@@ -41,6 +41,8 @@ pub enum Target {
     Run(RunId),
     /// A change of the configuration.
     Change(ChangeId),
+    /// The stored batch of runs with the digest [`About::shown`].
+    Batch,
 }
 
 impl std::fmt::Display for Target {
@@ -48,6 +50,7 @@ impl std::fmt::Display for Target {
         match self {
             Self::Run(run) => run.fmt(f),
             Self::Change(change) => change.fmt(f),
+            Self::Batch => f.write_str("batch"),
         }
     }
 }
@@ -65,7 +68,10 @@ impl About {
         if version != "v1" || parts.next().is_some() {
             return None;
         }
-        let target = target.parse().map(Target::Run).or_else(|_| target.parse().map(Target::Change)).ok()?;
+        let target = match target {
+            "batch" => Target::Batch,
+            _ => target.parse().map(Target::Run).or_else(|_| target.parse().map(Target::Change)).ok()?,
+        };
         Some(Self { target, shown: shown.parse().ok()? })
     }
 }

@@ -2,19 +2,21 @@
 //! the whole change.
 
 use plangate_base::digest::Digest;
-use plangate_base::display::inert;
+use plangate_base::display::{capital, inert};
 use plangate_guardrails::policy::Limits;
 use plangate_overview::{
-    Explained, Fact, Overview, Tense, TextStyle, Waiting, Weight, explain_run, facts, settings, summary,
+    Fact, Finding, Overview, RunContext, RunSummary, TextStyle, Waiting, Weight, settings, summary,
 };
 use plangate_projection::ProjectionView;
 use plangate_records::advice::{NextStep, StepKind, either};
 use plangate_records::review::verdict::Remark;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::upstream_comparison::UpstreamComparison;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::facts;
 use crate::interaction::{APPROVE, About, REJECT, RENEW, Target};
 use crate::text::{cut, header, length, pieces, plain, preformatted, section, timed};
 
@@ -53,6 +55,19 @@ impl Subject<'_> {
     }
 }
 
+/// What surrounds a run at the time of a message.
+#[derive(Debug, Clone, Default)]
+pub struct Surroundings {
+    /// What its workspace waits for.
+    pub waiting: Waiting,
+    /// The comparisons with upstream workspaces that post to the same channel.
+    pub upstream: Vec<UpstreamComparison>,
+    /// The URL of its signed page.
+    pub page: Option<String>,
+    /// Its URL in the console.
+    pub console: Option<String>,
+}
+
 /// A message: the text that notifications show, and its blocks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Message {
@@ -63,37 +78,37 @@ pub struct Message {
 }
 
 impl Message {
-    /// The message about a run as it stands. `page` is the link to its change, if there is one.
+    /// The message about a run as it stands.
     #[must_use]
-    pub fn of(subject: &Subject<'_>, waiting: Waiting, page: Option<&str>) -> Self {
+    pub fn of(subject: &Subject<'_>, surroundings: &Surroundings) -> Self {
         let run = subject.run;
         let view = view(subject);
-        let overview = view.as_ref().map(|view| Overview::from_run(view, run));
-        let findings = findings(subject, view.as_ref());
-        let tally = overview.as_ref().map(|overview| overview.tally(Tense::of(run))).filter(|tally| !tally.is_empty());
-        let tally = tally.unwrap_or_else(|| counts(run, view.as_ref()).trim_end_matches('.').to_owned());
+        let summary = summarize(subject, view.as_ref(), surroundings);
+        let tally = summary.tally();
         let waits = run.status == Status::AwaitingApproval;
-        let facts = about(subject, &findings, overview.as_ref(), waiting);
-        let head = |shown: String| {
-            let facts = [facts.as_slice(), &[Fact::new("shown", shown, Weight::Plain)]].concat();
-            let title = header(&format!("{}: {}", subject.workspace, headline(run)));
-            [vec![title], decided(run), crate::facts::blocks(&facts, page)].concat()
-        };
-        let whole = overview.as_ref().and_then(|overview| {
-            let change = change(overview)?;
-            let mut blocks = head(overview.shown(&format!("below ({tally})")));
-            blocks.extend(change);
-            blocks.push(footer(run, &findings));
-            blocks.extend(if waits { decision(subject, &tally, waiting) } else { next_steps(subject) });
+
+        let mut head = vec![header(&format!("{}: {}", subject.workspace, headline(run)))];
+        head.extend((!tally.is_empty()).then(|| section(&capital(&tally))));
+        head.extend(decided(run));
+        let links = facts::links(&[
+            (surroundings.page.as_deref(), "Read the whole change"),
+            (surroundings.console.as_deref(), "Open in console"),
+        ]);
+
+        let whole = summary.overview.as_ref().and_then(|overview| {
+            let mut blocks = [head.clone(), facts::complete_blocks(&summary.facts)?, change(overview)?].concat();
+            blocks.extend(links.clone());
+            blocks.push(footer(run, &summary.findings));
+            blocks.extend(if waits { decision(subject, &tally, surroundings.waiting) } else { next_steps(subject) });
             fits(&blocks).then_some(blocks)
         });
         let blocks = whole.unwrap_or_else(|| {
             // No decision is based on a part (`R27`), so there is nothing to press.
-            let mut blocks = head(format!("only a summary{}", if waits { ", so you cannot approve here" } else { "" }));
-            let summary = overview.as_ref().and_then(|overview| outline(overview, &blocks));
-            blocks.extend(summary.unwrap_or_default());
+            let mut blocks = [head, facts::blocks(&summary.facts), Vec::from_iter(links)].concat();
+            blocks
+                .extend(summary.overview.as_ref().and_then(|overview| outline(overview, &blocks)).unwrap_or_default());
             blocks.push(section(&elsewhere(run, waits)));
-            blocks.push(footer(run, &findings));
+            blocks.push(footer(run, &summary.findings));
             blocks.extend(next_steps(subject));
             blocks
         });
@@ -127,7 +142,7 @@ pub(crate) fn fits(blocks: &[Value]) -> bool {
 
 /// The status after the name of a workspace. In a channel, a request for approval says what it is about.
 pub(crate) fn headline(run: &Run) -> String {
-    let subject = if run.status == Status::AwaitingApproval { "a change " } else { "" };
+    let subject = if run.status == Status::AwaitingApproval { "a change is " } else { "" };
     run.qualified(&format!("{subject}{}", run.status.in_words()))
 }
 
@@ -136,9 +151,7 @@ pub(crate) fn counts(run: &Run, view: Option<&ProjectionView<'_>>) -> String {
     if let Some(view) = view {
         return summary(view);
     }
-    let counts = run.projection.as_ref().map(|projection| projection.counts).unwrap_or_default();
-    let (create, update, delete, replace) = (counts.create, counts.update, counts.delete, counts.replace);
-    format!("Plan: {create} to add, {update} to change, {delete} to destroy, {replace} to replace.")
+    format!("Plan: {}.", run.change_counts().unwrap_or_default())
 }
 
 /// The projection, if its bytes are here and are those of the record.
@@ -150,39 +163,33 @@ pub(crate) fn view<'a>(subject: &Subject<'a>) -> Option<ProjectionView<'a>> {
     ProjectionView::parse(bytes).ok()
 }
 
-/// The findings in words, the gravest first.
-pub(crate) fn findings(subject: &Subject<'_>, view: Option<&ProjectionView<'_>>) -> Vec<Explained> {
-    let bytes = subject.run.projection.as_ref().map(|projection| projection.object.bytes);
-    explain_run(subject.run, view, subject.limits, bytes)
-}
-
-/// The facts of the decision, with why a run has failed and what its reviewer has said.
-pub(crate) fn about(
-    subject: &Subject<'_>,
-    findings: &[Explained],
-    overview: Option<&Overview>,
-    waiting: Waiting,
-) -> Vec<Fact> {
+/// Summarizes a run for a channel, with why it has failed and what its automated reviewer has decided.
+pub(crate) fn summarize<'a>(
+    subject: &Subject<'a>,
+    view: Option<&'a ProjectionView<'a>>,
+    surroundings: &Surroundings,
+) -> RunSummary<'a> {
     let run = subject.run;
-    let mut all = Vec::new();
+    let context = RunContext {
+        limits: subject.limits,
+        plan_bytes: None,
+        waiting: surroundings.waiting,
+        upstream: &surroundings.upstream,
+    };
+    let mut summary = RunSummary::new(run, view, context);
+    summary.workspace = inert(subject.workspace);
+
     if let Some(failure) = &run.failure {
         let text = format!("{}. Next: {}", failure.reason.code(), failure.reason.next_step());
-        all.push(Fact::new("reason", text, Weight::Notice));
+        summary.facts.insert(0, Fact::new("reason", text, Weight::Notice));
     }
-    if let (None, Some(projection)) = (overview, &run.projection) {
-        let weight =
-            if projection.counts.delete + projection.counts.replace > 0 { Weight::Danger } else { Weight::Plain };
-        all.push(Fact::new("plan", counts(run, None).trim_start_matches("Plan: "), weight));
-    }
-    all.extend(facts(run, overview, findings, waiting));
     if let Some(review) = &run.review {
         let cause = review.cause.map_or(String::new(), |cause| format!(" ({})", cause.code()));
         let verdict = format!("{}: {}{cause}", review.binding, review.decision.as_str());
         let lines: Vec<String> = std::iter::once(verdict).chain(review.findings.iter().map(remark)).collect();
-        let behind_findings = all.iter().rposition(Fact::is_finding).map_or(0, |at| at + 1);
-        all.insert(behind_findings, Fact::new("reviewer", lines.join("\n"), Weight::Notice));
+        summary.insert_after_findings([Fact::new("reviewer", lines.join("\n"), Weight::Notice)]);
     }
-    all
+    summary
 }
 
 /// Who has decided, and when.
@@ -208,11 +215,11 @@ pub(crate) fn shortened(line: &str) -> String {
 
 /// The blocks with all of the change. `None` if a line is longer than Slack accepts.
 pub(crate) fn change(overview: &Overview) -> Option<Vec<Value>> {
-    let text = overview.text(&TextStyle { narrow: true, ..TextStyle::default() });
-    // The last line, and the first of a long text, is the number of changes, which is a fact already.
-    let text = text.strip_prefix(&format!("{}\n\n", overview.summary)).unwrap_or(&text);
-    let change = text.trim_end().rsplit_once('\n').map_or("", |(list, _)| list);
-    Some(pieces(change)?.iter().map(|piece| preformatted(piece)).collect())
+    code_blocks(&overview.diff(&TextStyle { narrow: true, ..TextStyle::default() }))
+}
+
+pub(crate) fn code_blocks(text: &str) -> Option<Vec<Value>> {
+    Some(pieces(text)?.iter().map(|piece| preformatted(piece)).collect())
 }
 
 /// The change in a few lines, if they fit beside `blocks`.
@@ -233,11 +240,14 @@ fn elsewhere(run: &Run, waits: bool) -> String {
     } else {
         String::new()
     };
-    format!("The whole change is too large for a message. `plangate show {}` shows it.{decide}", run.id)
+    format!(
+        "This is only a summary, because the change is too large for a message. `plangate show {}` shows it.{decide}",
+        run.id
+    )
 }
 
 /// The small print: the run, its projection, and the settings of the policy behind its findings.
-pub(crate) fn footer(run: &Run, findings: &[Explained]) -> Value {
+pub(crate) fn footer(run: &Run, findings: &[Finding]) -> Value {
     let digest = run.projection.as_ref().map(|projection| projection.object.digest.to_string());
     let mut text = format!("{}, {}, projection {}", run.id, run.kind, digest.unwrap_or_else(|| "none".to_owned()));
     if let Some(settings) = settings(findings) {

@@ -13,7 +13,7 @@ fn now() -> Timestamp {
 }
 
 /// A projection with one created resource of this address and value for each pair.
-fn projection(resources: &[(&str, &str)]) -> Vec<u8> {
+pub(crate) fn projection(resources: &[(&str, &str)]) -> Vec<u8> {
     let changes: Vec<Value> = resources
         .iter()
         .map(|(address, value)| {
@@ -27,7 +27,7 @@ fn projection(resources: &[(&str, &str)]) -> Vec<u8> {
 }
 
 /// A run that has come as far as `status`, with this projection.
-fn run(status: Status, projection: &[u8]) -> Run {
+pub(crate) fn run(status: Status, projection: &[u8]) -> Run {
     let (id, workspace) = (RunId::new(now(), [7; 10]), WorkspaceId::new([3; 10]));
     let object = |bytes: &[u8]| json!({"bucket": "b", "key": "k", "digest": Digest::of(bytes), "bytes": bytes.len()});
     let mut record = json!({
@@ -66,8 +66,7 @@ fn run(status: Status, projection: &[u8]) -> Run {
 fn message(run: &Run, projection: &[u8]) -> Message {
     Message::of(
         &Subject { run, workspace: "payments", projection: Some(projection), limits: None, next: &[] },
-        Waiting::default(),
-        None,
+        &Default::default(),
     )
 }
 
@@ -145,10 +144,10 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         run.id.as_str(),
         "ana",
         "applicable",
-        "everything, below (2 to create)",
+        "2 to add",
         "+ terraform_data.x will be created\n      + input = \"one\"",
         "+ terraform_data.y will be created\n      + input = \"two\"",
-        "Sets `input` to `one`, in terraform_data.x (input)",
+        "Medium: Sets input to one on resource terraform_data.x",
         "Expires: ",
         &digest,
     ] {
@@ -159,7 +158,7 @@ fn a_waiting_run_is_shown_whole_with_what_is_needed_to_decide() {
         json!(message.blocks).to_string().contains(&format!("\"timestamp\":{expiry}")),
         "in the reader's time zone"
     );
-    assert_eq!(message.text, "payments: a change waits for approval. 2 to create");
+    assert_eq!(message.text, "payments: a change is awaiting approval. 2 to add");
     let buttons = message.blocks.last().unwrap()["elements"].as_array().unwrap();
     assert_eq!(buttons.iter().map(|b| b["action_id"].as_str().unwrap()).collect::<Vec<_>>(), [APPROVE, REJECT]);
     assert!(buttons.iter().all(|b| b["value"] == format!("v1 {} {digest}", run.id)));
@@ -185,11 +184,11 @@ fn once_nobody_can_decide_any_more_there_is_nothing_to_press() {
     let projection = projection(&[("terraform_data.x", "one")]);
     for (status, part) in [
         (Status::Approved, "Approved by ben"),
-        (Status::Applying, "payments: being applied"),
+        (Status::Applying, "payments: applying"),
         (Status::Applied, "Approved by ben"),
         (Status::Rejected, "Rejected by ben"),
         (Status::Rejected, "shows the reason"),
-        (Status::Expired, "payments: expired without a decision"),
+        (Status::Expired, "payments: expired"),
         (Status::Canceled, "payments: canceled"),
         (Status::Failed, "apply-errored. Next:"),
     ] {
@@ -245,7 +244,7 @@ fn what_does_not_fit_is_summed_up_and_has_no_button() {
         assert!(text.contains("Summary:\n") && text.contains(" will be created"), "{text}");
         assert!(!text.contains("xxx"), "a value of the change: {text}");
         assert!(
-            text.contains("you cannot approve here") && text.contains(&format!("plangate approve {}", run.id)),
+            text.contains("This is only a summary") && text.contains(&format!("plangate approve {}", run.id)),
             "{text}"
         );
     }
@@ -275,11 +274,11 @@ fn without_the_change_a_message_is_short_and_has_no_button() {
     let projection = projection(&[("terraform_data.x", "one")]);
     let run = run(Status::AwaitingApproval, &projection);
     let subject = Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None, next: &[] };
-    let message = Message::of(&subject.without_change(), Waiting::default(), None);
+    let message = Message::of(&subject.without_change(), &Default::default());
     within_limits(&message);
     let text = all(&message);
     assert!(!kinds(&message).contains(&"actions") && !text.contains("terraform_data.x will be created"), "{text}");
-    for part in ["payments", "Plan: 1 to add", "The change widens access", &format!("plangate approve {}", run.id)] {
+    for part in ["payments", "1 to add", "Access will be widened", &format!("plangate approve {}", run.id)] {
         assert!(text.contains(part), "`{part}` is missing in\n{text}");
     }
 }
@@ -314,8 +313,8 @@ fn the_one_destroyed_resource_of_many_comes_first() {
     let message = message(&run(Status::AwaitingApproval, &projection), &projection);
     within_limits(&message);
     let text = all(&message);
-    assert_eq!(message.text, "payments: a change waits for approval. 1 to destroy, 299 to change");
-    assert!(text.contains("Destroys: terraform_data.room[147]"), "{text}");
+    assert_eq!(message.text, "payments: a change is awaiting approval. 299 to change, 1 to destroy");
+    assert!(text.contains("Resource terraform_data.room[147] will be destroyed"), "{text}");
     assert!(
         text.contains("terraform_data.room[0 to 146, 148 to 299]") && text.contains("~ input = 80 -> 85"),
         "{text}"
@@ -330,11 +329,10 @@ fn another_projection_than_the_records_is_not_shown() {
     for bytes in [Some(other.as_slice()), Some(b"{}".as_slice()), None] {
         let message = Message::of(
             &Subject { run: &run, workspace: "payments", projection: bytes, limits: None, next: &[] },
-            Waiting::default(),
-            None,
+            &Default::default(),
         );
         assert!(!kinds(&message).contains(&"actions"), "{bytes:?}");
-        assert!(all(&message).contains("Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace."));
+        assert!(all(&message).contains("1 to add"));
     }
 }
 
@@ -352,8 +350,7 @@ fn what_a_plan_says_stays_text() {
             limits: None,
             next: &[],
         },
-        Waiting::default(),
-        None,
+        &Default::default(),
     );
     within_limits(&message);
     let text = all(&message);
@@ -503,7 +500,7 @@ fn a_message_names_who_has_approved_and_who_is_missing_and_keeps_its_buttons() {
         json!({"choice": "approve", "surface": "slack", "projection": Digest::of(&projection), "at": now(), "by": by});
     run.agreements = serde_json::from_value(json!([{"decision": decision}])).unwrap();
     let second = text(&run);
-    assert!(second.contains("as soon as nobody is missing"), "{second}");
+    assert!(second.contains("once it has all approvals"), "{second}");
     for part in ["Still needs: one person from security", "Approved by: ben", "Approve this change?"] {
         assert!(second.contains(part), "{part}: {second}");
     }
@@ -542,10 +539,13 @@ fn the_hours_and_the_link_are_told_and_the_confirmation_does_not_say_at_once() {
         let subject =
             Subject { run: &run, workspace: "payments", projection: Some(&projection), limits: None, next: &[] };
         let waiting = Waiting { hours: Some(hours), ..Waiting::default() };
-        let text = all(&Message::of(&subject, waiting, Some("https://gate.example/page")));
+        let text = all(&Message::of(
+            &subject,
+            &Surroundings { waiting, page: Some("https://gate.example/page".to_owned()), ..Surroundings::default() },
+        ));
         assert_eq!(text.contains(&format!("Apply hours: {}", told.unwrap_or_default())), told.is_some(), "{text}");
-        assert_eq!(text.contains("at once"), matches!(hours, Open { .. }), "{text}");
-        assert!(text.contains("in a browser"), "{text}");
+        assert_eq!(text.contains("immediately"), matches!(hours, Open { .. }), "{text}");
+        assert!(text.contains("Read the whole change"), "{text}");
     }
 }
 
@@ -558,28 +558,7 @@ fn every_finding_at_once_and_a_long_name_keep_the_limits() {
     run.guardrails.as_mut().unwrap().findings = serde_json::from_value(findings).unwrap();
     let subject =
         Subject { run: &run, workspace: &"n".repeat(300), projection: Some(&projection), limits: None, next: &[] };
-    let message = Message::of(&subject, Waiting::default(), None);
+    let message = Message::of(&subject, &Default::default());
     within_limits(&message);
-    assert!(kinds(&message).contains(&"actions"));
-}
-
-#[test]
-fn one_button_approves_several_runs_only_if_all_are_shown_whole_and_need_no_signature() {
-    let (small, large) = (projection(&[("a.b", "1")]), projection(&[("a.b", &"a word ".repeat(3000))]));
-    let (first, long) = (run(Status::AwaitingApproval, &small), run(Status::AwaitingApproval, &large));
-    let mut signed = first.clone();
-    let list = json!({"version": 1, "digest": Digest::of(b"list"), "required": 1, "approvers": []});
-    signed.plan.as_mut().unwrap().approvers = Some(serde_json::from_value(list).unwrap());
-    // The third has other bytes than its digest names.
-    for (second, bytes, has_button) in
-        [(&first, &small, true), (&long, &large, false), (&long, &small, false), (&signed, &small, false)]
-    {
-        let runs = [(&first, &small), (second, bytes)].map(|(run, bytes)| {
-            (Subject { run, workspace: "shop", projection: Some(bytes), limits: None, next: &[] }, Waiting::default())
-        });
-        let message = Message::together(42, &runs);
-        within_limits(&message);
-        assert_eq!(kinds(&message).contains(&"actions"), has_button);
-        assert_eq!(all(&message).contains("approve --pull-request 42"), !has_button);
-    }
+    assert!(!kinds(&message).contains(&"actions") && all(&message).contains("Not shown: "), "some findings do not fit");
 }

@@ -12,6 +12,10 @@ pub fn reason(about: &About) -> Value {
     let effect = match &about.target {
         Target::Run(run) => format!("{run} will not be applied. The reason is stored with the run."),
         Target::Change(change) => format!("{change} will not take effect. The reason is stored with the change."),
+        Target::Batch => {
+            "None of the runs that await approval in this message will be applied. The reason is stored with each."
+                .to_owned()
+        }
     };
     json!({
         "type": "modal",

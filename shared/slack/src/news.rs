@@ -130,7 +130,7 @@ impl Message {
         let mut blocks = vec![header(headline), json!({ "type": "section", "fields": fields })];
         if !gone {
             if let Some(warning) = view.as_ref().and_then(UnreviewableWarning::from_plan) {
-                blocks.extend(crate::facts::blocks(&warning.to_facts(), None));
+                blocks.extend(crate::facts::blocks(&warning.to_facts()));
             }
             let listed = view.as_ref().and_then(|view| change(&Overview::of(view))).and_then(|shown| {
                 let blocks = [blocks.clone(), shown, vec![footer(run, &[])]].concat();

@@ -1,6 +1,7 @@
 //! Text for Slack. What a plan says goes into elements that Slack shows as they are; this makes it safe to look at, too.
 
 use plangate_base::display::inert;
+pub(crate) use plangate_base::display::truncate as cut;
 use plangate_base::time::Timestamp;
 use serde_json::{Value, json};
 
@@ -61,14 +62,6 @@ pub(crate) fn timed(text: &str, at: Timestamp) -> Value {
 /// A time as a part of a rich text.
 pub(crate) fn date(at: Timestamp) -> Value {
     json!({ "type": "date", "timestamp": at.unix_seconds(), "format": "{date_pretty} at {time}", "fallback": at.to_string() })
-}
-
-/// The first `most` characters of a text, with a sign if it has more.
-pub(crate) fn cut(text: &str, most: usize) -> String {
-    match text.char_indices().nth(most) {
-        Some((end, _)) => format!("{}…", text.get(..end).unwrap_or_default()),
-        None => text.to_owned(),
-    }
 }
 
 /// A section with one text. Slack shows all of it, where it would fold a long one otherwise.

@@ -67,8 +67,7 @@ async fn nothing_that_anybody_reads_has_a_signature() {
     let run: Run = serde_json::from_str(&stored.body).unwrap();
     let message = Message::of(
         &Subject { run: &run, workspace: "payments", projection: Some(b"{}"), limits: None, next: &[] },
-        plangate_overview::Waiting::default(),
-        None,
+        &Default::default(),
     );
     read.extend([serde_json::to_string(&message).unwrap(), plangate_comment::of_run(&run.into(), None)]);
     read.extend(world.store.all_events().into_iter().map(|event| event.bytes));

@@ -4,10 +4,9 @@ use askama::Template;
 use askama::filters::HtmlSafe;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
-use plangate_comment::findings;
 use plangate_control::Error;
 use plangate_control::runs::projections;
-use plangate_overview::{Fact, Overview, Tense, Weight};
+use plangate_overview::{Fact, RunSummary, Weight};
 use plangate_page::parts::{self, Markup};
 use plangate_projection::ProjectionView;
 use plangate_records::config::grant::Action;
@@ -24,7 +23,7 @@ use crate::console::visit::Visit;
 pub(super) struct Projection {
     bytes: Vec<u8>,
     /// The digest of these bytes.
-    digest: Digest,
+    pub(super) digest: Digest,
 }
 
 impl Projection {
@@ -64,36 +63,35 @@ pub(super) struct Details {
     pub(super) digest: Digest,
 }
 
-/// Draws a run, alone on its page or among several. Only a run with a projection has details.
-pub(super) fn draw(
-    view: &RunView,
-    projection: Option<&Projection>,
-    is_alone: bool,
-) -> Result<(Summary, Option<Details>), Error> {
+/// Summarizes a run, with how it has ended or what holds it back.
+pub(super) fn summarize<'a>(view: &'a RunView, plan: Option<&'a ProjectionView<'a>>) -> RunSummary<'a> {
+    let mut summary = view.summary(plan);
+    summary.facts.splice(..0, results(view));
+    summary
+}
+
+/// Draws a run. Only a run with a projection has details.
+pub(super) fn draw(view: &RunView, projection: Option<&Projection>) -> Result<(Summary, Option<Details>), Error> {
     let run = &view.run;
     let change = projection.map(Projection::view).transpose()?;
-    let findings = findings(view, change.as_ref());
-    let overview = change.as_ref().map(|change| Overview::from_run(change, run));
-    let mut facts = results(view);
-    facts.extend(view.facts(overview.as_ref(), &findings));
-    if is_alone {
-        let heading = title(run);
-        facts.retain(|fact| fact.text != heading);
-    }
-    let (Some(projection), Some(overview)) = (projection, overview) else {
+    let mut summary = summarize(view, change.as_ref());
+    let heading = title(run);
+    summary.facts.retain(|fact| fact.text != heading || fact.needs_attention());
+
+    let tally = Some(summary.tally()).filter(|tally| !tally.is_empty());
+    let facts = parts::facts(&summary.facts);
+    let (Some(projection), Some(overview)) = (projection, summary.overview) else {
         let too_large = format!("This change is too large for a page. The command plangate show {} has it.", run.id);
         let notes = Vec::from_iter(run.projection.is_some().then_some(too_large));
-        return Ok((Summary { tally: None, notes, facts: parts::facts(&facts) }, None));
+        return Ok((Summary { tally, notes, facts }, None));
     };
-    facts.push(Fact::new("shown", overview.shown("below"), Weight::Plain));
-    let tally = Some(overview.tally(Tense::of(run))).filter(|tally| !tally.is_empty());
-    let tally = tally.or_else(|| Some(overview.summary.clone()));
+
     let details = Details {
-        change: parts::change(&overview, is_alone),
-        settings: parts::settings(&findings),
+        change: parts::change(&overview),
+        settings: parts::settings(&summary.findings),
         digest: projection.digest,
     };
-    Ok((Summary { tally, notes: overview.notes, facts: parts::facts(&facts) }, Some(details)))
+    Ok((Summary { tally, notes: overview.notes, facts }, Some(details)))
 }
 
 /// How the run has ended, or what holds it back.

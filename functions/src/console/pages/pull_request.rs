@@ -3,24 +3,27 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
-use plangate_base::display::inert;
+use futures_util::future::try_join_all;
+use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_base::purpose::PullRequestId;
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::not_permitted;
 use plangate_control::pull_requests::records;
+use plangate_overview::GroupSummary;
+use plangate_page::parts::{self, Markup};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
-use super::change::{self, Details, Projection, Summary};
+use super::change::{self, Projection};
 use super::offer::Offer;
 use super::run_lines::{Ranked, RunLines, by_gravity, newest};
 use super::words::{Badge, title};
 use crate::api::reading::run_view;
 use crate::api::{document_list, run_list};
 use crate::console::answers::{Answer, Area, Page};
-use crate::console::decide::MOST_RUNS;
+use crate::console::decide::{MAX_CONCURRENT_RUNS, MOST_RUNS};
 use crate::console::visit::Visit;
 
 /// The most bytes of all projections on the page.
@@ -31,6 +34,9 @@ const PROJECTIONS_LIMIT: u64 = 4_000_000;
 struct PullRequestPage {
     id: PullRequestId,
     title: String,
+    /// The first screen of all shown runs.
+    facts: Markup,
+    diffs: Vec<Markup>,
     shown: Vec<Shown>,
     /// The runs that need no decision, or for whose change the page has no room.
     others: RunLines,
@@ -41,8 +47,8 @@ struct Shown {
     id: RunId,
     workspace: String,
     badge: Badge,
-    summary: Summary,
-    details: Option<Details>,
+    tally: String,
+    projection: Option<Digest>,
     offer: Offer,
 }
 
@@ -71,13 +77,23 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
         let waits = run.status == Status::AwaitingApproval && !has_approved;
         if has_room && (waits || run.status == Status::Expired && run.renewed_as.is_none()) {
             room -= ranked.view.projection_bytes().unwrap_or(0);
-            shown.push(show(visit, &run.id).await?);
+            shown.push(run.id.clone());
         } else {
             others.push(ranked);
         }
     }
+
+    let mut loaded = Vec::new();
+    for ids in shown.chunks(MAX_CONCURRENT_RUNS) {
+        loaded.extend(try_join_all(ids.iter().map(|id| load(visit, id))).await?);
+    }
+    let (group, shown) = summarize(loaded)?;
+    let facts = parts::facts(&group.facts);
+    let diffs = group.sections.iter().map(parts::diff_section).collect();
+
     let workspaces = document_list::workspaces(visit.api, visit.caller).await?;
-    let content = PullRequestPage { id, title, shown, others: RunLines::new(others, &workspaces, visit.api.now) };
+    let content =
+        PullRequestPage { id, title, facts, diffs, shown, others: RunLines::new(others, &workspaces, visit.api.now) };
     Ok(Page::of(&format!("#{number}: {}", content.title), Area::Waiting, &content)?.into())
 }
 
@@ -96,17 +112,36 @@ async fn runs_of(visit: &Visit<'_>, id: &PullRequestId) -> Result<Vec<RunView>, 
     Ok(newest_first.filter(|view| seen.insert(view.run.workspace.clone()) || !view.run.status.is_terminal()).collect())
 }
 
-async fn show(visit: &Visit<'_>, id: &RunId) -> Result<Shown, Error> {
+/// What is read for a shown run.
+struct LoadedRun {
+    view: RunView,
+    projection: Option<Projection>,
+    offer: Offer,
+}
+
+async fn load(visit: &Visit<'_>, id: &RunId) -> Result<LoadedRun, Error> {
     let view = run_view(visit.api, visit.caller, id.as_str()).await?;
     let projection = Projection::read(visit, &view).await?;
-    let (summary, details) = change::draw(&view, projection.as_ref(), false)?;
-    let offer = Offer::of(visit, &view, details.as_ref().map(|details| details.digest)).await?;
-    Ok(Shown {
-        id: id.clone(),
-        workspace: inert(view.run.workspace_name()),
+    let offer = Offer::of(visit, &view, projection.as_ref().map(|projection| projection.digest)).await?;
+    Ok(LoadedRun { view, projection, offer })
+}
+
+fn summarize(runs: Vec<LoadedRun>) -> Result<(GroupSummary, Vec<Shown>), Error> {
+    let plans = runs.iter().map(|run| run.projection.as_ref().map(Projection::view).transpose());
+    let plans = plans.collect::<Result<Vec<_>, _>>()?;
+    let summaries =
+        Vec::from_iter(runs.iter().zip(&plans).map(|(run, plan)| change::summarize(&run.view, plan.as_ref())));
+    let group = GroupSummary::new(&Vec::from_iter(&summaries));
+    let labels = Vec::from_iter(summaries.into_iter().map(|summary| (summary.tally(), summary.workspace)));
+    drop(plans);
+
+    let shown = runs.into_iter().zip(labels).map(|(LoadedRun { view, projection, offer }, (tally, workspace))| Shown {
         badge: Badge::of(&view.run),
-        summary,
-        details,
+        id: view.run.id,
+        workspace,
+        tally,
+        projection: projection.map(|projection| projection.digest),
         offer,
-    })
+    });
+    Ok((group, shown.collect()))
 }

@@ -45,7 +45,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>, id: &str) -> Result<Answ
     let view = run_view(visit.api, visit.caller, id).await?;
     let run = &view.run;
     let projection = Projection::read(visit, &view).await?;
-    let (summary, details) = change::draw(&view, projection.as_ref(), true)?;
+    let (summary, details) = change::draw(&view, projection.as_ref())?;
     let progress = match projection.as_ref().filter(|_| run.apply.is_some()) {
         Some(projection) => Progress::of(visit, run, &projection.view()?).await?,
         None => None,

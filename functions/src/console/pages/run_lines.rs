@@ -7,11 +7,11 @@ use askama::filters::HtmlSafe;
 use futures_util::future::join_all;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
-use plangate_base::types::Counts;
-use plangate_comment::findings;
 use plangate_control::Error;
-use plangate_overview::{Explained, Fact, Weight, gravest_first};
+use plangate_overview::{Severity, TopFinding};
+use plangate_page::parts::{self, Markup};
 use plangate_records::run::approvers::in_words;
+use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 
@@ -45,19 +45,19 @@ pub(super) async fn newest(
 /// A run with its gravest finding.
 pub(super) struct Ranked {
     pub(super) view: RunView,
-    gravest: Option<Explained>,
+    gravest: Option<TopFinding>,
 }
 
 impl From<RunView> for Ranked {
     /// The finding has the words of the record.
     fn from(view: RunView) -> Self {
-        Self { gravest: findings(&view, None).into_iter().next(), view }
+        Self { gravest: view.top_finding(None), view }
     }
 }
 
 /// The runs by their gravest finding, with an urgent one before its equals. The first are described by their projections.
 pub(super) async fn by_gravity(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Ranked> {
-    let rank = |one: &Ranked| (gravest_first(one.gravest.as_ref()), one.view.run.urgent().is_none());
+    let rank = |one: &Ranked| (TopFinding::rank(one.gravest.as_ref()), one.view.run.urgent().is_none());
     let mut ranked: Vec<Ranked> = runs.into_iter().map(Ranked::from).collect();
     ranked.sort_by_key(rank);
     let worth_reading = ranked.iter_mut().filter(|one| one.view.is_worth_describing(one.gravest.as_ref()));
@@ -71,7 +71,7 @@ async fn describe(visit: &Visit<'_>, ranked: &mut Ranked) {
     if let Ok(Some(projection)) = Projection::read(visit, &ranked.view).await
         && let Ok(change) = projection.view()
     {
-        ranked.gravest = findings(&ranked.view, Some(&change)).into_iter().next();
+        ranked.gravest = ranked.view.top_finding(Some(&change));
     }
 }
 
@@ -93,8 +93,8 @@ struct RunLine {
     pull_request: Option<Link>,
     proposer: String,
     proposed: Time,
-    counts: Option<Counts>,
-    finding: Option<Fact>,
+    counts: Option<ChangeCounts>,
+    finding: Option<(Severity, Markup)>,
     missing_approvals: Option<String>,
     expires: Option<Time>,
 }
@@ -116,8 +116,8 @@ impl RunLines {
                 pull_request: run.pull_request_id().as_ref().map(Link::pull_request),
                 proposer: run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person).to_string(),
                 proposed: Time::from_now(run.proposed_at, now),
-                counts: run.projection.as_ref().map(|projection| projection.counts),
-                finding: gravest.as_ref().map(Explained::fact),
+                counts: run.change_counts(),
+                finding: gravest.as_ref().map(|top| (top.severity(), parts::prose(&top.to_fact().text))),
                 missing_approvals: (!view.missing_approvals.is_empty())
                     .then(|| in_words(&view.missing_approvals).replace('`', "")),
                 expires: run.plan.as_ref().filter(|_| waits).map(|plan| Time::from_now(plan.expires_at, now)),

@@ -11,6 +11,8 @@ use plangate_http::address::encoded;
 use plangate_records::run::wording::State;
 use plangate_records::run::{Actor, Run, Surface};
 
+use crate::browser::pull_request_path;
+
 /// A few words on the colour of their state.
 #[derive(Template)]
 #[template(ext = "html", source = r#"<span class="{{ self.class() }}">{{ text }}</span>"#)]
@@ -76,8 +78,7 @@ pub(super) struct Link {
 
 impl Link {
     pub(super) fn pull_request(id: &PullRequestId) -> Self {
-        let path = format!("/pull-request?repository={}&number={}", encoded(id.repository.as_str()), id.number);
-        Self { path, text: format!("#{}", id.number) }
+        Self { path: pull_request_path(id), text: format!("#{}", id.number) }
     }
 
     pub(super) fn workspace(id: &str, name: &str) -> Self {

@@ -65,7 +65,7 @@ async fn the_gravest_run_comes_first_and_only_what_the_person_can_approve_waits(
     let mut runs = Vec::new();
     let cases: [(&[&str], &[&str]); 4] = [
         (&["protected-resource-deleted"], &["read", "approve"]),
-        (&["too-many-changes"], &["read", "approve"]),
+        (&["change-count-exceeded"], &["read", "approve"]),
         (&[], &["read", "approve"]),
         (&[], &["read"]),
     ];

@@ -1,0 +1,96 @@
+//! Which runs the message of a pull request has, and when the channel hears of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_base::ids::RunId;
+use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_control::Error;
+use plangate_control::background::notices::{self, Announcement, Topic, is_overdue};
+use plangate_control::documents::find_workspace;
+use plangate_control::ports::store::{MOST_KEYS, Store};
+use plangate_control::table::keys::{config_key, run_key};
+use plangate_control::table::prefetch::PrefetchedStore;
+use plangate_control::table::rows::RunRow;
+use plangate_records::config::DocumentKind;
+use plangate_records::config::workspace::WorkspaceSpec;
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+
+/// A run with the present settings of its workspace.
+pub(super) struct ChannelRun {
+    pub(super) run: Run,
+    pub(super) workspace: WorkspaceSpec,
+}
+
+/// Loads the applicable runs among `ids` that post to `channel`: in each workspace the newest, and those that have not ended.
+pub(super) async fn load(store: &dyn Store, channel: &str, ids: BTreeSet<RunId>) -> Result<Vec<ChannelRun>, Error> {
+    let mut seen = BTreeSet::new();
+    let mut found = Vec::new();
+    for ids in Vec::from_iter(ids.iter().rev()).chunks(MOST_KEYS / 2) {
+        let keys = Vec::from_iter(ids.iter().flat_map(|id| [run_key(id), Topic::Run(id).key()]));
+        let rows = PrefetchedStore::of(store, &keys).await?;
+        let mut runs = Vec::new();
+        for id in ids {
+            let has_own_message = notices::find(&rows, Topic::Run(id)).await?.is_some();
+            runs.extend(
+                RunRow::find(&rows, id)
+                    .await?
+                    .map(|row| row.run)
+                    .filter(|run| run.kind == Kind::Applicable && !has_own_message),
+            );
+        }
+        runs.retain(|run| seen.insert(run.workspace.clone()) || !run.status.is_terminal());
+
+        let workspaces: BTreeSet<&str> = runs.iter().map(|run| run.workspace.as_str()).collect();
+        let keys = Vec::from_iter(workspaces.into_iter().map(|id| config_key(DocumentKind::Workspace, id)));
+        let documents = PrefetchedStore::of(store, &keys).await?;
+        for run in runs {
+            let workspace = find_workspace(&documents, &run.workspace).await?;
+            let workspace = workspace.filter(|spec| spec.slack.as_ref().is_some_and(|slack| slack.channel == channel));
+            found.extend(workspace.map(|workspace| ChannelRun { run, workspace }));
+        }
+    }
+
+    found.sort_by(|one, other| one.workspace.name.cmp(&other.workspace.name));
+    Ok(found)
+}
+
+/// Returns what the channel should know of each run that awaits approval, or did.
+///
+/// New runs are held back while others are about to get their plans, so that people read and decide once.
+pub(super) fn announcements(
+    runs: &[ChannelRun],
+    known: &BTreeMap<RunId, Announcement>,
+    now: Timestamp,
+) -> BTreeMap<RunId, Announcement> {
+    let runs = || runs.iter().map(|listed| &listed.run);
+    let statuses: BTreeMap<&RunId, Status> = runs().map(|run| (&run.id, run.status)).collect();
+    let is_coming = |run: &Run| match run.status {
+        Status::Proposed => {
+            run.after.iter().all(|earlier| statuses.get(&earlier.run).is_some_and(|status| *status >= Status::Approved))
+        }
+        status => matches!(status, Status::Planning | Status::Evaluating | Status::Reviewing),
+    };
+
+    let stage = |run: &Run| known.get(&run.id).copied().unwrap_or(Announcement::Held);
+    let waiting = |wanted| runs().filter(move |run| run.status == Status::AwaitingApproval && stage(run) == wanted);
+    let announces = !runs().any(is_coming) || waiting(Announcement::Held).any(|run| is_overdue(run, now));
+    let reminds = waiting(Announcement::Announced).any(|run| run.expires_soon(now));
+
+    let next = runs().filter_map(|run| {
+        let next = match stage(run) {
+            _ if run.status != Status::AwaitingApproval => *known.get(&run.id)?,
+            Announcement::Held if announces => Announcement::Announced,
+            // Plans of one pull request expire minutes apart, and share one reminder.
+            Announcement::Announced
+                if reminds && (run.expires_soon(now) || run.expires_soon(now.plus_seconds(300))) =>
+            {
+                Announcement::Reminded
+            }
+            stage => stage,
+        };
+        Some((run.id.clone(), next))
+    });
+    next.collect()
+}

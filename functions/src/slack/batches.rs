@@ -1,0 +1,144 @@
+//! Decides the runs behind a button of a pull request's message.
+//!
+//! Slack waits three seconds, which is too short for 100 runs. So the function passes Slack's request on to a second invocation of
+//! itself. That one checks the signature and the person again, and has no other source of trust.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+use futures_util::future::join_all;
+use plangate_base::digest::Digest;
+use plangate_base::display::{count, inert, truncate};
+use plangate_control::Error;
+use plangate_control::access::Caller;
+use plangate_control::actions::callbacks::{PrivateReply, store_reply};
+use plangate_control::aws::AsyncFunction;
+use plangate_control::background::run_batches;
+use plangate_control::ports::workflow::WorkflowError;
+use plangate_control::table::rows::RunRow;
+use plangate_records::run::batch::BatchedRun;
+use plangate_slack::{About, Signed, Target};
+use serde_json::json;
+
+use crate::slack::interactions::{BatchAction, Deferral, Interactions};
+use crate::slack::replies;
+
+const MAX_CONCURRENT_DECISIONS: usize = 10;
+/// Slack allows 3,000 characters in a reply.
+const MAX_REPLY_BYTES: usize = 2_800;
+const NAMES_PER_LINE: usize = 10;
+
+/// A request of Slack, and the function that will get it again.
+pub(crate) struct SecondInvocation<'a> {
+    pub(crate) function: AsyncFunction,
+    pub(crate) request: Signed<'a>,
+    pub(crate) request_id: &'a str,
+}
+
+#[async_trait]
+impl Deferral for SecondInvocation<'_> {
+    async fn defer(&self) -> Result<(), WorkflowError> {
+        let Signed { timestamp, signature, body } = &self.request;
+        // With the same id, the request is not taken for a replay.
+        let event = json!({
+            "deferred": true,
+            "headers": { "x-slack-request-timestamp": timestamp, "x-slack-signature": signature },
+            "requestContext": { "requestId": self.request_id },
+            "body": String::from_utf8_lossy(body),
+        });
+        self.function.invoke(event.to_string().into_bytes()).await
+    }
+}
+
+impl Interactions<'_> {
+    /// Acts on each run of a batch, and tells `user` of those that were refused. Returns a reply if nothing was done.
+    pub(super) async fn act_on_batch(
+        &self,
+        caller: &Caller,
+        user: &str,
+        press: &Digest,
+        batch: &Digest,
+        action: BatchAction<'_>,
+    ) -> Result<Option<String>, Error> {
+        let store = self.context.store;
+        let Some(batch) = run_batches::find(store, batch).await? else {
+            return Ok(Some(replies::UNKNOWN_BATCH.to_owned()));
+        };
+        if let Some(deferral) = self.deferral {
+            let deferred =
+                deferral.defer().await.inspect_err(|error| tracing::error!(%error, "the batch was not passed on"));
+            return Ok(deferred.err().map(|_| replies::UNAVAILABLE.to_owned()));
+        }
+
+        // A renewal also renews the runs that come after it.
+        let at_once = if action == BatchAction::Renew { 1 } else { MAX_CONCURRENT_DECISIONS };
+        let mut refused = BTreeMap::<String, Vec<String>>::new();
+        for runs in batch.runs.chunks(at_once) {
+            let results = join_all(runs.iter().map(|run| self.act_on_run(caller, press, run, action))).await;
+            for (run, result) in runs.iter().zip(results) {
+                let reply = result.unwrap_or_else(|error| {
+                    tracing::error!(run = %run.id, %error, "a run of a batch was not decided");
+                    Some(replies::UNAVAILABLE.to_owned())
+                });
+                if let Some(reply) = reply {
+                    refused.entry(reply).or_default().push(truncate(&inert(&run.workspace), 100));
+                }
+            }
+        }
+
+        for (index, text) in report(action, batch.runs.len(), &refused).into_iter().enumerate() {
+            let reply = PrivateReply { run: None, channel: batch.channel.clone(), user: user.to_owned(), text };
+            store_reply(store, &Digest::of(format!("{press} {index}").as_bytes()), &reply, self.context.now).await?;
+        }
+        Ok(None)
+    }
+
+    async fn act_on_run(
+        &self,
+        caller: &Caller,
+        press: &Digest,
+        run: &BatchedRun,
+        action: BatchAction<'_>,
+    ) -> Result<Option<String>, Error> {
+        let about = About { target: Target::Run(run.id.clone()), shown: run.projection };
+        let press = Digest::of(format!("{press} {about}").as_bytes());
+
+        match action {
+            BatchAction::Renew => self.renew(caller, &about.target).await,
+            BatchAction::Reject(reason) => Box::pin(self.decide(caller, &press, &about, Some(reason))).await,
+            BatchAction::Approve => {
+                if RunRow::find(self.context.store, &run.id)
+                    .await?
+                    .is_some_and(|row| row.run.findings_total() != run.findings)
+                {
+                    return Ok(Some(replies::NEW_FINDING.to_owned()));
+                }
+                Box::pin(self.decide(caller, &press, &about, None)).await
+            }
+        }
+    }
+}
+
+/// Names every refused run with its reason, in as many replies as that takes.
+fn report(action: BatchAction<'_>, total: usize, refused: &BTreeMap<String, Vec<String>>) -> Vec<String> {
+    if refused.is_empty() {
+        return Vec::new();
+    }
+    let verb = match action {
+        BatchAction::Approve => "Approved",
+        BatchAction::Reject(_) => "Rejected",
+        BatchAction::Renew => "Renewed",
+    };
+    let done = total - refused.values().map(Vec::len).sum::<usize>();
+
+    let mut replies = vec![format!("{verb} {done} of {}. The others:", count(total as u64, "run"))];
+    for (reason, names) in refused {
+        for line in names.chunks(NAMES_PER_LINE).map(|names| format!("{}: {reason}", names.join(", "))) {
+            match replies.last_mut().filter(|reply| reply.len() + line.len() < MAX_REPLY_BYTES) {
+                Some(reply) => reply.extend(["\n", &line]),
+                None => replies.push(line),
+            }
+        }
+    }
+    replies
+}
