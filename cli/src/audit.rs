@@ -23,6 +23,7 @@ pub(crate) mod verify;
 use plangate_base::time::Timestamp;
 use plangate_records::audit::{AuditEvent, ChainHead, EventKind};
 use plangate_records::run::approvers::in_words;
+use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Surface};
 use plangate_wire::EventView;
 use serde::Serialize;
@@ -115,10 +116,9 @@ fn description(event: &EventKind, moment: fn(Timestamp) -> String) -> String {
         EventKind::RunAdmitted { fence } => format!("admitted, holds the lock under fence {fence}"),
         EventKind::PlanOrdered { order, .. } => format!("plan ordered, order {order}"),
         EventKind::PlanReceived { plan } => format!("plan received, artifact {}", plan.artifact.digest),
-        EventKind::PlanProjected { projection, counts, .. } => format!(
-            "projected, +{} ~{} -{} -/+{}, projection {projection}",
-            counts.create, counts.update, counts.delete, counts.replace
-        ),
+        EventKind::PlanProjected { projection, counts, .. } => {
+            format!("projected, {}, projection {projection}", ChangeCounts::new(*counts, 0))
+        }
         EventKind::ProvidersRecorded { providers } => {
             providers.iter().map(crate::format::provider).collect::<Vec<_>>().join("; ")
         }

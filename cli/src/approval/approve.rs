@@ -6,7 +6,7 @@ use std::path::Path;
 use plangate_approval::SignedApproval;
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
-use plangate_overview::{Explained, Overview, Tense, UnreviewableWarning, gravest_first};
+use plangate_overview::{GroupSummary, Marks, TextStyle};
 use plangate_records::run::Choice;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver, Obstacle};
 use plangate_records::run::lifecycle::Status;
@@ -23,11 +23,13 @@ use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
 use crate::output::pager;
+use crate::output::sheet::is_narrow;
 use crate::output::style::Tone;
 use crate::runs::find_run::{Candidates, find_to_decide};
 use crate::runs::follow::{Until, follow, print_outcome};
+use crate::runs::projection::VerifiedProjection;
 use crate::runs::run_list::{self, RunFilter};
-use crate::runs::{change, facts, gravest, projection, run_view, state_lock};
+use crate::runs::{change, facts, projection, run_view, state_lock};
 
 /// Approves a run, after its projection was shown and confirmed unless the arguments name a digest (`R46`). If the policy asks for
 /// further people, the approval is recorded and the run waits.
@@ -137,7 +139,7 @@ fn confirm_projection(
             None => Err(CliError::refused(Reason::RunEnded, format!("the run has ended as `{}`", view.run.status))),
         };
     }
-    let Shown { digest, tally, .. } = show(api, console, &view, args)?;
+    let Shown { digest, tally } = show(api, console, &view, args)?;
     let workspace = view.run.workspace_name();
     let question = match view.run.missing_approvals() {
         None => format!("Apply this to `{}` now?", inert(workspace)),
@@ -164,12 +166,15 @@ struct Shown {
     digest: Digest,
     /// The numbers of changes.
     tally: String,
-    gravest: Option<Explained>,
-    unreviewable: Option<UnreviewableWarning>,
 }
 
-/// Shows the whole change and the facts of a run.
-fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Result<Shown, CliError> {
+/// Downloads the redacted plan of a run that the person is about to approve.
+fn fetch_plan(
+    api: &Api<'_>,
+    console: &Console,
+    view: &RunView,
+    args: &Approve,
+) -> Result<VerifiedProjection, CliError> {
     if !args.yes && view.run.status == Status::AwaitingApproval {
         refuse_proposer(api, view)?;
     }
@@ -182,31 +187,60 @@ fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Res
         fetched => fetched?,
     };
     api.require_whole_change()?;
-    let change = projection.view()?;
-    let overview = Overview::from_run(&change, &view.run);
-    // On standard error, because standard output is for the result.
-    let text = change::text(
-        &overview,
-        &ChangeArguments::everything(),
-        (console.err_paint, console.width()),
-        console.can_ask(),
-    );
-    if !pager::show(&text, std::io::stderr()) {
-        console.note(&text);
+    Ok(projection)
+}
+
+/// Shows a diff on standard error, because standard output is for the result.
+fn show_diff(console: &Console, text: &str) {
+    if !pager::show(text, std::io::stderr()) {
+        console.note(text);
     }
+}
+
+/// Shows the whole change and the summary of a run.
+fn show(api: &Api<'_>, console: &Console, view: &RunView, args: &Approve) -> Result<Shown, CliError> {
+    let projection = fetch_plan(api, console, view, args)?;
+    let change = projection.view()?;
+    let summary = view.summary(Some(&change));
+    let screen = (console.err_paint, console.width());
+    if let Some(overview) = &summary.overview {
+        show_diff(console, &change::text(overview, &ChangeArguments::everything(), screen, console.can_ask()));
+    }
+
     console.note(&console.err_paint.tone(Tone::Dim, &format!("projection {}", projection.digest())));
     let now = clock::now()?;
-    let findings = facts::findings(view, Some(&change));
-    console.note(&facts::question(view, &overview, &findings, now, (console.err_paint, console.width())));
+    console.note(&facts::question(&summary, now, screen));
     if let Some(warning) = state_lock::warning(&view.run, now) {
         console.note(warning.trim_end());
     }
-    Ok(Shown {
-        digest: projection.digest(),
-        tally: overview.tally(Tense::of(&view.run)),
-        gravest: findings.into_iter().next(),
-        unreviewable: overview.unreviewable_warning(),
-    })
+    Ok(Shown { digest: projection.digest(), tally: summary.tally() })
+}
+
+/// Shows the whole change of several runs, and what they have in common only once.
+fn show_grouped(console: &Console, runs: &[(RunId, VerifiedProjection, RunView)]) -> Result<(), CliError> {
+    let plans = runs.iter().map(|(_, projection, _)| projection.view()).collect::<Result<Vec<_>, _>>()?;
+    let summaries = Vec::from_iter(runs.iter().zip(&plans).map(|((.., view), plan)| view.summary(Some(plan))));
+    let group = GroupSummary::new(&Vec::from_iter(&summaries));
+    let paint = console.err_paint;
+
+    let mut text = String::new();
+    for ((run, projection, _), summary) in runs.iter().zip(&summaries) {
+        let ids = paint.tone(Tone::Dim, &format!("({run}, projection {})", projection.digest()));
+        text += &format!("{}: {} {ids}\n", summary.workspace, summary.run.qualified(&summary.tally()));
+    }
+    let marks = if paint.0 { Marks::Colour } else { Marks::Plain };
+    let style = TextStyle { marks, narrow: is_narrow(console.width()), ..TextStyle::default() };
+    text.extend(
+        group
+            .sections
+            .iter()
+            .map(|diff| format!("\n{}\n{}\n", paint.tone(Tone::Strong, &diff.title), diff.text(&style))),
+    );
+    show_diff(console, &text);
+
+    let heading = format!("{} awaiting approval", count(runs.len() as u64, "run"));
+    console.note(&facts::before_prompt(&heading, &group.facts, clock::now()?, (paint, console.width())));
+    Ok(())
 }
 
 /// Shows several runs, asks once, and approves each by its own digest. A refusal of one does not stop the others.
@@ -216,35 +250,23 @@ fn approve_several(api: &Api<'_>, console: &Console, args: &Approve) -> Result<E
             "no terminal for a question: approve each run with --projection, or use --yes".to_owned(),
         ));
     }
-    let (mut shown, mut lines) = (Vec::new(), Vec::new());
+    let mut shown = Vec::new();
     for run in several(api, console, args)? {
         let view = api.run(&run)?;
         if view.run.status != Status::AwaitingApproval {
             return Err(CliError::refused(Reason::NotAwaitingApproval, format!("{run} is `{}`", view.run.status)));
         }
-        let name = inert(view.run.workspace_name());
-        console.note(&console.err_paint.tone(Tone::Strong, &format!("{name} ({run})")));
-        let Shown { digest, tally, gravest, unreviewable } = show(api, console, &view, args)?;
-        let mut line = format!("  {name}: {tally}; {}", count(view.run.findings().len() as u64, "finding"));
-        if let Some(warning) = unreviewable {
-            line += &format!("\n    {}", console.err_paint.tone(Tone::Wait, &warning.headline));
-        }
-        if let Some(finding) = &gravest {
-            line += &format!("\n    {}", gravest::line(finding, console.err_paint));
-        }
-        lines.push((gravest_first(gravest.as_ref()), line));
-        shown.push((run, digest, view));
+        shown.push((run, fetch_plan(api, console, &view, args)?, view));
     }
-    lines.sort_by_key(|(rank, _)| *rank);
-    for (_, line) in &lines {
-        console.note(line);
-    }
+    shown.sort_by(|(.., one), (.., other)| one.run.workspace_name().cmp(other.run.workspace_name()));
+    show_grouped(console, &shown)?;
     if !args.yes && !console.ask(&format!("Approve {}?", count(shown.len() as u64, "run")))? {
         console.note("not approved");
         return Ok(Exit::Waiting);
     }
     let (mut exits, mut answers) = (Vec::new(), Vec::new());
     for (run, projection, view) in shown {
+        let projection = projection.digest();
         let answer = signed_approval::sign(console, &run, &view, projection, args.key.as_deref()).and_then(|signed| {
             require_no_new_finding(api, &view, args)?;
             decide(

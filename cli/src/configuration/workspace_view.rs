@@ -1,6 +1,7 @@
 //! The state of a workspace for people: its lock, its last recorded state identity and its drift.
 
 use plangate_records::advice::NextStep;
+use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
 use plangate_wire::{AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockView, SuggestedCommand};
@@ -129,16 +130,10 @@ fn add_drift(sheet: &mut Sheet, drift: &DriftView, steps: &[NextStep]) {
     }
     match (&drift.finding, drift.looked_at) {
         (Some(finding), _) => {
-            let counts = finding.counts;
-            let (create, update, delete, replace) = (counts.create, counts.update, counts.delete, counts.replace);
+            let counts = ChangeCounts::new(finding.counts, 0);
             let since = moment(finding.since);
-            let text = sheet.tone(
-                Tone::Bad,
-                &format!(
-                    "drifted since {since}: +{create} ~{update} -{delete} -/+{replace}; `plangate show {}`",
-                    finding.run
-                ),
-            );
+            let text =
+                sheet.tone(Tone::Bad, &format!("drifted since {since}: {counts}; `plangate show {}`", finding.run));
             sheet.row("", &text);
             add_next(sheet, steps);
         }

@@ -7,7 +7,10 @@ use plangate_base::record_format::RecordFormat;
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
-use plangate_guardrails::{Grade, GuardContext, Guardrails, RuleEngine, RuleResult, never_applies, providers};
+use plangate_guardrails::{
+    Described, Grade, GuardContext, Guardrails, RuleEngine, RuleResult, Severity, SeverityCounts, describe,
+    never_applies, providers,
+};
 use plangate_overview::{Judged, UnreviewableWarning};
 use plangate_plan::document::PlanDocument;
 use plangate_plan::provider_target::Setting;
@@ -24,7 +27,9 @@ use crate::files::policy_file::read_policy;
 use crate::files::text_file::invalid;
 use crate::format::{count, inert, provider};
 use crate::output::console::Console;
+use crate::output::sheet::Sheet;
 use crate::output::style::Tone;
+use crate::runs::facts::add_fact;
 use crate::runs::projection;
 
 /// Evaluates the guardrails of a policy on a plan document. The control plane also knows which resources the workspace
@@ -63,13 +68,18 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         Judged { limits: Some(policy.limits()), change: view.as_ref(), bytes, account: context.account.as_deref() };
     let warning = view.as_ref().and_then(UnreviewableWarning::from_plan);
     let warning = warning.map(|warning| format!("  {}\n", warning.to_note())).unwrap_or_default();
+    let findings = plangate_overview::explain(&record.findings, &judged);
     if console.json {
         let approvals = Some(outcome.approvals()).filter(|approvals| !approvals.is_empty());
-        let described = plangate_overview::by_gravity(&record.findings, &judged).into_iter().filter_map(|one| {
+        let mut described = describe(&record.findings, judged.change, judged.account);
+        described.sort_by_key(Described::rank);
+        let described = described.into_iter().filter_map(|one| {
+            let severity = one.severity();
             let description = one.description?;
-            Some(Effect { finding: one.finding, text: description.text, grades: description.grades })
+            Some(Effect { finding: one.finding, text: description.to_line(), severity, grades: description.grades })
         });
-        console.out_json(&Judgement { record: &record, approvals, described: described.collect() })?;
+        let severities = (!findings.is_empty()).then(|| plangate_overview::severities(&findings));
+        console.out_json(&Judgement { record: &record, approvals, severities, described: described.collect() })?;
     } else if record.eligible {
         console.out(&format!("{}\n{warning}", console.paint.tone(Tone::Good, "eligible")))?;
     } else {
@@ -78,10 +88,12 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
             required => format!("  needs approval by {}\n", in_words(&missing(required, std::iter::empty()))),
         };
         let outcome = console.paint.tone(Tone::Wait, "not eligible");
-        let findings: String = plangate_overview::explain_all(&record.findings, &judged)
-            .iter()
-            .map(|one| format!("  {}\n", one.with_code()))
-            .collect();
+        let mut sheet = Sheet::new(console.paint, "CRITICAL ".len()).within(console.width());
+        for finding in &findings {
+            add_fact(&mut sheet, &finding.to_fact());
+            sheet.row("", &console.paint.tone(Tone::Dim, &finding.codes()));
+        }
+        let findings = sheet.into_text();
         let more = record.findings_total.saturating_sub(record.findings.len() as u64);
         let more = if more > 0 { format!("  and {}\n", count(more, "more finding")) } else { String::new() };
         let moves = view.iter().flat_map(|view| moved_blocks(&record.findings, view));
@@ -120,6 +132,8 @@ struct Judgement<'a> {
     record: &'a GuardrailRecord,
     #[serde(skip_serializing_if = "Option::is_none")]
     approvals: Option<&'a [RequiredApproval]>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    severities: Option<SeverityCounts>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     described: Vec<Effect<'a>>,
 }
@@ -130,6 +144,7 @@ struct Effect<'a> {
     #[serde(flatten)]
     finding: &'a FindingRecord,
     text: String,
+    severity: Severity,
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     grades: BTreeSet<Grade>,
 }

@@ -6,6 +6,7 @@ use std::time::Duration;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::types::Kind;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
+use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
@@ -22,10 +23,11 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
+use crate::output::sheet::Sheet;
 use crate::output::style::Tone;
 use crate::runs::follow::Until;
 use crate::runs::projection::VerifiedProjection;
-use crate::runs::{engine_error, gravest, projection, waiting};
+use crate::runs::{engine_error, facts, projection, waiting};
 
 /// A workspace that the change touches, with its run.
 #[derive(Debug)]
@@ -304,16 +306,21 @@ impl Results<'_> {
             let cell = |_: usize, _: usize, cell: &str| cell.to_owned();
             text += &table(&["WORKSPACE", "FOLDER", "RUN", "RESULT"], &rows, cell, |name| paint.tone(Tone::Dim, name));
         }
-        // The table keeps the order of applies.
-        let gravest_of = |(planned, change): (&PlannedWorkspace<'_>, &Option<ProjectionView<'_>>)| {
-            let finding = gravest::of(planned.run.as_ref().ok()?, change.as_ref())?;
-            Some((inert(planned.workspace.name()), finding))
-        };
-        let mut findings: Vec<_> = self.planned.iter().zip(changes).filter_map(gravest_of).collect();
-        findings.sort_by_key(|(_, finding)| finding.rank);
-        for (name, finding) in &findings {
-            text += &format!("{name}: {}\n", gravest::line(finding, paint));
-        }
+
+        let planned = self.planned.iter().zip(changes);
+        let summaries = Vec::from_iter(planned.filter_map(|(planned, change)| {
+            let view = planned.run.as_ref().ok()?;
+            // Whoever reads the job's log may not be allowed to see the comparison with other runs.
+            let mut summary =
+                RunSummary::new(&view.run, Some(change.as_ref()?), RunContext { upstream: &[], ..view.context() });
+            summary.workspace = inert(planned.workspace.name());
+            Some(summary)
+        }));
+        let mut sheet = Sheet::new(paint, facts::LABELS);
+        let group = GroupSummary::new(&Vec::from_iter(&summaries));
+        group.facts.iter().filter(|fact| fact.is_prose()).for_each(|fact| facts::add_fact(&mut sheet, fact));
+        text += &sheet.into_text();
+
         let untouched = count(self.unaffected.len() as u64, "workspace");
         text + &format!("{untouched} without a change\n")
     }

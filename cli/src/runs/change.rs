@@ -51,10 +51,11 @@ pub(crate) fn print_planned(
 ) -> Result<(), CliError> {
     let (run, now) = (&view.run, clock::now()?);
     let change = projection.view()?;
-    let overview = Overview::from_run(&change, run);
-    print(console, &overview, &ChangeArguments::everything(), "\n")?;
-    let findings = facts::findings(view, Some(&change));
-    let question = facts::question(view, &overview, &findings, now, (console.paint, console.width()));
+    let summary = view.summary(Some(&change));
+    if let Some(overview) = &summary.overview {
+        print(console, overview, &ChangeArguments::everything(), "\n")?;
+    }
+    let question = facts::question(&summary, now, (console.paint, console.width()));
     console.out(&format!("\n{question}\n{}", next_steps(run, projection.digest(), now)))
 }
 

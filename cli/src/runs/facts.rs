@@ -1,30 +1,35 @@
-//! The facts of a decision about a run, for people.
+//! Lays out the rows of a summary in a terminal.
 
 use plangate_base::time::Timestamp;
-pub(crate) use plangate_comment::findings;
-use plangate_overview::{Explained, Fact, Overview};
-use plangate_wire::RunView;
+use plangate_overview::{Fact, RunSummary};
 
-use crate::format::{distance, inert, moment};
+use crate::format::{distance, moment};
 use crate::output::sheet::Sheet;
 use crate::output::style::Paint;
 
 /// The width of the labels.
 pub(crate) const LABELS: usize = 14;
 
-/// The facts of the decision about a run, behind its whole change.
-pub(crate) fn question(
-    view: &RunView,
-    overview: &Overview,
-    findings: &[Explained],
+/// The summary of a run, for the end of its diff.
+pub(crate) fn question(summary: &RunSummary<'_>, now: Timestamp, screen: (Paint, Option<usize>)) -> String {
+    before_prompt(&format!("{}: {}", summary.workspace, summary.tally()), &summary.facts, now, screen)
+}
+
+/// Lays out facts with the findings last, next to the prompt.
+pub(crate) fn before_prompt(
+    heading: &str,
+    facts: &[Fact],
     now: Timestamp,
     (paint, width): (Paint, Option<usize>),
 ) -> String {
-    let mut sheet = Sheet::new(paint, LABELS).within(width);
-    sheet.heading("Decision");
-    add_facts(&mut sheet, view, Some(overview), findings, now);
-    sheet.row("shown", &overview.shown("above"));
-    sheet.into_text().trim_end().to_owned()
+    let (alerts, context): (Vec<_>, Vec<_>) = facts.iter().cloned().partition(Fact::needs_attention);
+    let mut top = Sheet::new(paint, LABELS).within(width);
+    top.heading(heading);
+    add_facts(&mut top, &context, now);
+
+    let mut bottom = Sheet::new(paint, LABELS).within(width);
+    add_facts(&mut bottom, &alerts, now);
+    format!("{}\n{}", top.into_text(), bottom.into_text()).trim_end().to_owned()
 }
 
 /// A time, and how far away it is.
@@ -32,24 +37,35 @@ pub(crate) fn time(at: Timestamp, now: Timestamp) -> String {
     format!("{}, {}", distance(at, now), moment(at))
 }
 
-/// Adds the facts of a decision to a sheet.
-pub(crate) fn add_facts(
-    sheet: &mut Sheet,
-    view: &RunView,
-    overview: Option<&Overview>,
-    findings: &[Explained],
-    now: Timestamp,
-) {
-    sheet.row("workspace", &inert(view.workspace_name.as_deref().unwrap_or(view.run.workspace_name())));
+/// Adds facts to a sheet.
+pub(crate) fn add_facts(sheet: &mut Sheet, facts: &[Fact], now: Timestamp) {
     let mut last = "";
-    for Fact { label, text, weight, at, .. } in view.facts(overview, findings) {
-        let text = match at {
-            Some(at) if text.is_empty() => time(at, now),
-            Some(at) => format!("{text} {}", moment(at)),
-            None => text,
+    for fact in facts {
+        let text = match fact.at {
+            Some(at) if fact.text.is_empty() => time(at, now),
+            Some(at) => format!("{} {}", fact.text, moment(at)),
+            None => fact.text.clone(),
         };
-        let text = sheet.weighted(weight, &text);
-        sheet.row(if label == last { "" } else { label }, &text);
-        last = label;
+        add_fact(
+            sheet,
+            &Fact {
+                label: if fact.label == last && !fact.is_finding() { "" } else { fact.label },
+                text,
+                ..fact.clone()
+            },
+        );
+        last = fact.label;
     }
+}
+
+/// Adds one fact, without its time.
+pub(crate) fn add_fact(sheet: &mut Sheet, fact: &Fact) {
+    let mut text = sheet.weighted(fact.weight, &fact.text);
+    let mut location = fact.location();
+    if !fact.is_finding() && !location.is_empty() {
+        text += &format!(" ({})", std::mem::take(&mut location));
+    }
+
+    sheet.row(fact.label, &text);
+    [&location, &fact.detail].into_iter().filter(|line| !line.is_empty()).for_each(|line| sheet.row("", line));
 }

@@ -122,15 +122,12 @@ fn decided(run: &Run) -> String {
 /// The number of resources that a run changes: `+2 ~1 -1`. A replacement counts as created and destroyed, as in the
 /// summary of the engine.
 pub(crate) fn size(run: &Run) -> String {
-    let Some(projection) = &run.projection else {
+    let Some(counts) = run.change_counts() else {
         return if run.status == Status::NoChanges { "none" } else { "-" }.to_owned();
     };
-    let counts = projection.counts;
-    let parts = [('+', counts.create + counts.replace), ('~', counts.update), ('-', counts.delete + counts.replace)];
-    let shown: Vec<String> =
-        parts.iter().filter(|(_, count)| *count > 0).map(|(sign, count)| format!("{sign}{count}")).collect();
+    let shown = counts.to_symbols();
     match (shown.is_empty(), run.status) {
-        (false, _) => shown.join(" "),
+        (false, _) => shown,
         (true, Status::NoChanges) => "none".to_owned(),
         // Moves, imports or outputs.
         (true, _) => "other".to_owned(),

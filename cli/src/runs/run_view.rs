@@ -2,7 +2,7 @@
 
 use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
-use plangate_overview::{Explained, Judged, NOT_COMPARED, Overview, explain, finding, settings};
+use plangate_overview::{Judged, NOT_COMPARED, RunSummary, explain, finding, settings};
 use plangate_records::advice::either;
 use plangate_records::protocol::approvers::ApproversSummary;
 use plangate_records::review::ReviewRecord;
@@ -33,8 +33,7 @@ pub(crate) fn status(view: &RunView, now: Timestamp, paint: Paint) -> String {
 /// What people need to know about a run at the time `now`, before its changes.
 pub(crate) fn summary(
     view: &RunView,
-    overview: Option<&Overview>,
-    findings: &[Explained],
+    summary: &RunSummary<'_>,
     now: Timestamp,
     (paint, width): (Paint, Option<usize>),
 ) -> String {
@@ -48,7 +47,11 @@ pub(crate) fn summary(
     if let Some(applied) = run.derived_from.as_ref().filter(|_| run.looks_for_drift()) {
         sheet.row("checks", &format!("the apply of {applied}"));
     }
-    add_facts(&mut sheet, view, overview, findings, now);
+    sheet.row("workspace", &summary.workspace);
+    if run.projection.is_some() {
+        sheet.row("plan", &summary.tally());
+    }
+    add_facts(&mut sheet, &summary.facts, now);
     add_options(&mut sheet, run);
     if let Some(decision) = &run.decision {
         let (choice, tone) = chosen(decision.choice);

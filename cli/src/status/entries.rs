@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_overview::Explained;
+use plangate_overview::{Severity, TopFinding};
 use plangate_records::advice::{Adviser, NextStep};
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
@@ -37,7 +37,7 @@ pub(super) struct Entry {
     pub(super) text: String,
     /// The gravest finding of a run.
     #[serde(skip_serializing_if = "Option::is_none", serialize_with = "finding_as_json")]
-    pub(super) finding: Option<Explained>,
+    pub(super) finding: Option<TopFinding>,
     /// The commands for the next step.
     pub(super) next: Vec<String>,
     /// The same as data, if they are about a workspace.
@@ -45,8 +45,16 @@ pub(super) struct Entry {
     pub(super) steps: Vec<NextStep>,
 }
 
-fn finding_as_json<S: Serializer>(finding: &Option<Explained>, serializer: S) -> Result<S::Ok, S::Error> {
-    let as_json = |one: &Explained| json!({ "gravity": one.fact().label, "reason": one.reason, "text": one.brief });
+fn finding_as_json<S: Serializer>(finding: &Option<TopFinding>, serializer: S) -> Result<S::Ok, S::Error> {
+    let as_json = |top: &TopFinding| {
+        // `gravity` has the three levels of release 0.4.
+        let gravity = match top.severity() {
+            Severity::Critical | Severity::High => "danger",
+            Severity::Medium => "finding",
+            Severity::Low => "limit",
+        };
+        json!({ "gravity": gravity, "severity": top.severity(), "reason": top.finding.reasons.first(), "text": top.to_fact().text })
+    };
     finding.as_ref().map(as_json).serialize(serializer)
 }
 

@@ -75,19 +75,17 @@ fn a_run_that_waits_for_approval_ends_the_watch_with_what_is_to_be_decided() {
       + input = (sensitive value)
         # known after apply: id
 
-Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.
+Plan: 1 to add, 0 to change, 0 to destroy.
 
-Decision
-  workspace      {workspace}
-  destroys       nothing
-  finding        May widen access by an unknown or hidden value, in terraform_data.greeting (input)
+{workspace}: 1 to add
   creates        terraform_data.greeting
   account        123456789012, unless a provider assumes a role
   proposed by    ana
-  lock           held by this run; no run waits
   expires        2026-11-30 06:00:00 UTC
-  approval       applies exactly this plan, at once
-  shown          above, but 1 change cannot be read: terraform_data.greeting (input)
+
+  MEDIUM         An unknown or redacted value may widen access
+                 terraform_data.greeting (input)
+  redacted       1 change cannot be read: terraform_data.greeting (input)
 
 To decide (usually not the proposer):
   plangate approve {run} --projection {digest}
@@ -104,7 +102,7 @@ fn a_watch_can_go_on_through_the_approval_to_the_end() {
     let said = watch(&gate, &["--to-end"]);
     assert_eq!(said.code, 0, "{said:?}");
     assert_eq!(said.err.lines().count(), 4, "{said:?}");
-    assert_eq!(said.out, "applied: state serial 4 -> serial 5\n1 created\n");
+    assert_eq!(said.out, "applied: state serial 4 -> serial 5\n1 added\n");
 }
 
 #[test]

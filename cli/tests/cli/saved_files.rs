@@ -62,7 +62,7 @@ fn a_policy_in_any_encoding_is_the_same_policy() {
         (expected.code, expected.out.as_str()),
         (
             3,
-            "not eligible\n  change-count-exceeded: 1 to create, 0 allowed without a person (policy: max_changes.create)\n"
+            "not eligible\n  LOW       The number of new resources (1) is over the auto-approval limit of 0\n            change-count-exceeded (policy: max_changes.create)\n"
         )
     );
     for name in ["marked.json", "utf16.json"] {
@@ -86,7 +86,10 @@ fn project_and_guard_explain_a_file_that_is_no_plan_document() {
         let project = said(top.path(), &["project", name]);
         assert!(project.code == 1 && project.err.contains(part), "{project:?}");
         let guard = said(top.path(), &["guard", name, "--policy", "policy.json"]);
-        assert!(guard.code == 3 && guard.out.starts_with("not eligible\n  plan-"), "{guard:?}");
+        assert!(
+            guard.code == 3 && guard.out.starts_with("not eligible\n") && guard.out.contains("  plan-"),
+            "{guard:?}"
+        );
         assert!(guard.err.starts_with(&project.err), "{guard:?} {project:?}");
     }
 }
@@ -111,12 +114,17 @@ fn a_rule_uses_the_fields_of_public_rules_and_a_missing_field_is_a_finding() {
     for condition in ["r.mode == \"managed\"", "r.name == \"data\"", "endswith(r.provider_name, \"/aws\")"] {
         assert_eq!(
             size(condition).0,
-            "not eligible\n  own-rule-denied: A custom rule denies the plan: aws_ebs_volume.data (size) (policy: own_rules)\n",
+            "not eligible\n  MEDIUM    Custom rule `size` requires manual approval\n            aws_ebs_volume.data\n            own-rule-denied (policy: own_rules)\n",
             "{condition}"
         );
     }
     let (findings, messages) = size("r.values.size > 100");
-    assert!(findings.starts_with("not eligible\n  own-rule-error: ") && findings.contains(": values ("), "{findings}");
+    assert!(
+        findings.starts_with("not eligible\n")
+            && findings.contains(" own-rule-error ")
+            && findings.contains(" values\n"),
+        "{findings}"
+    );
     assert!(
         messages.contains("size.rego:4: the input of rules has no field `values` here; it has `action_reason`, "),
         "{messages}"
@@ -136,10 +144,10 @@ fn each_mistake_in_a_rule_is_explained_with_its_file_and_line() {
         ),
     ] {
         let (findings, messages) = judged(rules);
-        assert!(findings.starts_with("not eligible\n  own-rule-error: "), "{rules}: {findings}");
+        assert!(findings.starts_with("not eligible\n") && findings.contains(" own-rule-error "), "{rules}: {findings}");
         assert!(messages.starts_with(message), "{rules}: {messages}");
     }
     let (findings, messages) = judged("package main\ndeny contains \"ask the storage team\"\n");
-    assert!(findings.contains("own-rule-denied: A custom rule denies the plan: deny ("), "{findings}");
+    assert!(findings.contains("Custom rule `deny` requires manual approval"), "{findings}");
     assert!(messages.starts_with("text of `deny`: ask the storage team\nfindings have no texts; "), "{messages}");
 }

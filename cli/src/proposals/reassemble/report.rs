@@ -53,7 +53,7 @@ fn assignments(variables: &BTreeMap<String, serde_json::Value>) -> String {
 /// The findings in sentences.
 pub(super) fn explained(findings: &[FindingRecord]) -> Vec<String> {
     let judged = Judged::default();
-    plangate_overview::explain(findings, &judged).into_iter().map(|finding| finding.text).collect()
+    plangate_overview::explain(findings, &judged).into_iter().map(|finding| finding.to_line()).collect()
 }
 
 /// The result of a search.

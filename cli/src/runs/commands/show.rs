@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use plangate_overview::Overview;
+use plangate_overview::RunSummary;
 use plangate_page::{Page, RunPart};
 use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
@@ -15,12 +15,11 @@ use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
-use crate::output::sheet::Sheet;
 use crate::output::style::Tone;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::old_masking;
 use crate::runs::projection::VerifiedProjection;
-use crate::runs::{change, engine_error, facts, projection, run_events, run_view, state_lock};
+use crate::runs::{change, engine_error, projection, run_events, run_view, state_lock};
 
 /// The output of `show --json`.
 #[derive(Serialize)]
@@ -74,22 +73,13 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
         return Ok(Exit::Success);
     }
     let now = clock::now()?;
-    let overview = change.as_ref().map(|change| Overview::from_run(change, &run.run));
+    let summary = run.summary(change.as_ref());
     let mut head = if args.record {
         run_view::record(&run, now, console.paint)
     } else {
-        let findings = facts::findings(&run, change.as_ref());
-        run_view::summary(&run, overview.as_ref(), &findings, now, (console.paint, console.width()))
+        run_view::summary(&run, &summary, now, (console.paint, console.width()))
     };
     let waits = run.run.status == Status::AwaitingApproval;
-    if let Some(overview) = overview.as_ref().filter(|_| waits && !args.record) {
-        let mut sheet = Sheet::new(console.paint, facts::LABELS).within(console.width());
-        sheet.row(
-            "shown",
-            &if args.change.only.is_empty() { overview.shown("below") } else { "a part, below".to_owned() },
-        );
-        head += &sheet.into_text();
-    }
     head += &state_lock::found(&run.run, now);
     if !annotations.is_empty() {
         head += &format!("\n{}", run_view::annotations(&annotations, console.paint));
@@ -97,14 +87,14 @@ pub(crate) fn show(api: &Api<'_>, console: &Console, args: &Show) -> Result<Exit
     if let Some(error) = engine_error::of(api, &run) {
         head += &format!("\n{error}");
     }
-    let (Some(projection), Some(overview)) = (projection, overview) else {
+    let (Some(projection), Some(overview)) = (&projection, &summary.overview) else {
         console.out(&head)?;
         return Ok(Exit::Success);
     };
     let heading = console.paint.tone(Tone::Strong, "Projection");
     // The command that approves follows only the whole change.
     let how = ChangeArguments { full: args.change.full || waits, ..args.change.clone() };
-    change::print(console, &overview, &how, &format!("{head}\n{heading}\n"))?;
+    change::print(console, overview, &how, &format!("{head}\n{heading}\n"))?;
     if how.only.is_empty() {
         console.out(&change::next_steps(&run.run, projection.digest(), now))?;
     } else if waits {
@@ -129,13 +119,9 @@ fn print_plan_json(api: &Api<'_>, console: &Console, view: &RunView) -> Result<(
 fn write_page(api: &Api<'_>, console: &Console, run: &RunView, file: &Path) -> Result<(), CliError> {
     let projection = projection::fetch(api, run)?;
     let change = projection.view()?;
-    let overview = Overview::from_run(&change, &run.run);
-    let findings = facts::findings(run, Some(&change));
-    let part = RunPart { run: &run.run, findings: &findings, at: clock::now()?, waiting: run.waiting() };
+    let summary = &RunSummary::new(&run.run, Some(&change), run.context());
+    let Some(overview) = &summary.overview else { return Ok(()) };
+    let part = RunPart { summary, at: clock::now()? };
     let heading = run.run.workspace_name();
-    change::write_page(
-        console,
-        file,
-        &Page { heading, run: Some(part), overview: &overview, projection: projection.digest() },
-    )
+    change::write_page(console, file, &Page { heading, run: Some(part), overview, projection: projection.digest() })
 }

@@ -152,7 +152,7 @@ fn a_run_without_a_plan_names_what_it_waits_for() {
     });
     let said = gate.run(&["approve", run_id().as_str(), "--yes"]);
     assert_eq!(said.code, 3, "{said:?}");
-    for part in ["queue          number 2 of 3\n", " of ana, awaiting_approval for ", "has no projection"] {
+    for part in ["queue          number 2 of 3\n", " by ana, awaiting_approval for ", "has no projection"] {
         assert!(said.err.contains(part), "{part}: {said:?}");
     }
 }

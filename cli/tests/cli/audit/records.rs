@@ -24,7 +24,7 @@ fn findings_have_the_size_that_was_judged_and_the_number_of_those_that_were_not_
         ok(&answer)
     });
     let said = gate.run(&["show", run_id().as_str(), "--no-projection"]);
-    let expected = "The projection has 70000 bytes, 60000 allowed without a person: terraform_data.greeting";
+    let expected = "The plan's size in bytes (70000) is over the auto-approval limit of 60000";
     assert!(said.out.contains(expected) && said.out.contains("and 2 more findings"), "{said:?}");
 }
 
@@ -94,7 +94,7 @@ Projection
       + input = (sensitive value)
         # known after apply: id
 
-Plan: 1 to add, 0 to change, 0 to destroy, 0 to replace.
+Plan: 1 to add, 0 to change, 0 to destroy.
 ",
         of("bundle"),
         of("artifact"),
@@ -227,7 +227,7 @@ fn runs_stand_in_columns_and_come_in_pages() {
         ok(&RunsAnswer { runs: vec![recent(status).into()], cursor: first.then(|| "c".to_owned()) })
     });
     let said = gate.run(&["runs"]);
-    let finding = "finding: The change widens access: terraform_data.greeting (input)";
+    let finding = "MEDIUM: Access will be widened, in terraform_data.greeting (input)";
     let (id, workspace) = (run_id(), workspace_id());
     assert_eq!(
         said.out,

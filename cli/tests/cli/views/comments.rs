@@ -84,12 +84,12 @@ fn a_comment_shows_the_change_and_how_to_decide_on_it() {
     let text = comment(Status::AwaitingApproval, &["hello".to_owned()], |_| ());
     let (id, workspace) = (run_id(), workspace_id());
     assert!(
-        text.starts_with(&format!("<!-- plangate {workspace} -->\n### plangate: `{workspace}`, waits for approval\n"))
+        text.starts_with(&format!("<!-- plangate {workspace} -->\n### plangate: `{workspace}`, awaiting approval\n"))
     );
     for part in [
-        "\n1 to create\n",
-        &format!("\n- run: `{id}`, `awaiting_approval`, applicable\n"),
-        "\n- expires: 2026-11-30 06:00:00 UTC\n",
+        "\n1 to add\n",
+        &format!("\n- Run: `{id}`, `awaiting_approval`, applicable\n"),
+        "\n- Expires: 2026-11-30 06:00:00 UTC\n",
         "+   terraform_data.note[0] will be created\n",
         "+       input = \"hello\"\n",
         "secret = (sensitive value)\n",
@@ -98,7 +98,7 @@ fn a_comment_shows_the_change_and_how_to_decide_on_it() {
         assert!(text.contains(part), "`{part}` is not in\n{text}");
     }
     let planned = comment(Status::Planned, &["hello".to_owned()], |_| ());
-    assert!(planned.contains("planned, and cannot be applied") && !planned.contains("plangate approve"), "{planned}");
+    assert!(planned.contains("plan only") && !planned.contains("plangate approve"), "{planned}");
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn a_change_that_is_too_long_is_summed_up_and_nobody_is_asked_to_decide() {
     assert!(length(&fits) <= LIMIT && fits.contains("plangate approve") && !fits.contains("This is a summary"));
     assert!(fits.contains("<details>"), "a long change is folded");
     assert!(length(&summed_up) <= LIMIT && summed_up.contains("**This is a summary"), "{summed_up}");
-    assert!(!summed_up.contains("plangate approve") && summed_up.contains("2000 to create"));
+    assert!(!summed_up.contains("plangate approve") && summed_up.contains("2000 to add"));
     assert!(summed_up.contains("2000 terraform_data will be created: terraform_data.note[0 to 9] and 1990 more"));
     alive(&summed_up);
     // One line that is longer than all there is room for, and backticks without end.

@@ -15,10 +15,7 @@ fn a_plan_document_becomes_a_page_without_its_secrets() {
     let (plan, page) = (plan.to_str().unwrap(), page.to_str().unwrap());
     let said = run(None, &["project", plan, "--html", page], &[]);
     assert_eq!((said.code, said.out.as_str()), (0, ""), "{said:?}");
-    assert_eq!(
-        said.err,
-        format!("{page} contains the change: Plan: 0 to add, 1 to change, 0 to destroy, 0 to replace.\n")
-    );
+    assert_eq!(said.err, format!("{page} contains the change: Plan: 0 to add, 1 to change, 0 to destroy.\n"));
     let html = std::fs::read_to_string(page).unwrap();
     assert!(html.contains("<h1>plan.json</h1>") && html.contains("terraform_data.db"), "{html}");
     assert!(!html.contains("hunter2"), "{html}");
@@ -40,7 +37,7 @@ fn a_run_becomes_a_page_as_soon_as_it_is_planned() {
     let said = gate.run(&["show", run_id().as_str(), "--html", "-"]);
     assert_eq!(said.code, 0, "{said:?}");
     assert!(
-        said.out.contains("<p class=waits>waits for approval") && said.out.contains("terraform_data.greeting"),
+        said.out.contains("<p class=waits>awaiting approval") && said.out.contains("terraform_data.greeting"),
         "{said:?}"
     );
 
@@ -66,7 +63,7 @@ fn a_comment_links_to_the_page() {
         gate.run(&["show", run_id().as_str(), "--markdown"]).out
     };
     let page = "https://gate.example/page/run-1?signature=a_b-C";
-    assert!(comment(page).contains(&format!("- page: [the whole change]({page})\n")), "{}", comment(page));
+    assert!(comment(page).contains(&format!("- Page: [the whole change]({page})\n")), "{}", comment(page));
     let text = comment("https://gate.example/)![](https://other.example/picture");
     assert!(!text.contains("other.example"), "{text}");
 }

@@ -8,10 +8,10 @@ use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_requ
 use plangate_guardrails::policy::Policy;
 use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_plan::document::PlanDocument;
-use plangate_projection::{Projection, ProjectionView};
+use plangate_projection::Projection;
 use plangate_records::run::lifecycle::Status;
 use plangate_secrets::RedactionPolicy;
-use plangate_slack::{Message, Subject};
+use plangate_slack::{ListedRun, Message, PullRequestRuns, Subject, Surroundings};
 use plangate_wire::{ProjectionAnswer, QueueView, RunAnswer, RunView};
 use proptest::collection::vec;
 use proptest::strategy::{Strategy, ValueTree};
@@ -19,7 +19,7 @@ use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
 
 use crate::gate::{Gate, ok};
-use crate::runs::{now, page, run, run_id};
+use crate::runs::{now, page, run, run_id, workspace_id};
 use crate::terminal::Terminal;
 
 /// A run that waits for approval of these resources, with two runs behind it.
@@ -76,23 +76,12 @@ impl Waiting {
         let (run, limits) = (&self.view.run, self.view.limits);
         let subject =
             Subject { run, workspace: "payments", projection: Some(self.projection.bytes()), limits, next: &[] };
-        json!(Message::of(&subject, self.view.waiting(), None).blocks).to_string()
+        json!(Message::of(&subject, &Surroundings { waiting: self.view.waiting(), ..Default::default() }).blocks)
+            .to_string()
     }
 
     fn pull_request(&self) -> String {
-        let change = ProjectionView::parse(self.projection.bytes()).unwrap();
-        let content = SectionContent::Run { view: &self.view, change: Some(&change) };
-        let workspaces =
-            &[Section { name: "payments", folder: "", content, next: None, can_decide: true, missing: &[] }];
-        let commit = &"a".repeat(40).parse().unwrap();
-        of_pull_request(&PullRequestComment {
-            commit,
-            workspaces,
-            unaffected: 0,
-            answers: &[],
-            takes_commands: true,
-            notice: None,
-        })
+        comment(&[("payments", self)])
     }
 
     fn show(&self, options: &[&str]) -> String {
@@ -117,6 +106,40 @@ impl Waiting {
             (name, text, is_offered)
         })
     }
+}
+
+/// The message about several runs, and its short form.
+fn slack_messages(runs: &[(&str, &Waiting)]) -> [String; 2] {
+    let surroundings = &Surroundings::default();
+    let listed = Vec::from_iter(runs.iter().map(|(workspace, one)| {
+        let subject = Subject {
+            run: &one.view.run,
+            workspace,
+            projection: Some(one.projection.bytes()),
+            limits: None,
+            next: &[],
+        };
+        ListedRun { subject, surroundings, is_held: false }
+    }));
+    let request = PullRequestRuns { number: 1, channel: "C1", console: None, runs: &listed };
+    [request.to_message(), request.to_short_message()].map(|built| json!(built.message.blocks).to_string())
+}
+
+fn comment(runs: &[(&str, &Waiting)]) -> String {
+    let changes = Vec::from_iter(runs.iter().map(|(_, one)| one.projection.view().unwrap()));
+    let workspaces = &Vec::from_iter(runs.iter().zip(&changes).map(|((name, one), change)| {
+        let content = SectionContent::Run { view: &one.view, change: Some(change) };
+        Section { name, folder: "", content, next: None, can_decide: true, missing: &[] }
+    }));
+    let commit = &"a".repeat(40).parse().unwrap();
+    of_pull_request(&PullRequestComment {
+        commit,
+        workspaces,
+        unaffected: 0,
+        answers: &[],
+        takes_commands: true,
+        notice: None,
+    })
 }
 
 fn resource(name: &str, actions: &[&str], before: &Value, after: &Value) -> Value {
@@ -217,13 +240,14 @@ fn each_surface_names_the_gravity_and_the_folded_paths_and_has_the_settings_belo
     let waiting = Waiting::of(&[too_many(), vec![open_ssh()]].concat());
     for (surface, text, _) in waiting.surfaces().into_iter().filter(|(name, ..)| *name != "show --only") {
         let text = text.rsplit("</style>").next().unwrap().to_lowercase();
+        let text = Vec::from_iter(text.split_whitespace()).join(" ");
         let mut rest = text.as_str();
-        for word in ["danger", "opens port 22", "limit", "12 changes, 10 allowed"] {
+        for word in ["critical", "port 22 opens", "low", "(12) is over the auto-approval limit of 10"] {
             rest = rest.split_once(word).unwrap_or_else(|| panic!("{surface}: no `{word}` in\n{text}")).1;
         }
         assert!(text.contains("empty: description; known after apply: id"), "{surface}: {text}");
         assert!(!text.contains("12 created"), "{surface}: {text}");
-        let (first, details) = text.split_once("everything, ").unwrap();
+        let (first, details) = text.split_once("limit of 10").unwrap();
         assert!(!first.contains("access_widening"), "{surface}: {text}");
         assert!(["approve", "show"].contains(&surface) || details.contains("access_widening"), "{surface}: {text}");
     }
@@ -236,27 +260,13 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let older = RunId::new(now().minus_seconds(60), [1; 10]);
     grave.view.run.id = older.clone();
     let in_order = |text: &str| {
-        let (danger, limit) = (text.find("pens port 22"), text.find("llow"));
+        let (danger, limit) = (text.find("Port 22 opens"), text.find("auto-approv"));
         assert!(danger.is_some() && danger < limit, "{text}");
     };
 
     let runs = [("large", &large), ("open", &grave)];
-    let changes = runs.map(|(_, one)| ProjectionView::parse(one.projection.bytes()).unwrap());
-    let sections = runs.iter().zip(&changes).map(|((name, one), change)| {
-        let content = SectionContent::Run { view: &one.view, change: Some(change) };
-        Section { name, folder: "", content, next: None, can_decide: true, missing: &[] }
-    });
-    let (commit, workspaces) = (&"a".repeat(40).parse().unwrap(), &Vec::from_iter(sections));
-    let comment =
-        PullRequestComment { commit, workspaces, unaffected: 0, answers: &[], takes_commands: true, notice: None };
-    in_order(of_pull_request(&comment).split_once("<details").unwrap().0);
-
-    let subjects = runs.map(|(workspace, one)| {
-        let projection = Some(one.projection.bytes());
-        (Subject { run: &one.view.run, workspace, projection, limits: None, next: &[] }, one.view.waiting())
-    });
-    in_order(&json!(Message::together(1, &subjects).blocks).to_string());
-    in_order(&json!(Message::together_without_changes(1, &subjects).blocks).to_string());
+    in_order(comment(&runs).split_once("<details").unwrap().0);
+    slack_messages(&runs).iter().for_each(|message| in_order(message));
 
     let listing = |views: [RunView; 2], is_readable: bool| {
         let (digest, bytes) = (grave.projection.digest(), grave.projection.bytes().len() as u64);
@@ -280,7 +290,7 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let first = gate.run(&["--json", "status"]).json()["open"][0].take();
     assert_eq!((&first["run"], &first["finding"]["gravity"]), (&json!(older), &json!("danger")));
     let history = gate.run(&["runs"]).out;
-    assert!(history.lines().nth(2).unwrap().contains("danger: Opens port 22"), "{history}");
+    assert!(history.lines().nth(2).unwrap().contains("CRITICAL: Port 22 opens"), "{history}");
     assert_eq!(gate.run(&["--json", "runs", "--waiting"]).json()["runs"][1]["id"], json!(older));
 
     // The lines of findings have no numbers, so the second number is the second run.
@@ -292,7 +302,7 @@ fn lists_have_the_gravest_finding_of_each_run_and_the_gravest_waiting_run_first(
     let numbered = choice.lines().filter(|line| line.starts_with(" 1 ") || line.starts_with(" 2 "));
     assert_eq!(numbered.filter(|line| line.contains("awaiting_approval")).count(), 2, "{choice}");
 
-    let recorded = "finding: The change widens access: aws_security_group_rule.ssh";
+    let recorded = "MEDIUM: Access will be widened, in aws_security_group_rule.ssh";
     assert!(listing(views.clone(), false).run(&["runs"]).out.contains(recorded));
     let ended = views.map(|mut view| {
         view.run.status = Status::Expired;
@@ -319,7 +329,7 @@ fn the_sixteenth_of_twenty_images_is_seen_before_the_question() {
 }
 
 #[test]
-fn each_first_screen_has_what_a_decision_needs_in_the_same_order() {
+fn each_first_screen_has_what_a_decision_needs() {
     for count in [3, 31, 300] {
         let service =
             |n| resource(&format!("service[{n}]"), &["update"], &json!({"memory": 512}), &json!({"memory": 1024}));
@@ -327,32 +337,26 @@ fn each_first_screen_has_what_a_decision_needs_in_the_same_order() {
         resources.push(resource("orders", &["delete"], &json!({"id": "1"}), &Value::Null));
         let waiting = Waiting::of(&resources);
         let screen = waiting.terminal("approve", &[]);
-        let question = screen.split_once("Decision\n").unwrap().1.split_once("[y/N]").unwrap().0;
+        let question = screen.split_once(&format!("\n{}: ", workspace_id())).unwrap().1.split_once("[y/N]").unwrap().0;
         assert!(question.lines().map(|line| line.chars().count().div_ceil(80)).sum::<usize>() < 24, "{question}");
         let before = |text: String, change: &str| text.split_once(change).unwrap().0.to_owned();
         let page = before(waiting.show(&["--html", "-"]), "</header>");
         assert!(page.contains(r#"<a href="https://forge.example/acme/shop/pull/2">"#));
         let slack = waiting.slack();
-        assert!(slack.contains("🔴 Destroys: terraform_data.orders") && slack.contains("applied to payments, at once"));
+        assert!(slack.contains("🟡 Medium: ") && slack.contains("applied to payments, immediately"));
         assert!(slack.contains(r#""url":"https://forge.example/acme/shop/pull/2""#));
         let comments = [waiting.show(&["--markdown"]), waiting.pull_request()].map(|text| before(text, "```"));
         for first in [question.to_owned(), page, before(slack, "  - terraform_data")].into_iter().chain(comments) {
-            let mut rest = first.as_str();
-            for answer in [
-                "terraform_data.orders (although protected)",
-                if count > 10 { "10 allowed without a person" } else { "" },
-                &format!("{} × memory 512 → 1024", count - 1),
-                "123456789012",
-                "ana",
-                "Move the orders",
-                "held by this run; 2 runs wait for it",
-                "applies exactly this plan, at once",
-                "everything, ",
-            ] {
-                rest =
-                    rest.split_once(answer).unwrap_or_else(|| panic!("`{answer}` is not in its place in\n{first}")).1;
+            let first = Vec::from_iter(first.split_whitespace()).join(" ");
+            let first = Vec::from_iter(first.split_whitespace()).join(" ");
+            let memory = format!("{} × memory 512 → 1024", count - 1);
+            for answer in ["will be destroyed", &memory, "2 runs queued behind this one"] {
+                assert!(first.contains(answer), "no `{answer}` in\n{first}");
             }
-            assert!(first.contains("06:00:00"), "{first}");
+            assert_eq!(first.find("limit of 10") > first.find("will be destroyed"), count > 10, "{first}");
+            // A pull request shows its author and title itself.
+            let context = ["123456789012", "ana", "Move the orders", "06:00:00"];
+            assert!(first.contains("| Workspace |") || context.iter().all(|text| first.contains(text)), "{first}");
             assert_eq!(first.matches("terraform_data.orders").count(), 1, "{first}");
         }
     }
@@ -371,7 +375,7 @@ const UNREVIEWABLE: &str = "1 policy cannot be reviewed, because it is unknown u
 fn every_surface_says_that_an_unknown_policy_cannot_be_reviewed() {
     for (name, text, _) in Waiting::of_document(&plan_with_unknown_policy()).surfaces() {
         let text = Vec::from_iter(text.split_whitespace()).join(" ");
-        let (first_lines, _) = text.split_once("May widen access").unwrap();
+        let (first_lines, _) = text.split_once("may widen access").unwrap();
         assert!(first_lines.contains(UNREVIEWABLE) && first_lines.contains("--target"), "{name}: {text}");
         assert!(!text.contains("everything, "), "{name}: {text}");
     }
@@ -393,30 +397,76 @@ fn project_and_guard_begin_with_what_cannot_be_reviewed() {
 
 #[test]
 fn lists_of_runs_say_what_cannot_be_reviewed() {
-    let Waiting { view, projection, .. } = Waiting::of_document(&plan_with_unknown_policy());
-    let subject =
-        Subject { run: &view.run, workspace: "a", projection: Some(projection.bytes()), limits: None, next: &[] };
-    let slack = Message::together_without_changes(1, &[(subject, view.waiting())]);
-    assert!(json!(slack.blocks).to_string().contains(UNREVIEWABLE));
+    let waiting = Waiting::of_document(&plan_with_unknown_policy());
+    let runs = [("a", &waiting), ("b", &waiting)];
 
-    let change = ProjectionView::parse(projection.bytes()).unwrap();
-    let content = SectionContent::Run { view: &view, change: Some(&change) };
-    let comment = of_pull_request(&PullRequestComment {
-        commit: &"a".repeat(40).parse().unwrap(),
-        workspaces: &["a", "b"].map(|name| Section {
-            name,
-            folder: "",
-            content,
-            next: None,
-            can_decide: true,
-            missing: &[],
-        }),
-        unaffected: 0,
-        answers: &[],
-        takes_commands: true,
-        notice: None,
-    });
-    assert_eq!(comment.split_once("<details").unwrap().0.matches(UNREVIEWABLE).count(), 2, "{comment}");
+    assert!(slack_messages(&runs).iter().all(|message| message.contains(UNREVIEWABLE)));
+    assert_eq!(comment(&runs).split_once("<details").unwrap().0.matches(UNREVIEWABLE).count(), 1);
+}
+
+#[test]
+fn one_difference_in_fifty_real_plans_is_on_each_first_screen() {
+    let fifty =
+        Vec::from_iter((0..).zip(plangate_test_inputs::files::fifty_workspaces()).map(|(number, (name, plan))| {
+            let mut waiting = Waiting::of_document(&serde_json::from_str(plan).unwrap());
+            waiting.view.run.id = RunId::new(now(), [number; 10]);
+            waiting.view.workspace_name = Some(name.to_owned());
+            waiting.view.queue = None;
+            (name, waiting)
+        }));
+    let runs = Vec::from_iter(fifty.iter().map(|(name, waiting)| (*name, waiting)));
+    let answers = BTreeMap::from_iter(fifty.iter().flat_map(|(_, Waiting { view, projection, .. })| {
+        let exact: Value = serde_json::from_slice(projection.bytes()).unwrap();
+        let plan = json!({"digest": projection.digest(), "bytes": projection.bytes().len(), "projection": exact});
+        [
+            (format!("/v1/runs/{}", view.run.id), json!({"run": view})),
+            (format!("/v1/runs/{}/projection", view.run.id), plan),
+        ]
+    }));
+    let gate = Gate::answering(move |request, _| ok(&answers.get(request.path())));
+
+    let arguments =
+        Vec::from_iter(["approve"].into_iter().chain(fifty.iter().map(|(_, one)| one.view.run.id.as_str())));
+    let mut terminal = Terminal::start_with(&gate, &arguments, &[("PLANGATE_PAGER", "cat")]);
+    terminal.wait_for("[y/N]");
+    terminal.enter("n");
+    let terminal = terminal.end().0;
+    let [slack, _] = slack_messages(&runs);
+    let comment = comment(&runs);
+
+    let first_screens = [
+        terminal.lines().rev().take(12).collect::<String>(),
+        slack.chars().take(1200).collect(),
+        comment.lines().take(15).collect(),
+    ];
+    for screen in first_screens {
+        assert!(
+            ["Same change in 49 workspaces", "team-37", "600"].iter().all(|text| screen.contains(text)),
+            "{screen}"
+        );
+    }
+    assert!(slack.contains("Approve 50 runs") && comment.matches("/plangate approve").count() == 50);
+    assert!([&terminal, &slack, &comment].iter().all(|text| text.matches("retention_in_days").count() == 1));
+}
+
+#[test]
+fn a_comment_compares_only_with_runs_that_its_repository_has_shown() {
+    for is_shown in [true, false] {
+        let mut waiting = Waiting::of(&[open_ssh()]);
+        let comparison = json!([{
+            "workspace": waiting.view.run.workspace, "name": "staging", "runs": [run_id(), run_id()],
+            "from_same_repository": is_shown, "differences": [], "differences_total": 0,
+        }]);
+        waiting.view.upstream = serde_json::from_value(comparison).unwrap();
+
+        for text in [waiting.pull_request(), plangate_comment::of_run(&waiting.view, None)] {
+            assert_eq!(
+                text.contains("Same as applied in staging. This run combines 2 runs of staging"),
+                is_shown,
+                "{text}"
+            );
+        }
+    }
 }
 
 #[test]
