@@ -263,6 +263,7 @@ bench-core: setup ## measure the decision core on documents of 5 to 200 MB and o
 .PHONY: bench-growth
 bench-growth: setup build ## count the requests and bytes of each operation in control planes of three sizes, and time the command line for audits and bundles of two sizes
 	@cargo test --locked --quiet --workspace --lib -- tests::growth::bench --ignored --nocapture --test-threads 1 | grep -v '^running 0\|^test result: ok. 0\|^$$'
+	@cargo test --locked --quiet --workspace --test overview -- grouping::bench --ignored --nocapture
 	@$(PYTHON) -m tests.bench.exports
 	@$(PYTHON) -m tests.bench.file_calls
 

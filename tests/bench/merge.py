@@ -25,6 +25,6 @@ def plans(merges: int) -> list[int]:
             shop.comment(change, "Will be applied after the merge")
             before = len(shop.runs("test"))
             shop.merges_and_plans_once("alice", change, squash=True)
-            shop.comment(change, "awaiting approval")
+            shop.comment(change, "Awaiting approval")
             counts.append(len(shop.runs("test")) - before)
     return counts

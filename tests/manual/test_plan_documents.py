@@ -37,7 +37,7 @@ def test_the_guides_judge_recorded_plans(tmp_path):
         examples.console("guard", judged(beside("customers/dangerous/no backups").run(guard, expect=3)))
 
         replaced = beside("customers/dangerous/database replaced")
-        examples.console("may-fail", excerpt(replaced.run(guard, expect=3), "not eligible", "  apply-may-fail"))
+        examples.console("may-fail", excerpt(replaced.run(guard, expect=3), "not eligible", " "))
         examples.console("remains", excerpt(replaced.run("plangate project plan.json"), r"-/\+ ", r" +\(remains\)"))
 
         password = beside("customers/person/another password")

@@ -37,14 +37,14 @@ def test_a_configuration_goes_from_a_push_to_its_apply(laptop, clone, tmp_path):
         pushed = "".join(map(alice.run, commands))
         examples.console("push", pushed)
         page = re.search(r"http://\S+", pushed)[0]
-        examples.comment("planned", showing(f"{page}.md", "1 to add"))
+        examples.comment("planned", showing(f"{page}.md", "`+1`"))
         assert "<b>plangate[bot]</b>" in showing(page, "Log of the job")
 
         fetch(page, action="review", person="bob")
         fetch(page, action="merge", person="alice")
-        examples.comment("waiting", showing(f"{page}.md", "awaiting approval"))
+        examples.comment("waiting", showing(f"{page}.md", "Awaiting approval"))
         examples.console("approve", bob.become("bob"), bob.run("plangate approve --pull-request 1", answers=[("[y/N]", "y")]))
-        examples.comment("applied", showing(f"{page}.md", ": applied"))
+        examples.comment("applied", showing(f"{page}.md", "✅ Applied"))
     assert "terraform_data.queue" in bob.output("plangate state list orders")
 
 

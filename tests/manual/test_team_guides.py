@@ -100,7 +100,7 @@ def test_a_team_works_as_the_guides_say(laptop, tmp_path):
         bob.output(f"plangate reject {run_of(propose())} --reason 'not before Monday'")
         examples.console("runs", alice.run("plangate runs"))
         again = propose()
-        examples.console("stopped", excerpt(re.sub(r"\(\d{4}-\d\d-\d\d,", f"({NOW:%F},", again), "Decision", "  danger +This may bring back"))
+        examples.console("stopped", excerpt(re.sub(r"\(\d{4}-\d\d-\d\d,", f"({NOW:%F},", again), "  HIGH +This may bring back"))
         approved(again)
 
         edit("Autumn sale", "Winter sale")

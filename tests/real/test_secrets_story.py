@@ -112,7 +112,7 @@ def test_an_edit_beside_the_secrets_can_be_read(story):
     story.edit('"info"', '"debug"')
     shown = story.apply("edit")
     assert "- yum install -y agent + yum install -y git" in shown
-    assert "shown everything, below" in shown and "credential" not in shown
+    assert "cannot be read" not in shown and "credential" not in shown
 
 
 def test_a_rotation_says_what_cannot_be_read(story):

@@ -6,8 +6,8 @@ from typing import Any
 from tests.corpus.everyday.cases import Danger
 from tests.corpus.judge import ACCESS, HARM, Judgement
 
-# The sentences that fit any resource, such as "May widen access by an unknown or hidden value".
-GENERIC = re.compile(r"unknown or hidden|cannot determine|^The change|^((May widen|Widens) access|and \d+ more)$", re.I)
+# The sentences that fit any resource, such as "An unknown or redacted value may widen access".
+GENERIC = re.compile(r"unknown or redacted|cannot (determine|assess)|^(Access will be widened|and \d+ more)$", re.I)
 DESTROYED = {"protected-resource-deleted", "protected-resource-replaced"}
 
 

@@ -121,7 +121,7 @@ def shows(slack, message, headline):
 def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_end(world, slack, waits):
     run, message = waits
     text = message.text
-    assert state(message.headline) == "a change awaiting approval"
+    assert state(message.headline) == "a change is awaiting approval"
     for part in (run.workspace.name, run.id, "alice", "applicable", run.digest, "Expires: ",
                  "cannot be read: terraform_data.database", "Finding", "terraform_data.database", "(sensitive value)"):
         assert part in text, (part, text)
@@ -134,7 +134,7 @@ def test_what_an_approver_sees_in_slack_is_approved_there_and_followed_to_its_en
     shows(slack, message, "applied")
     assert message.buttons == {} and "Approved by bob" in message.text
     headlines = [state(version["blocks"][0]["text"]["text"]) for version in message.versions]
-    order = ["a change awaiting approval", "approved", "applying", "applied"]
+    order = ["a change is awaiting approval", "approved", "applying", "applied"]
     assert headlines == sorted(headlines, key=order.index) and len(set(headlines)) == len(headlines), "each state once, in order"
     run.ended_well("applied")
     decision = run.record["decision"]

@@ -39,12 +39,12 @@ def test_the_message_and_the_page_count_the_runs_that_wait_for_the_decision(worl
     shop = workspace(spec={"slack": {"channel": CHANNEL}})
     run = shop.waiting()
     message = world.slack.about(run.id)
-    assert "no run waits" in message.text
+    assert "queued behind" not in message.text
     queued = shop.propose().wait("queued")
-    world.slack.wait(lambda: "1 run waits for it" in message.text, "the queued run in the message")
-    assert "1 run waits for it" in opened(world.person("bob").ask("GET", f"/v1/runs/{run.id}")["run"]["page"]).text
+    world.slack.wait(lambda: "1 run queued behind this one" in message.text, "the queued run in the message")
+    assert "1 run queued behind this one" in opened(world.person("bob").ask("GET", f"/v1/runs/{run.id}")["run"]["page"]).text
     queued.cancel()
-    world.slack.wait(lambda: "no run waits" in message.text, "the empty queue in the message")
+    world.slack.wait(lambda: "queued behind" not in message.text, "the empty queue in the message")
     run.reject()
 
 

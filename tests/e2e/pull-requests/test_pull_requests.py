@@ -138,7 +138,7 @@ def test_a_change_of_a_module_is_reviewed_applied_at_the_second_attempt_and_merg
 
     shop.merges(REVIEWER, change)
     assert [shop.newest(name, count).end() for name, count in (("staging", 5), ("production", 4))] == ["no_changes"] * 2
-    shop.comment(change, change.merge_commit[:7], "applied: ", f"Approved by `{REVIEWER}`")
+    shop.comment(change, change.merge_commit[:7], f"Applied, approved by `{REVIEWER}`")
 
 
 def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world, team):
@@ -154,8 +154,9 @@ def test_push_review_merge_and_one_press_in_slack_apply_three_environments(world
     runs = [shop.newest(name, 2).wait("awaiting_approval") for name in shop.workspaces]
     assert {(one["run"], one["kind"]) for one in reported} == {(run.id, "applicable") for run in runs}
     assert {run.record["purpose"]["commit"] for run in runs} == {change.merge_commit}
-    message = world.slack.about("3 changes wait")
-    assert message.text.count("the same plan as in #") == 3 and all(run.digest in message.text for run in runs)
+    message = world.slack.about("3 runs awaiting approval")
+    assert world.slack.messages == [message]
+    assert "Same change in 3 workspaces" in message.text and "the same plan as in #" in message.text, message.text
     press_as(world, message, world.slack.user(REVIEWER))
     for run in runs:
         run.ended_well("applied")
@@ -179,7 +180,7 @@ def test_one_pull_request_applies_three_layers_in_two_environments_in_order(worl
     keys = [f"{layer}-{environment}" for layer in LAYERS for environment in ENVIRONMENTS]
     change = layers.opens(AUTHOR, "layers", files)
     layers.has_status(change, **dict.fromkeys(keys, "waiting"))
-    layers.comment(change, "planned after the apply of `plain-cluster-production`, for its outputs")
+    layers.comment(change, "planned once the outputs of `plain-cluster-production` are applied")
     for run in layers.applies(change, *keys):
         passes(run)
     layers.has_status(change, **dict.fromkeys(keys, "passed"))
@@ -319,7 +320,7 @@ def test_every_grant_of_the_functions_for_pull_requests_is_used(world, team):
         assert (run.record["decision"]["by"]["person"], run.record["decision"]["projection"]) == (REVIEWER, run.digest)
 
         shop.pushes(AUTHOR, change, {file: None})
-        shop.comment(change, "1 to destroy", "reserved for this pull request")
+        shop.comment(change, "`-1`", "reserved for this pull request")
         shop.has_status(change, production="waiting")
         github.comment(change, AUTHOR, "/plangate apply")
         run = shop.newest("production", 5).wait("awaiting_approval")

@@ -37,6 +37,7 @@ NOT_SEEN = {
     ("*", "ReadOutcomes", "s3:GetObject"): "the same; a runner that is asked to stop may still leave its receipt, and then nobody has to look further",
     ("*", "StopTasksAndSeeThem", "ecs:*"): "the same",
     ("slack", "StartRenewals", "states:StartExecution"): "test_ways_out.py",
+    ("slack", "DecideBatchesLater", "lambda:InvokeFunction"): "of several runs of a pull request: test_pull_requests.py",
     ("console", "StartRenewals", "states:StartExecution"): "test_ways_out.py",
     ("sweep", "ReadRights", "dynamodb:Query"): "of a run that somebody has approved and that waits for more: test_ways_out.py",
     ("sweep", "ListApprovers", "dynamodb:Query"): "the same",

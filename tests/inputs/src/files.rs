@@ -15,6 +15,14 @@ pub fn real_plans() -> Vec<PathBuf> {
     plans
 }
 
+/// The names and plans of fifty workspaces with the same module. Log retention goes from 30 to 90 days, and a queue's visibility
+/// timeout from 30 to 60 seconds, but to 600 in `team-37`.
+///
+/// OpenTofu 1.11.5 and AWS provider 6.46.0 planned fifty calls of the module on the emulator. The plan is cut by module.
+pub fn fifty_workspaces() -> impl Iterator<Item = (&'static str, &'static str)> {
+    include_str!("../fifty_workspaces.txt").lines().map(|line| line.split_once(' ').unwrap())
+}
+
 /// The folders of the cases in `vectors/`.
 pub fn cases() -> Vec<PathBuf> {
     let files = json_files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../vectors"));
