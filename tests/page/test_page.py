@@ -118,7 +118,7 @@ def test_a_screen_reader_finds_landmarks_headings_and_names(browser, tmp_path):
     headings = {name for role, name in names if role == "heading"}
     assert {"payments-production", "Deletions (1)", "New resources (20)"} <= headings
     assert all(name for role, name in names if role in ("searchbox", "checkbox", "button", "DisclosureTriangle"))
-    assert ("searchbox", "Search in addresses and values") in names and ("checkbox", "1 to destroy") in names
+    assert ("searchbox", "Search in addresses and values") in names and ("checkbox", "Deletions (1)") in names
 
 
 @pytest.mark.parametrize("dark", [False, True])

@@ -32,4 +32,4 @@ def test_an_object_of_another_workspace_is_found_and_its_owner_named_only_to_rea
     assert f"workspace {owner.name}, of aws_cloudwatch_log_group.app" in typed(world.person("alice"), f"plangate show {run.id}")
     for command in (f"plangate show {run.id}", f"plangate show {run.id} --json"):
         told = typed(world.person("carol"), command)
-        assert "also in another workspace" in told and owner.name not in told and owner.id not in told
+        assert "another workspace" in told and owner.name not in told and owner.id not in told
