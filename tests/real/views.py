@@ -7,6 +7,8 @@ import re
 OUTPUTS = "outputs"
 VALUE = re.compile(r'"(?:[^"\\]|\\.)*"|\((?:known after apply|sensitive value)|(?<![\w.])(?:-?\d+(?:\.\d+)?|true|false)\b')
 ACTION = re.compile(r" (?:will|must) be (\w+)")
+# A headline says what happens to a resource too, but has no values below it.
+FINDING = re.compile(r" *(critical|high|medium|low|note)  ", re.I)
 OUR_WORDS = {"replaced": "destroyed and created again|replaced by a new revision"}
 
 
@@ -37,7 +39,7 @@ def our_blocks(text):
     blocks, depth = [], None
     for line in filter(str.strip, text.splitlines()):
         indent = len(line) - len(line.lstrip())
-        if ACTION.search(line) or line.lower().startswith("changes to outputs"):
+        if (ACTION.search(line) and not FINDING.match(line)) or line.lower().startswith("changes to outputs"):
             blocks.append([line])
             depth = indent
         elif depth is not None and indent > depth:

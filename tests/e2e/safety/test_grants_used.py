@@ -161,7 +161,7 @@ def lives(world, workspace, models, slack):
     shop.propose("--plan-only").ended_well("planned")
     # Rejected in Slack with one in line behind it, which gets the lock.
     run, next_ = shop.waiting(), shop.propose().wait("queued")
-    assert "1 run waits" in opened(bob.ask("GET", f"/v1/runs/{run.id}")["run"]["page"]).text
+    assert "1 run queued behind" in opened(bob.ask("GET", f"/v1/runs/{run.id}")["run"]["page"]).text
     reject(world, slack.about(run.id), "bob", "not now")
     run.wait("rejected")
     # The same in the console.
