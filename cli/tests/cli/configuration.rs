@@ -539,7 +539,7 @@ fn how_a_workspace_stands_is_told_with_the_commands_that_are_needed_in_their_ord
         "aws cloudtrail lookup-events".to_owned(),
         "checked every 24 h, next due 2026-12-01 05:00:00 UTC".to_owned(),
         "failed, plan-errored".to_owned(),
-        "drifted since 2026-11-29 05:00:00 UTC: +5 ~2 -7".to_owned(),
+        "drifted since 2026-11-29 05:00:00 UTC: 5 to add, 2 to change, 7 to destroy".to_owned(),
     ] {
         let found = said.out[from..].find(&part);
         from += found.unwrap_or_else(|| panic!("{part} after {from}: {}", said.out));
