@@ -7,15 +7,22 @@ use super::auto_approval::{auto_approval, releasing_team};
 use crate::tests::world::{ANA, BOB, DAN};
 
 #[tokio::test]
-async fn production_is_compared_with_the_staging_run_that_it_follows() {
+async fn production_is_compared_with_the_staging_runs_that_it_has_not_followed_yet() {
     let mut team = releasing_team(true).await;
     team.configures(1, auto_approval(false)).await;
 
-    // The second pull request does not affect staging.
-    for (applies, high_findings, choice) in
-        [(Some(1), 0, Choice::Approve), (None, 0, Choice::Approve), (Some(1), 0, Choice::Reject)]
-    {
+    // The second pull request does not affect staging. The rejection leaves production behind, so the last run combines two.
+    for (applies, high_findings, choice) in [
+        (Some(1), 0, Choice::Approve),
+        (None, 0, Choice::Approve),
+        (Some(1), 0, Choice::Reject),
+        (Some(2), 1, Choice::Approve),
+    ] {
         let number = team.lands(ANA, BOB).await;
+        // After a rejection, staging waits for a person too.
+        if high_findings > 0 {
+            assert!(team.approves(DAN).await);
+        }
         let run = team.waiting().await.unwrap();
         let comparison = upstream_comparisons::find(&team.world.store, &run).await.unwrap().pop();
 
