@@ -40,19 +40,19 @@ const CASES: [Case; 3] = [
     Case {
         name: "mixed",
         document: || plans::document(SIZE, plans::BUSY),
-        baselines: [(1.9, 67.0), (1.9, 67.0), (0.9, 90.0)],
+        baselines: [(2.5, 71.0), (2.5, 71.0), (1.6, 71.0)],
         goals: [(10.0, MOST_MEMORY), (10.0, MOST_MEMORY), (3.0, 1.5)],
     },
     Case {
         name: "fleet",
         document: || fleet::document(SIZE, Secrets::Numbered),
-        baselines: [(2.2, 83.0), (2.2, 83.0), (1.25, 134.0)],
+        baselines: [(3.0, 90.0), (3.0, 90.0), (2.0, 96.0)],
         goals: [(8.0, MOST_MEMORY), (8.0, MOST_MEMORY), (2.0, 2.25)],
     },
     Case {
         name: "secrets",
         document: || fleet::document(SIZE, Secrets::Random),
-        baselines: [(1.4, 107.0), (1.4, 107.0), (0.8, 159.0)],
+        baselines: [(1.4, 107.0), (1.4, 107.0), (0.95, 109.0)],
         goals: [(3.5, 1.5), (3.5, 1.5), (1.5, 2.25)],
     },
 ];
