@@ -8,7 +8,7 @@ use plangate_guardrails::{GuardContext, Guardrails};
 use plangate_overview::{Overview, TextStyle};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView, plan_json};
-use plangate_secrets::RedactionPolicy;
+use plangate_secrets::{Configuration, PlanOutline, RedactionPolicy, SecretInputs, find_secrets};
 use serde_json::Value;
 
 fuzz_target!(|bytes: &[u8]| {
@@ -37,6 +37,13 @@ fuzz_target!(|bytes: &[u8]| {
         }
     } else {
         assert!(!outcome.is_eligible(), "what cannot be read is not eligible");
+    }
+
+    if let Ok(mut plan) = document {
+        let modules = PlanOutline::from_plan(&plan).missing_modules(&plan, &[], &Default::default());
+        let outline = Configuration { modules, ..Configuration::default() };
+        let inputs = SecretInputs { plan: Some(&mut plan), configuration: Some(&outline), ..SecretInputs::default() };
+        drop(find_secrets(&RedactionPolicy::default(), inputs));
     }
 });
 

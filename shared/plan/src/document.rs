@@ -18,7 +18,7 @@ mod references;
 mod rows;
 mod sources;
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::fmt;
 
 use plangate_base::types::{PlanExit, PlanOptions};
@@ -130,6 +130,8 @@ pub struct PlanDocument<'a> {
     sole_references: Option<SoleReferences>,
     /// Absent unless a runner of release 0.4 or later made the plan.
     new_attributes: Option<NewAttributes>,
+    /// Absent unless a command has read the files of the configuration. A runner records them in its setup.
+    dynamic_blocks: Option<BTreeSet<String>>,
     facts: GuardFacts<'a>,
     sources: Sources<'a>,
     errored: bool,
@@ -230,6 +232,7 @@ impl<'a> PlanDocument<'a> {
             former_secrets,
             sole_references,
             new_attributes,
+            dynamic_blocks: None,
             facts,
             sources,
             errored,
@@ -276,6 +279,22 @@ impl<'a> PlanDocument<'a> {
     /// Adds what the files of the configuration prove.
     pub fn set_sole_references(&mut self, references: SoleReferences) {
         self.sole_references = Some(references);
+    }
+
+    /// Returns the `dynamic` blocks as `TYPE.NAME.BLOCK`, if they are known. Plan JSON leaves them out.
+    #[must_use]
+    pub fn dynamic_blocks(&self) -> Option<&BTreeSet<String>> {
+        self.dynamic_blocks.as_ref().or_else(|| self.setup()?.dynamic_blocks.as_ref())
+    }
+
+    /// Sets the result of [`Self::dynamic_blocks`].
+    pub fn set_dynamic_blocks(&mut self, blocks: BTreeSet<String>) {
+        self.dynamic_blocks = Some(blocks);
+    }
+
+    /// Adds the programs that only the files of the configuration mention.
+    pub fn add_programs(&mut self, programs: impl IntoIterator<Item = Program>) {
+        self.facts.programs.extend(programs.into_iter().map(|one| [Some(one.address.into()), Some(one.path.into())]));
     }
 
     /// The attributes that the stored state lacks, if the runner recorded them.

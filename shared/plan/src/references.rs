@@ -73,8 +73,7 @@ impl<'m, 'd> Unproven<'m, 'd> {
     /// The block of `row`. `None` if the document of a run lacks it, or lacks the list of `dynamic` blocks.
     pub fn block_of(&self, row: &Row<'_>) -> Option<Block<'m, 'd>> {
         static NONE: BTreeSet<String> = BTreeSet::new();
-        let dynamic_blocks =
-            if self.document.is_bare() { &NONE } else { self.document.setup()?.dynamic_blocks.as_ref()? };
+        let dynamic_blocks = self.document.dynamic_blocks().or(self.document.is_bare().then_some(&NONE))?;
         let arguments = self.arguments.get_or_init(|| self.document.sources().arguments());
         let expressions = match arguments.get(&block_of_address(&row.address)) {
             Some(source) => Value::of_document(source)?,

@@ -138,6 +138,12 @@ impl SecretInputs<'_, '_, '_> {
 }
 
 impl FoundSecrets {
+    /// Returns the blocks that have a secret without a mark, which others could compute from. Needs a [`Configuration`].
+    #[must_use]
+    pub fn blocks_with_unmarked_copies(&self) -> BTreeSet<String> {
+        self.taint_sources.blocks_with_copies().cloned().collect()
+    }
+
     /// Returns the filter for the engine's messages. `plan` is the plan that is about to be applied, if there is one.
     #[must_use]
     pub fn take_message_filter(

@@ -67,5 +67,5 @@ pub use search::user_data::decode_user_data;
 pub use search::{SecretSearch, SensitiveText};
 pub use set::SecretCause;
 pub use sources::credentials::find_credentials;
-pub use taint::{ComputedPlaces, Configuration, ModuleFiles, TemplateReader};
+pub use taint::{ComputedPlaces, Configuration, ModuleFiles, PlanOutline, TemplateReader};
 pub use variables::{is_shown_anyway, redact_variables};

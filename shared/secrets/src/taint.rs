@@ -9,6 +9,7 @@ mod copies;
 mod expressions;
 mod functions;
 mod paths;
+mod plan_outline;
 #[cfg(test)]
 mod tests;
 
@@ -26,6 +27,7 @@ use configuration::{Definition, DefinitionContent};
 pub(crate) use copies::TaintSources;
 use expressions::{TaintContext, TaintScope};
 use paths::{Taint, TaintKind, TaintStep};
+pub use plan_outline::PlanOutline;
 
 /// The places where a configuration has values that it computes from secrets. It contains no value.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,16 +1,17 @@
 //! Reads the modules of a working directory, for commands that have a plan and no bundle.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use plangate_hcl::{Body, parse_template};
-use plangate_plan::document::{PlanDocument, SoleReferences};
+use plangate_plan::document::{PlanDocument, Program, SoleReferences};
 use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
 
 use crate::Limits;
 use crate::configuration::config::{Dialect, read_facts};
+use crate::configuration::dynamic_blocks;
 use crate::configuration::manifest::EngineManifest;
 use crate::configuration::sole_references::{Definitions, prove};
 
@@ -25,6 +26,9 @@ pub struct WorkingDirectory {
 struct ParsedModule {
     directory: PathBuf,
     files: Vec<Arc<Body>>,
+    /// The name of each of the `files`.
+    names: Vec<String>,
+    programs: Vec<Program>,
     /// `None` if a file cannot be read, because it may override the others.
     definitions: Option<Arc<Definitions>>,
 }
@@ -66,6 +70,38 @@ impl WorkingDirectory {
         Some(Self { root: root.to_owned(), modules })
     }
 
+    /// Keeps the modules that were read completely and that `matches` accepts, given their address prefix and their files. Returns
+    /// `None` if the root module is not among them.
+    #[must_use]
+    pub fn retain_modules(mut self, matches: impl Fn(&str, &[Arc<Body>]) -> bool) -> Option<Self> {
+        self.modules.retain(|key, module| module.definitions.is_some() && matches(&address_prefix(key), &module.files));
+        self.modules.contains_key("").then_some(self)
+    }
+
+    /// Iterates over the files, each with the address prefix of its module and its canonical directory in its path.
+    pub fn files(&self) -> impl Iterator<Item = (String, PathBuf, &Arc<Body>)> {
+        self.modules.iter().flat_map(|(key, module)| {
+            let files = module.names.iter().zip(&module.files);
+            files.map(|(name, body)| (address_prefix(key), module.directory.join(name), body))
+        })
+    }
+
+    /// Iterates over the programs that plan JSON does not mention.
+    pub fn programs(&self) -> impl Iterator<Item = Program> {
+        self.modules.iter().flat_map(|(key, module)| {
+            module
+                .programs
+                .iter()
+                .map(|one| Program { address: address_prefix(key) + &one.address, path: one.path.clone() })
+        })
+    }
+
+    /// Returns the `dynamic` blocks as `TYPE.NAME.BLOCK`.
+    #[must_use]
+    pub fn dynamic_blocks(&self) -> BTreeSet<String> {
+        self.modules.values().flat_map(|module| &module.files).flat_map(|file| dynamic_blocks::of(file)).collect()
+    }
+
     /// Proves which unknown values of `plan` are a single reference.
     #[must_use]
     pub fn sole_references(&self, plan: &PlanDocument<'_>) -> SoleReferences {
@@ -77,7 +113,7 @@ impl WorkingDirectory {
     #[must_use]
     pub fn to_configuration(&self, secret_variables: Vec<String>) -> Configuration {
         let modules = self.modules.iter().map(|(key, module)| ModuleFiles {
-            prefix: key.split_terminator('.').flat_map(|name| ["module.", name, "."]).collect(),
+            prefix: address_prefix(key),
             directory: module.directory.to_string_lossy().into_owned(),
             files: module.files.clone(),
         });
@@ -93,6 +129,8 @@ impl ParsedModule {
     fn read(directory: &Path, dialect: Dialect) -> Self {
         let names = file_names(directory, dialect);
         let mut files = Vec::new();
+        let mut parsed_names = Vec::new();
+        let mut programs = Vec::new();
         let mut definitions = Definitions::default();
 
         for name in names.iter().flatten() {
@@ -100,11 +138,23 @@ impl ParsedModule {
             let Ok(facts) = read_facts(name, &bytes, &Limits::default()) else { continue };
             definitions.add(name, &facts.body);
             files.push(facts.body);
+            parsed_names.push(name.clone());
+            programs.extend(facts.programs);
         }
 
         let is_complete = names.is_some_and(|names| names.len() == files.len());
-        Self { directory: directory.to_owned(), files, definitions: is_complete.then(|| definitions.into()) }
+        Self {
+            directory: directory.to_owned(),
+            files,
+            names: parsed_names,
+            programs,
+            definitions: is_complete.then(|| definitions.into()),
+        }
     }
+}
+
+fn address_prefix(key: &str) -> String {
+    key.split_terminator('.').flat_map(|name| ["module.", name, "."]).collect()
 }
 
 /// Returns a function that parses templates by their paths from `root`, but none outside `boundary`.

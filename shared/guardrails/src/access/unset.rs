@@ -41,7 +41,7 @@ impl<'m, 'd> Unset<'m, 'd> {
         (row.actions == Actions::Create && !unknown.keys().is_empty()).then_some(())?;
         let listed = entries(&row.kind)?;
         // Engines leave `dynamic` blocks out of the plan document, so a run needs its runner's word on them.
-        let dynamic = self.document.setup().and_then(|setup| setup.dynamic_blocks.as_ref());
+        let dynamic = self.document.dynamic_blocks();
         (dynamic.is_some() || !self.is_of_run).then_some(())?;
         unknown.keys().iter().any(|(name, _)| listed.contains(name.as_ref())).then_some(())?;
         let block = block_of_address(&row.address);

@@ -57,6 +57,12 @@ impl<'a> StoredObject<'a> {
         self.sensitive.read_marked(&mut Reader::of(self.values), 0, &mut found).ok().map(|()| found)
     }
 
+    /// Returns the blocks that it depended on, directly or not, when it was last applied.
+    pub fn dependencies(&self) -> Vec<String> {
+        let entry = Value::read_fields(&mut Reader::of(self.json), |key| key == "depends_on").unwrap_or(Value::Null);
+        entry.get("depends_on").texts().map(str::to_owned).collect()
+    }
+
     /// Its ARN.
     pub(super) fn arn(&self) -> Option<String> {
         self.change(|key| key == "arn").before?.get("arn").text().map(str::to_owned)

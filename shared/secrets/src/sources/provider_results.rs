@@ -49,7 +49,7 @@ pub(super) fn add(
     set: &mut SecretSet<'_>,
 ) {
     let arguments = LazyLock::new(|| plan.map(|plan| plan.sources().arguments()).unwrap_or_default());
-    let dynamic_blocks = plan.and_then(|plan| plan.setup()?.dynamic_blocks.as_ref());
+    let dynamic_blocks = plan.and_then(PlanDocument::dynamic_blocks);
 
     let results = parallel::map_halves(objects, |objects| {
         let mut scanner = ResultScanner { search, found: BTreeMap::new(), examined: Memo::default() };

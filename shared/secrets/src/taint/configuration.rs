@@ -13,6 +13,13 @@ pub struct Configuration {
     pub read_template: Box<TemplateReader>,
 }
 
+/// A configuration whose files are all missing.
+impl Default for Configuration {
+    fn default() -> Self {
+        Self { modules: Vec::new(), secret_variables: Vec::new(), read_template: Box::new(|_| None) }
+    }
+}
+
 /// Parses the template at a path that is relative to the root module.
 pub type TemplateReader = dyn Fn(&str) -> Option<Expression> + Send + Sync;
 

@@ -67,6 +67,10 @@ impl TaintSources {
         insert(if sensitive.is_clear() { &mut self.unknown } else { &mut self.unmarked }, address, taint);
     }
 
+    pub(crate) fn blocks_with_copies(&self) -> impl Iterator<Item = &String> {
+        self.unmarked.keys()
+    }
+
     /// Whether there is no unmarked copy.
     pub(super) fn is_empty(&self) -> bool {
         self.unmarked.is_empty()

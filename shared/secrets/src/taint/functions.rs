@@ -6,8 +6,15 @@ use crate::taint::blocks::Exposure;
 use crate::taint::expressions::TaintScope;
 use crate::taint::paths::{Taint, TaintKind, TaintStep};
 
+/// Stands for an expression that is not available. No configuration can spell this name.
+pub(super) const UNFOLLOWED: &str = "(unfollowed)";
+
 impl TaintScope<'_> {
     pub(super) fn call(&self, call: &FunctionCall) -> Taint {
+        if call.name == UNFOLLOWED {
+            return Taint::whole(TaintKind::Computed);
+        }
+
         let mut arguments = Vec::from_iter(call.arguments.iter().map(|argument| self.taint(argument)));
         if call.name != "sensitive" && arguments.iter().all(Taint::is_empty) {
             return Taint::default();
