@@ -1,12 +1,15 @@
 //! Markdown comments on pull and merge requests.
 
+mod diffs;
 mod facts;
 mod markdown;
 mod pull_request;
+mod review;
 mod run;
 mod variant;
 
 pub use pull_request::{PullRequestComment, Section, SectionContent, of_pull_request};
+pub use review::of_review;
 pub use run::of_run;
 pub use variant::{SuggestedChange, of_variant};
 

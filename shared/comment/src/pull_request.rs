@@ -14,6 +14,7 @@ use self::model::{Entry, TEXT};
 pub use self::model::{PullRequestComment, Section, SectionContent};
 use self::next_steps::NextSteps;
 use crate::LIMIT;
+use crate::diffs::{diffs, fold};
 use crate::facts::{fact_row, settings_line, summarize};
 use crate::markdown::{code, length, sentences, take_fitting};
 
@@ -60,11 +61,11 @@ pub fn of_pull_request(comment: &PullRequestComment<'_>) -> String {
     let room = LIMIT
         .saturating_sub(MARGIN + [&top, &context, &errors, &end].into_iter().map(|part| length(part)).sum::<usize>());
     let reserved = length(&details::runs(&entries, &steps.others, |_| true, room / 2));
-    let diffs = details::diffs(&group.sections, room.saturating_sub(reserved + MARGIN));
+    let diffs = diffs(&group.sections, room.saturating_sub(reserved + MARGIN));
     let is_shown = |position| missing_alerts == 0 && !diffs.incomplete.contains(&position);
     let runs = details::runs(&entries, &steps.others, is_shown, room.saturating_sub(length(&diffs.text)));
 
-    let runs = if entries.is_empty() { runs } else { details::fold("Runs and commands", false, &(runs + &context)) };
+    let runs = if entries.is_empty() { runs } else { fold("Runs and commands", false, &(runs + &context)) };
     [top, diffs.text, errors, runs, end].concat()
 }
 

@@ -29,6 +29,8 @@ pub struct Described<'f> {
     pub description: Option<Description>,
     /// What the description calls the resource.
     pub object: Option<ObjectName>,
+    /// Whether the comparisons ran out of steps, so that the severity can be too low.
+    pub is_over_budget: bool,
 }
 
 /// Describes findings, in their order. `account` is the one in which the plan acts, if it is known.
@@ -91,7 +93,7 @@ pub fn describe<'f>(
         let name = if is_about_itself { ObjectName::from_resource } else { ObjectName::from_target };
         let object = resource.filter(|_| description.is_some()).map(name);
         let description = description.map(|description| object.iter().fold(description, Description::name_object));
-        Described { finding, description, object }
+        Described { finding, description, object, is_over_budget: budget.is_spent() }
     };
     findings.iter().map(described).collect()
 }

@@ -49,6 +49,8 @@ pub struct Description {
     pub(super) possible: &'static [Grade],
     /// Whether the effect is certain.
     pub is_certain: bool,
+    /// Whether a part of the effect depends on an unknown or redacted value.
+    pub has_unseen_part: bool,
     /// Whether somebody may do everything in the account.
     pub(super) is_unlimited: bool,
     /// Whether it is about the resources that unknown values refer to. Its grades then also hold for `access-not-understood`.
@@ -70,6 +72,7 @@ impl Description {
             grades,
             possible: &[],
             is_certain: true,
+            has_unseen_part: false,
             is_unlimited: false,
             is_of_references: false,
         }
@@ -82,7 +85,7 @@ impl Description {
 
     /// `effect` is possible, such as `widen access`.
     pub(super) fn unseen(effect: &str) -> Self {
-        Self { is_certain: false, ..Self::ungraded(format!("{UNSEEN_VALUE} may {effect}")) }
+        Self { is_certain: false, has_unseen_part: true, ..Self::ungraded(format!("{UNSEEN_VALUE} may {effect}")) }
     }
 
     /// The same effect, which can also have these grades.
@@ -149,6 +152,7 @@ impl Description {
         Some(Self {
             is_of_references: all.iter().all(|one| one.is_of_references),
             is_certain: all.iter().any(|one| one.is_certain),
+            has_unseen_part: all.iter().any(|one| one.has_unseen_part),
             text: texts.next()?,
             details: texts.collect(),
             remedy: all.iter().find_map(|one| one.remedy.clone()),

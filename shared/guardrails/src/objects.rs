@@ -22,7 +22,7 @@ use plangate_secrets::{RedactionPolicy, SecretSearch};
 
 use crate::finding::{Finding, Reason};
 use crate::objects::names::Namer;
-use crate::objects::same_object::OTHER_WORKSPACE;
+use crate::objects::same_object::{OTHER_WORKSPACE, SAME_AS};
 use crate::record::FindingRecord;
 
 pub use remains::{Remains, remains};
@@ -48,7 +48,7 @@ pub fn check(
     findings.extend(rows.iter().flat_map(|row| failures::findings(row, &excerpts)));
 }
 
-/// An object that a plan creates, imports or destroys.
+/// An object, and the address that a plan has for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Claim {
     /// The address, as the document has it.
@@ -62,6 +62,12 @@ impl Claim {
     #[must_use]
     pub fn finding(&self) -> Finding {
         Finding::at(Reason::SameObject, &self.address).attribute(OTHER_WORKSPACE)
+    }
+
+    /// Like [`Self::finding`], for a reader who is allowed to know the `owner`.
+    #[must_use]
+    pub fn finding_with_owner(&self, owner: &str) -> Finding {
+        Finding::at(Reason::SameObject, &self.address).attribute(&format!("{SAME_AS}{owner}"))
     }
 }
 
@@ -89,6 +95,24 @@ pub fn claims(
     }
     claims.dedup();
     claims
+}
+
+/// Predicts the objects that the configuration manages after the apply, for callers without a state.
+#[must_use]
+pub fn managed_after_apply(
+    document: &PlanDocument<'_>,
+    projection: &Projection,
+    redactions: &RedactionPolicy,
+    account: Option<&str>,
+) -> Vec<Claim> {
+    let excerpts = Excerpts::new(document, redactions, projection.secrets(document, redactions));
+    let namer = Namer::new(document, &excerpts, account);
+
+    let objects = document.planned().rows.iter().filter_map(|row| {
+        let [_, after] = namer.of_row(row);
+        Some(Claim { address: row.address.to_string(), object: after?.digest()? })
+    });
+    objects.collect()
 }
 
 /// The objects in the `state` after the apply of `document`, which has these further `secrets`.

@@ -20,9 +20,9 @@ use crate::coverage::NOT_COMPARED;
 use crate::fact::{Fact, FactKind, Weight};
 use crate::findings::{Finding, abridge};
 use crate::group::split;
-use crate::model::{Effect, Overview};
+use crate::model::Overview;
 use crate::notes::HOLDER_UNKNOWN;
-use crate::readers;
+use crate::{plan_facts, readers};
 
 /// How many of the people who can sign are named, and how many accounts.
 const NAMED: usize = 10;
@@ -45,23 +45,13 @@ pub fn facts(run: &Run, overview: Option<&Overview>, findings: &[Finding], waiti
     let urgent = |reason: &Message| Fact::new("urgent", inert(reason.subject()), Weight::Danger);
     let mut facts = Vec::from_iter(partial(run));
     facts.extend(run.urgent().map(urgent));
-    let hidden = overview.and_then(Overview::unreadable_access);
-    facts.extend(hidden.map(|text| Fact::new("redacted", text, Weight::Danger).with_kind(FactKind::Unreviewable)));
-    if let Some(warning) = overview.and_then(Overview::unreviewable_warning) {
-        let [headline, remedy] = warning.to_facts();
-        facts.push(headline);
-        facts.extend((!matches!(run.status, Status::Applying | Status::Applied)).then_some(remedy));
-    }
+    let can_plan_again = !matches!(run.status, Status::Applying | Status::Applied);
+    facts.extend(overview.into_iter().flat_map(|overview| plan_facts::unreviewable(overview, can_plan_again)));
     facts.extend(dangers(run, overview, findings));
     facts.extend(run.cancel.as_ref().map(canceled));
     facts.extend(interruption(run));
     facts.extend(provenance(run, overview));
-    if let Some(overview) = overview {
-        facts.extend(highlights(overview, Tense::of(run)));
-        let has_other_redactions = overview.unreadable.iter().any(|change| !change.is_access);
-        let redacted = overview.unreadable_changes().filter(|_| has_other_redactions);
-        facts.extend(redacted.map(|text| Fact::new("redacted", text, Weight::Notice)));
-    }
+    facts.extend(overview.into_iter().flat_map(|overview| plan_facts::changes(overview, Tense::of(run))));
     facts.extend(accounts(run));
     facts.extend(layers(run));
     facts.extend(new_versions(run));
@@ -98,22 +88,8 @@ fn dangers(run: &Run, overview: Option<&Overview>, findings: &[Finding]) -> Vec<
         let weight = if readers.effect == ReaderEffect::Removed { Weight::Danger } else { Weight::Notice };
         facts.push(Fact::new("readers", readers::in_words(readers), weight));
     }
-    let refresh = overview.and_then(Overview::instance_refresh);
-    facts.extend(refresh.map(|text| Fact::new("instances", text, Weight::Notice).with_kind(FactKind::InstanceRefresh)));
+    facts.extend(overview.and_then(plan_facts::instance_refresh));
     facts
-}
-
-/// The most common changes.
-fn highlights(overview: &Overview, tense: Tense) -> Vec<Fact> {
-    let mut rows = Vec::new();
-    for (effect, label) in [(Effect::Revise, "new revision"), (Effect::Update, "changes")] {
-        rows.extend(overview.common_changes(effect).into_iter().map(|text| (label, text)));
-    }
-    rows.extend(overview.common_creations().map(|text| ("creates", text)));
-    rows.push(("also", overview.other_counts(tense)));
-
-    let rows = rows.into_iter().filter(|(_, text)| !text.is_empty());
-    rows.map(|(label, text)| Fact::new(label, text, Weight::Plain).with_kind(FactKind::Highlight)).collect()
 }
 
 /// Who has canceled a run. As with a rejection, only those who may read the run get the words of a person.

@@ -29,6 +29,8 @@ pub enum FactKind {
     InstanceRefresh,
     /// Something is unknown until apply or redacted, and cannot be reviewed.
     Unreviewable,
+    /// What limits a review, and how to lift that.
+    Limitation,
     /// Who proposed the run.
     Proposer,
     /// The proposer's message.
@@ -84,7 +86,8 @@ impl Fact {
         }
     }
 
-    pub(crate) fn with_kind(self, kind: FactKind) -> Self {
+    #[must_use]
+    pub fn with_kind(self, kind: FactKind) -> Self {
         Self { kind, ..self }
     }
 
@@ -103,7 +106,7 @@ impl Fact {
     /// Whether the text is a sentence with names in backticks. Other texts are shown exactly as they are.
     #[must_use]
     pub const fn is_prose(&self) -> bool {
-        matches!(self.kind, FactKind::Finding(_) | FactKind::Comparison | FactKind::Unreviewable)
+        matches!(self.kind, FactKind::Finding(_) | FactKind::Comparison | FactKind::Unreviewable | FactKind::Limitation)
     }
 
     /// Returns the workspaces and the resources on one line.

@@ -14,7 +14,7 @@ use plangate_guardrails::SeverityCounts;
 use plangate_guardrails::record::FindingRecord;
 
 use crate::group::split;
-pub use model::{Finding, Judged};
+pub use model::{Finding, Judged, SourceLine, Subject};
 
 /// Further findings with the same reason and severity share one entry on a first screen.
 const MAX_SIMILAR_FINDINGS: usize = 6;

@@ -117,7 +117,7 @@ fn forget_values_that_end(resources: &mut [(usize, Resource)], at: usize) {
         return;
     }
     for line in resources.iter_mut().filter_map(|(_, one)| one.lines.get_mut(at)) {
-        line.content = Content::Change("(different values)".to_owned(), UNKNOWN.to_owned());
+        line.content = Content::Change("(old value not shown)".to_owned(), UNKNOWN.to_owned());
     }
 }
 

@@ -8,6 +8,7 @@
 //! Only the text that a reader sees is compared. Two redacted or unknown values look equal, which proves nothing.
 
 mod differences;
+mod input;
 mod sections;
 mod shared;
 mod workspace_names;
@@ -19,7 +20,9 @@ use plangate_guardrails::{Severity, SeverityCounts};
 use crate::fact::{Fact, FactKind};
 use crate::findings::{Finding, abridge};
 use crate::group::split;
+use crate::plan_summary::PlanSummary;
 use crate::run_summary::RunSummary;
+use input::GroupInput;
 pub use sections::{DiffSection, ValueRow, ValueTable};
 use workspace_names::WorkspaceNames;
 
@@ -42,7 +45,17 @@ impl GroupSummary {
     /// Groups the runs.
     #[must_use]
     pub fn new(runs: &[&RunSummary<'_>]) -> Self {
-        let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace.as_str()).collect());
+        Self::from_inputs(&Vec::from_iter(runs.iter().map(|run| GroupInput::from_run(run))))
+    }
+
+    /// Groups plans that belong to no run.
+    #[must_use]
+    pub fn from_plans(plans: &[PlanSummary<'_>]) -> Self {
+        Self::from_inputs(&Vec::from_iter(plans.iter().map(GroupInput::from_plan)))
+    }
+
+    fn from_inputs(runs: &[GroupInput<'_>]) -> Self {
+        let names = WorkspaceNames::new(runs.iter().map(|run| run.workspace).collect());
         let items = shared::collect(runs);
         let differences = differences::find(&items, runs, &names);
         let sections = sections::build(&items, &names);
@@ -73,9 +86,9 @@ fn position(fact: &Fact) -> u8 {
 }
 
 /// Within a severity, the finding of the fewest workspaces comes first.
-fn merged_findings(runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Vec<(Finding, String)> {
+fn merged_findings(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<(Finding, String)> {
     let all =
-        runs.iter().enumerate().flat_map(|(index, run)| abridge(&run.effects).into_iter().map(move |one| (index, one)));
+        runs.iter().enumerate().flat_map(|(index, run)| abridge(run.effects).into_iter().map(move |one| (index, one)));
     // With other addresses, the row would claim resources for workspaces that do not have them.
     let mut equal = split(all.collect(), |(_, finding)| (finding.merge_key(), finding.resources.clone()));
     equal.sort_by_key(|same| (same.first().map(|(_, finding)| finding.severity), same.len()));
@@ -88,7 +101,7 @@ fn merged_findings(runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Vec<
     merged.collect()
 }
 
-fn merged_facts(runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
+fn merged_facts(runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Vec<Fact> {
     let all = runs.iter().enumerate().flat_map(|(index, run)| run.facts.iter().map(move |fact| (index, fact)));
     let all = all.filter(|(_, fact)| !fact.is_finding() && (fact.kind != FactKind::Highlight || runs.len() == 1));
 

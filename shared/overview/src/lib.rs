@@ -2,6 +2,7 @@
 //!
 //! - [`Overview`] is the diff of one redacted plan. Resources with the same change are one group.
 //! - [`RunSummary`] adds the [`Finding`]s and the context of a run, as rows of a first screen ([`Fact`]).
+//! - [`PlanSummary`] is the same for a plan that belongs to no run.
 //! - [`GroupSummary`] shows what the runs of several workspaces have in common once.
 //!
 //! ```ignore
@@ -33,10 +34,13 @@ mod model;
 mod notes;
 mod outline;
 mod places;
+mod plan_facts;
+mod plan_summary;
 mod readers;
 mod redaction_notes;
 mod replacement;
 mod resource;
+mod review_summary;
 mod run_summary;
 mod text;
 mod top_finding;
@@ -55,14 +59,16 @@ pub use counts::{Tense, summary};
 pub use coverage::NOT_COMPARED;
 pub use decision::{Waiting, facts};
 pub use fact::{Fact, FactKind, Weight, severity_sign};
-pub use findings::{Finding, Judged, explain, finding, settings, severities};
+pub use findings::{Finding, Judged, SourceLine, Subject, explain, finding, settings, severities};
 pub use grouping::{DiffSection, GroupSummary, ValueRow, ValueTable};
 pub use model::{
     Content, Effect, Folded, Group, InstanceRefresh, Invocation, Line, Mark, Member, Overview, Row, Unreadable,
 };
+pub use plan_summary::PlanSummary;
 pub use plangate_guardrails::revisions::is_revision;
 pub use plangate_guardrails::{Severity, SeverityCounts};
 pub use redaction_notes::redaction_notes;
+pub use review_summary::ReviewSummary;
 pub use run_summary::{RunContext, RunSummary, explain_run};
 pub use text::{Marks, TextStyle};
 pub use top_finding::TopFinding;

@@ -11,6 +11,7 @@ mod head;
 mod lines;
 mod markup;
 pub mod parts;
+mod review;
 mod status;
 
 use base64::Engine as _;
@@ -21,6 +22,7 @@ use plangate_base::time::Timestamp;
 use plangate_overview::{Overview, RunSummary, Tense};
 
 use markup::Html;
+pub use review::review_page;
 pub use status::{StatusEntry, StatusPage, StatusSection};
 
 /// The style of all pages.

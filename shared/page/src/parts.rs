@@ -53,29 +53,31 @@ pub fn prose(text: &str) -> Markup {
 /// What several workspaces change alike, with the tables of the values that differ.
 #[must_use]
 pub fn diff_section(section: &DiffSection) -> Markup {
-    Markup::of(|html| {
-        html.raw("<h2>").text(&section.title).raw("</h2>\n");
-        if !section.workspaces.is_empty() {
-            html.raw("<p class=soft>in ").text(&section.workspaces).raw("</p>\n");
-        }
-        for note in &section.overview.notes {
-            html.raw("<p class=notice>").text(note).raw("</p>\n");
-        }
-
-        change::write_sections(html.raw("<div"), &section.overview, false);
-        for table in &section.tables {
-            html.raw("<section><h2><code>").text(&table.place).raw("</code></h2>\n<dl>");
-            for row in &table.rows {
-                html.raw("<dt>").text(&row.workspaces).raw("<dd>").text(&row.value);
-            }
-            html.raw("</dl></section>\n");
-        }
-        html.raw("</div>\n");
-    })
+    Markup::of(|html| write_diff_section(html, section))
 }
 
 /// Findings with the settings behind them.
 #[must_use]
 pub fn settings(findings: &[Finding]) -> Markup {
     Markup::of(|html| head::write_settings(html, findings))
+}
+
+pub(crate) fn write_diff_section(html: &mut Html, section: &DiffSection) {
+    html.raw("<h2>").text(&section.title).raw("</h2>\n");
+    if !section.workspaces.is_empty() {
+        html.raw("<p class=soft>in ").text(&section.workspaces).raw("</p>\n");
+    }
+    for note in &section.overview.notes {
+        html.raw("<p class=notice>").text(note).raw("</p>\n");
+    }
+
+    change::write_sections(html.raw("<div"), &section.overview, false);
+    for table in &section.tables {
+        html.raw("<section><h2><code>").text(&table.place).raw("</code></h2>\n<dl>");
+        for row in &table.rows {
+            html.raw("<dt>").text(&row.workspaces).raw("<dd>").text(&row.value);
+        }
+        html.raw("</dl></section>\n");
+    }
+    html.raw("</div>\n");
 }

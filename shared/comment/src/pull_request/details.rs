@@ -1,76 +1,12 @@
-//! The folded parts of the comment: the diffs, and the runs with the commands that decide them.
+//! The folded parts of the comment: the errors, and the runs with the commands that decide them.
 
-use std::collections::BTreeSet;
-
-use plangate_base::display::{count, inert, inert_line};
-use plangate_overview::{DiffSection, Marks, TextStyle};
+use plangate_base::display::{inert, inert_line};
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::RunView;
 
 use super::model::{Entry, Section, SectionContent};
-use crate::LIMIT;
-use crate::markdown::{code, fenced, html_code, length, link, take_fitting};
-
-/// The lines of the summaries of a diff that is too long, from the longest to the shortest.
-const OUTLINE_LINES: [usize; 4] = [40, 10, 5, 3];
-/// A single diff of at most this many lines is not folded.
-const MAX_OPEN_LINES: usize = 30;
-
-/// The diffs that fit.
-pub(super) struct Diffs {
-    pub(super) text: String,
-    /// The positions of the runs of which a part is missing.
-    pub(super) incomplete: BTreeSet<usize>,
-}
-
-/// Each diff gets the same share of the room, and what the short ones leave goes to the long ones.
-pub(super) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
-    let style = TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() };
-    let mut wholes = Vec::from_iter(sections.iter().enumerate().map(|(index, section)| {
-        let text = section.text(&style);
-        let is_open = sections.len() == 1 && text.lines().nth(MAX_OPEN_LINES).is_none();
-        (index, section, fold(&html_code(&section.title), is_open, &fenced("diff", &text)))
-    }));
-    wholes.sort_by_key(|(.., whole)| whole.len());
-
-    let mut shown = Vec::new();
-    let mut incomplete = BTreeSet::new();
-    for (done, (index, section, whole)) in wholes.into_iter().enumerate() {
-        let share = room / (sections.len() - done);
-        if length(&whole) > share {
-            incomplete.extend(&section.runs);
-        }
-        let mut forms = std::iter::once(whole).chain(OUTLINE_LINES.into_iter().map(|lines| outline(section, lines)));
-        if let Some(form) = forms.find(|form| length(form) <= share) {
-            room -= length(&form);
-            shown.push((index, form));
-        }
-    }
-
-    shown.sort_unstable();
-    let mut text: String = shown.iter().map(|(_, form)| form.as_str()).collect();
-    if let missing @ 1.. = sections.len() - shown.len() {
-        text += &format!(
-            "\nLeft out, because a comment has at most {LIMIT} characters: {}.\n",
-            count(missing as u64, "diff")
-        );
-    }
-    Diffs { text, incomplete }
-}
-
-fn outline(section: &DiffSection, lines: usize) -> String {
-    let outline = fenced("text", &section.overview.outline(lines).join("\n"));
-    fold(
-        &html_code(&section.title),
-        false,
-        &format!("**This is a summary, because the change is too long.**\n\n{outline}"),
-    )
-}
-
-pub(super) fn fold(title: &str, is_open: bool, text: &str) -> String {
-    let open = if is_open { " open" } else { "" };
-    format!("\n<details{open}><summary>{title}</summary>\n\n{text}\n</details>\n")
-}
+use crate::diffs::fold;
+use crate::markdown::{code, fenced, html_code, link, take_fitting};
 
 /// Folds the errors of the pipeline of which the table has only the first line.
 pub(super) fn errors(sections: &[Section<'_>], room: usize) -> String {

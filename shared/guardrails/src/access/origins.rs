@@ -261,6 +261,7 @@ fn only_names(unknown: &[Unknown<'_, '_>]) -> Option<Description> {
     let how = if is_proven { "comes from" } else { "depends on" };
     Some(Description {
         is_certain: false,
+        has_unseen_part: true,
         ..Description::ungraded(format!("An unknown value that {how} {} may widen access", codes(addresses)))
     })
 }

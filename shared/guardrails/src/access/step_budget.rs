@@ -21,6 +21,10 @@ impl StepBudget {
         Self(Cell::new(steps))
     }
 
+    pub(crate) const fn is_spent(&self) -> bool {
+        self.0.get() == 0
+    }
+
     /// Spends one step. Returns false if none is left; the caller must then assume the worst result.
     pub(crate) fn spend(&self) -> bool {
         self.spend_many(1)

@@ -9,7 +9,7 @@ use plangate_guardrails::{Described, Description, ObjectName, Reason, Severity, 
 use plangate_plan::actions::Actions;
 
 use super::headlines;
-use super::model::{Finding, Judged, distinct};
+use super::model::{Finding, Judged, Subject, distinct};
 use crate::group::split;
 
 const MAX_DETAILS: usize = 4;
@@ -97,7 +97,7 @@ impl<'a> PlanIndex<'a> {
     }
 
     fn record_part(&self, described: &Described<'a>, judged: &Judged<'_>) -> Part<'a> {
-        let Described { finding: record, description, object } = described;
+        let Described { finding: record, description, object, is_over_budget } = described;
         let reason = Reason::of_code(&record.reason);
         let mut finding = headlines::from_record(record, judged);
         if let Some(description) = description {
@@ -113,10 +113,13 @@ impl<'a> PlanIndex<'a> {
             return Part { cause: None, finding, is_implied: false, unassessed: None };
         };
 
+        let is_about_access = matches!(reason, Some(Reason::AccessWidened | Reason::AccessNotUnderstood));
+        finding.subjects.push(Subject { address: address.to_owned(), path: record.path.clone(), source: None });
+        finding.is_unreviewable = is_about_access && description.as_ref().is_none_or(|one| one.has_unseen_part);
+        finding.is_over_budget = *is_over_budget;
+
         let actions = self.actions.get(address).copied();
-        let is_about_settings = reason.is_some_and(|reason| {
-            reason.is_harm() || matches!(reason, Reason::AccessWidened | Reason::AccessNotUnderstood)
-        });
+        let is_about_settings = is_about_access || reason.is_some_and(Reason::is_harm);
         let is_minor = description.as_ref().is_some_and(|description| description.is_minor);
         let is_vague = description.as_ref().is_some_and(Description::is_about_unseen_value);
         let is_replaced = actions.is_some_and(Actions::replaces) && self.removals.get(address) == Some(&None);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashSet};
 use std::hash::Hash;
 
-use plangate_base::display::{capital, list_some};
+use plangate_base::display::{capital, inert, list_some};
 use plangate_guardrails::policy::Limits;
 use plangate_guardrails::{Grade, ObjectName, Severity};
 use plangate_projection::ProjectionView;
@@ -47,8 +47,32 @@ pub struct Finding {
     pub grades: BTreeSet<Grade>,
     /// The policy settings that cause it.
     pub settings: Vec<&'static str>,
+    /// The addresses and attributes behind it, the main one first.
+    pub subjects: Vec<Subject>,
+    /// Whether it is an access change that depends on an unknown or redacted value.
+    pub is_unreviewable: bool,
+    /// Whether the comparisons ran out of steps, so that the severity can be too low.
+    pub is_over_budget: bool,
     /// What the sentences call the resources.
     pub(super) objects: Vec<ObjectName>,
+}
+
+/// The place that a finding is about.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct Subject {
+    /// The address as the redacted plan has it, not escaped.
+    pub address: String,
+    /// The path of the finding's record, which is usually an attribute.
+    pub path: Option<String>,
+    /// Where it is written, if the configuration is at hand.
+    pub source: Option<SourceLine>,
+}
+
+/// A line of a configuration file.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub struct SourceLine {
+    pub file: String,
+    pub line: usize,
 }
 
 impl Finding {
@@ -64,6 +88,9 @@ impl Finding {
             reasons: Vec::new(),
             grades: BTreeSet::new(),
             settings: Vec::new(),
+            subjects: Vec::new(),
+            is_unreviewable: false,
+            is_over_budget: false,
             objects: Vec::new(),
         }
     }
@@ -85,7 +112,14 @@ impl Finding {
         let label = if self.is_recorded() { label } else { "note" };
 
         let fact = Fact::new(label, &self.headline, weight).with_kind(FactKind::Finding(self.severity));
-        Fact { resources: self.unnamed_resources(), detail: self.detail(), ..fact }
+        let sources = distinct(self.subjects.iter().filter_map(|subject| subject.source.as_ref()));
+        let sources =
+            list_some(sources.iter().map(|one| format!("{}:{}", inert(&one.file), one.line)), MAX_NAMED_OBJECTS);
+        let resources = match self.unnamed_resources() {
+            resources if resources.is_empty() || sources.is_empty() => resources + &sources,
+            resources => format!("{resources} at {sources}"),
+        };
+        Fact { resources, detail: self.detail(), ..fact }
     }
 
     /// Writes the headline and the resources on one line.
@@ -175,7 +209,19 @@ impl Finding {
         let reasons = distinct(findings.iter().flat_map(|finding| finding.reasons.iter().cloned()));
         let settings = distinct(findings.iter().flat_map(|finding| finding.settings.iter().copied()));
         let grades = findings.iter().flat_map(|finding| finding.grades.iter().copied()).collect();
-        Some(Self { resources, reasons, settings, grades, ..findings.into_iter().next()? })
+        let subjects = distinct(findings.iter().flat_map(|finding| finding.subjects.iter().cloned()));
+        let is_unreviewable = findings.iter().any(|finding| finding.is_unreviewable);
+        let is_over_budget = findings.iter().any(|finding| finding.is_over_budget);
+        Some(Self {
+            resources,
+            reasons,
+            settings,
+            grades,
+            subjects,
+            is_unreviewable,
+            is_over_budget,
+            ..findings.into_iter().next()?
+        })
     }
 
     /// Names the objects. The result is always singular, so that the verbs of the sentences fit.

@@ -6,6 +6,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use plangate_base::display::{capital, count, list_some};
 use plangate_guardrails::code;
 
+use super::input::GroupInput;
 use super::shared::{SharedItem, VaryingLine, variants};
 use super::workspace_names::WorkspaceNames;
 use crate::compare::UNKNOWN;
@@ -14,7 +15,6 @@ use crate::fact::{Fact, FactKind, Weight};
 use crate::group::split;
 use crate::items::{Item, quote, quote_line};
 use crate::model::{Content, Line};
-use crate::run_summary::RunSummary;
 
 /// The sections have all differences. The first screen names this many.
 const MAX_NAMED_DIFFERENCES: usize = 6;
@@ -26,7 +26,7 @@ pub(super) struct Differences {
     pub(super) outliers: Vec<usize>,
 }
 
-pub(super) fn find(items: &[SharedItem], runs: &[&RunSummary<'_>], names: &WorkspaceNames<'_>) -> Differences {
+pub(super) fn find(items: &[SharedItem], runs: &[GroupInput<'_>], names: &WorkspaceNames<'_>) -> Differences {
     let compared = Vec::from_iter(runs.iter().enumerate().filter_map(|(index, run)| run.plan.map(|_| index)));
     if compared.len() < 2 {
         return Differences::default();
@@ -50,15 +50,15 @@ fn row(label: &'static str, text: String, weight: Weight) -> Fact {
     Fact::new(label, text, weight).with_kind(FactKind::Comparison)
 }
 
-fn not_compared(runs: &[&RunSummary<'_>]) -> String {
-    let gaps = runs.iter().filter_map(|run| run.overview.as_ref()?.not_compared());
+fn not_compared(runs: &[GroupInput<'_>]) -> String {
+    let gaps = runs.iter().filter_map(|run| run.overview?.not_compared());
     let mut text = match Vec::from_iter(BTreeSet::from_iter(gaps)).as_slice() {
         [] => NOT_COMPARED.to_owned(),
         [gaps] => gaps.clone(),
         [gaps, ..] => format!("{gaps}, among others"),
     };
 
-    let unread = list_some(runs.iter().filter(|run| run.plan.is_none()).map(|run| &run.workspace), MAX_LISTED);
+    let unread = list_some(runs.iter().filter(|run| run.plan.is_none()).map(|run| run.workspace), MAX_LISTED);
     if !unread.is_empty() {
         text += &format!(". Too large to compare: {unread}");
     }

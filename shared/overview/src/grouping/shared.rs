@@ -5,10 +5,10 @@ use std::collections::HashMap;
 
 use foldhash::fast::RandomState;
 
+use super::input::GroupInput;
 use crate::group::split;
 use crate::items::{self, Item};
 use crate::model::{Content, Line};
-use crate::run_summary::RunSummary;
 
 /// An item, and the workspaces that have it.
 pub(super) struct SharedItem {
@@ -30,13 +30,13 @@ pub(super) struct VaryingLine<'s> {
     pub(super) cells: Vec<(usize, &'s Content)>,
 }
 
-pub(super) fn collect(runs: &[&RunSummary<'_>]) -> Vec<SharedItem> {
+pub(super) fn collect(runs: &[GroupInput<'_>]) -> Vec<SharedItem> {
     let mut shared: Vec<SharedItem> = Vec::new();
     let mut by_shape = HashMap::<Item, usize, RandomState>::default();
 
     for (workspace, run) in runs.iter().enumerate() {
-        let Some((plan, overview)) = run.plan.zip(run.overview.as_ref()) else { continue };
-        for original in items::from_plan(plan, overview, run.run.findings()) {
+        let Some((plan, overview)) = run.plan.zip(run.overview) else { continue };
+        for original in items::from_plan(plan, overview, run.records) {
             let mut shape = original.clone().without_identity();
             let values = Vec::from_iter(shape.lines_mut().into_iter().map(take_value));
 

@@ -1,0 +1,70 @@
+//! Folded diffs that fit the room that a comment has left.
+
+use std::collections::BTreeSet;
+
+use plangate_base::display::count;
+use plangate_overview::{DiffSection, Marks, TextStyle};
+
+use crate::LIMIT;
+use crate::markdown::{fenced, html_code, length};
+
+/// The lines of the summaries of a diff that is too long, from the longest to the shortest.
+const OUTLINE_LINES: [usize; 4] = [40, 10, 5, 3];
+/// A single diff of at most this many lines is not folded.
+const MAX_OPEN_LINES: usize = 30;
+
+/// The diffs that fit.
+pub(crate) struct Diffs {
+    pub(crate) text: String,
+    /// The positions of the runs of which a part is missing.
+    pub(crate) incomplete: BTreeSet<usize>,
+}
+
+/// Each diff gets the same share of the room, and what the short ones leave goes to the long ones.
+pub(crate) fn diffs(sections: &[DiffSection], mut room: usize) -> Diffs {
+    let style = TextStyle { marks: Marks::Diff, narrow: true, ..TextStyle::default() };
+    let mut wholes = Vec::from_iter(sections.iter().enumerate().map(|(index, section)| {
+        let text = section.text(&style);
+        let is_open = sections.len() == 1 && text.lines().nth(MAX_OPEN_LINES).is_none();
+        (index, section, fold(&html_code(&section.title), is_open, &fenced("diff", &text)))
+    }));
+    wholes.sort_by_key(|(.., whole)| whole.len());
+
+    let mut shown = Vec::new();
+    let mut incomplete = BTreeSet::new();
+    for (done, (index, section, whole)) in wholes.into_iter().enumerate() {
+        let share = room / (sections.len() - done);
+        if length(&whole) > share {
+            incomplete.extend(&section.runs);
+        }
+        let mut forms = std::iter::once(whole).chain(OUTLINE_LINES.into_iter().map(|lines| outline(section, lines)));
+        if let Some(form) = forms.find(|form| length(form) <= share) {
+            room -= length(&form);
+            shown.push((index, form));
+        }
+    }
+
+    shown.sort_unstable();
+    let mut text: String = shown.iter().map(|(_, form)| form.as_str()).collect();
+    if let missing @ 1.. = sections.len() - shown.len() {
+        text += &format!(
+            "\nLeft out, because a comment has at most {LIMIT} characters: {}.\n",
+            count(missing as u64, "diff")
+        );
+    }
+    Diffs { text, incomplete }
+}
+
+fn outline(section: &DiffSection, lines: usize) -> String {
+    let outline = fenced("text", &section.overview.outline(lines).join("\n"));
+    fold(
+        &html_code(&section.title),
+        false,
+        &format!("**This is a summary, because the change is too long.**\n\n{outline}"),
+    )
+}
+
+pub(crate) fn fold(title: &str, is_open: bool, text: &str) -> String {
+    let open = if is_open { " open" } else { "" };
+    format!("\n<details{open}><summary>{title}</summary>\n\n{text}\n</details>\n")
+}

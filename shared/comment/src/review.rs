@@ -1,0 +1,63 @@
+//! The output of `plangate review --markdown`.
+
+use std::cmp::Reverse;
+
+use plangate_base::display::{capital, count};
+use plangate_overview::{PlanSummary, ReviewSummary, SeverityCounts, severity_sign};
+
+use crate::LIMIT;
+use crate::diffs::{diffs, fold};
+use crate::facts::fact_row;
+use crate::markdown::{cell, code, length, take_fitting};
+
+/// Room for the lines that say what is left out, and for a marker or a heading that a pipeline adds.
+const MARGIN: usize = 1_000;
+/// A longer table is folded, so that the findings stay on the first screen.
+const MAX_OPEN_ROWS: usize = 5;
+
+/// Writes the review in Markdown. It is never longer than [`LIMIT`].
+#[must_use]
+pub fn of_review(review: &ReviewSummary<'_>) -> String {
+    let mut text = format!("### plangate review: {}\n\n{}", review.verdict(), table(&review.plans));
+
+    let (facts, missing_facts) = take_fitting(review.group.facts.iter().map(fact_row), LIMIT / 2);
+    text += &facts;
+    if missing_facts > 0 {
+        text += &format!("- **Left out:** {} of findings and notes.\n", count(missing_facts as u64, "more line"));
+    }
+
+    let diffs = diffs(&review.group.sections, LIMIT.saturating_sub(MARGIN + length(&text)));
+    text += &diffs.text;
+    if missing_facts > 0 || !diffs.incomplete.is_empty() {
+        let part = if diffs.incomplete.is_empty() { "Some findings are" } else { "Parts of the diff are" };
+        text += &format!("\n**{part} left out to fit a comment.** The text and `--html` outputs have everything.\n");
+    }
+    text + &format!("\n_{}_\n", ReviewSummary::NOTICE)
+}
+
+fn table(plans: &[PlanSummary<'_>]) -> String {
+    let severities = |plan: &PlanSummary<'_>| SeverityCounts::from_iter(plan.findings().map(|one| one.severity));
+    let mut sorted = Vec::from_iter(plans.iter().map(|plan| (severities(plan), plan)));
+    sorted.sort_by_key(|(severities, _)| Reverse(*severities));
+
+    let rows = sorted.iter().map(|(severities, plan)| {
+        let findings = severities.highest().map(|(highest, _)| format!("{}{severities}", severity_sign(highest)));
+        format!(
+            "| {} | {} | {} |\n",
+            cell(&code(&plan.name)),
+            capital(&plan.tally()),
+            findings.as_deref().unwrap_or("None")
+        )
+    });
+    let (mut rows, missing) = take_fitting(rows, LIMIT / 8);
+    if missing > 0 {
+        rows += &format!("| {}, none more severe | | |\n", count(missing as u64, "more plan"));
+    }
+
+    let table = format!("| Plan | Changes | Findings |\n|---|---|---|\n{rows}\n");
+    match plans.len() {
+        0 => String::new(),
+        1..=MAX_OPEN_ROWS => table,
+        many => fold(&format!("{many} plans"), false, &table) + "\n",
+    }
+}
