@@ -17,6 +17,7 @@ use http::{Method, Uri};
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::protocol::receipt::PhaseFailure;
+use plangate_terminal::style::Tone;
 use plangate_wire::{ApiError, ApiErrorBody, RELEASE_HEADER, Reason, Release, RunAnswer, RunView, Shapes};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -27,7 +28,6 @@ use self::signer::Signer;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// How often a request is sent at most.
 pub(crate) const ATTEMPTS: u32 = 6;

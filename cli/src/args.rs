@@ -29,6 +29,7 @@ use std::path::PathBuf;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 use plangate_records::config::DocumentKind;
+use plangate_review::ReviewArguments;
 
 use self::approvers::ApproversCommand;
 use self::audit::Audit;
@@ -204,6 +205,9 @@ pub(crate) enum Command {
         /// An existing folder
         folder: PathBuf,
     },
+    /// Show the findings and the redacted diff of your own plans
+    #[command(after_help = plangate_review::HELP)]
+    Review(ReviewArguments),
     /// Show what a plan document would change
     Project(Project),
     /// Evaluate a policy on a plan document

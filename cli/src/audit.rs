@@ -25,6 +25,7 @@ use plangate_records::audit::{AuditEvent, ChainHead, EventKind};
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::{Actor, Choice, DecisionRecord, Surface};
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::EventView;
 use serde::Serialize;
 
@@ -34,7 +35,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, moment, table};
 use crate::output::console::Console;
-use crate::output::style::{Paint, Tone};
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::run_events;
 

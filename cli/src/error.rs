@@ -5,6 +5,8 @@ use std::io;
 use aws_sdk_s3::error::{ProvideErrorMetadata, SdkError};
 use plangate_base::digest::Digest;
 use plangate_bundle::BundleError;
+use plangate_files::FileError;
+use plangate_files::document_file::DocumentFile;
 use plangate_records::audit::ChainError;
 use plangate_wire::{ApiErrorBody, Reason};
 
@@ -166,6 +168,16 @@ pub(crate) enum CliError {
     Machine(String),
 }
 
+impl From<FileError> for CliError {
+    fn from(error: FileError) -> Self {
+        match error {
+            FileError::Invalid { path, detail } => Self::File { path, detail },
+            FileError::Read { path, source } => Self::Read { path, source },
+            FileError::Write { path, source } => Self::Write { path, source },
+        }
+    }
+}
+
 fn refusal(body: &ApiErrorBody) -> String {
     let message = inert(&body.message);
     let next = body.reason.next_step();
@@ -216,6 +228,16 @@ impl CliError {
             _ => "an unreadable response",
         };
         Self::Store { place: place.to_owned(), detail: detail.to_owned() }
+    }
+
+    /// Adds the line to the API's refusal of a document.
+    pub(crate) fn in_document(mut self, file: &DocumentFile) -> Self {
+        if let Self::Refused(body) = &mut self
+            && body.reason == Reason::InvalidDocument
+        {
+            body.message = file.locate(&body.message);
+        }
+        self
     }
 
     /// The exit code for this error.

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 
 use plangate_records::run::lifecycle::Status;
+use plangate_review::ReviewExit;
 
 /// An exit code. The numbers are stable, and [`HELP`] documents them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,7 +36,8 @@ Exit codes:
   1  error: no connection, an unreadable file, a broken audit chain, a failed
      conformance case
   2  invalid arguments
-  3  refused by the API or by a check on this machine, or `guard` has findings
+  3  refused by the API or by a check on this machine, or `guard` or
+     `review --fail-on` has findings
   4  the run failed
   5  the run was rejected
   6  the run's plan expired
@@ -80,6 +82,17 @@ impl Exit {
             | Status::AwaitingApproval
             | Status::Approved
             | Status::Applying => Self::Waiting,
+        }
+    }
+}
+
+impl From<ReviewExit> for Exit {
+    fn from(exit: ReviewExit) -> Self {
+        match exit {
+            ReviewExit::Passed => Self::Success,
+            ReviewExit::Incomplete => Self::Error,
+            ReviewExit::Usage => Self::Usage,
+            ReviewExit::Failed => Self::Refused,
         }
     }
 }

@@ -1,9 +1,5 @@
 //! Reads the files that a person names, as people save them.
 
-pub(crate) mod document_file;
 pub(crate) mod plan_file;
-pub(crate) mod policy_file;
 pub(crate) mod state_file;
 pub(crate) mod text_file;
-pub(crate) mod typed_time;
-pub(crate) mod yaml;

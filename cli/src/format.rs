@@ -1,7 +1,9 @@
 //! Formats values for people: times, sizes, tables, and text of unknown origin, whose control characters are escaped.
 
 use jiff::tz::TimeZone;
-pub(crate) use plangate_base::display::{age, count, inert, inert_line, moment_utc, quoted_for_shell, shell_word};
+pub(crate) use plangate_base::display::{
+    age, count, inert, inert_json, inert_line, moment_utc, quoted_for_shell, shell_word,
+};
 use plangate_base::time::Timestamp;
 use plangate_plan::provider_target::ProviderTarget;
 use plangate_records::review::verdict::Remark;
@@ -75,28 +77,6 @@ pub(crate) fn freeze(freeze: &FreezeView) -> String {
         FreezeScope::Workspace => "",
     };
     format!("{scope}by {} since {}: {}", inert(&freeze.by), moment(freeze.at), inert(&freeze.reason))
-}
-
-/// Like [`inert`], for JSON on a terminal: JSON's own escapes are used, so that the value stays the same.
-pub(crate) fn inert_json(json: &str) -> String {
-    let mut shown = String::with_capacity(json.len());
-    for c in json.chars() {
-        // JSON strings contain no line feed, so each one is layout.
-        if !c.is_ascii_graphic() && c != '\n' && is_escaped(c) {
-            let mut units = [0; 2];
-            shown.extend(c.encode_utf16(&mut units).iter().map(|unit| format!("\\u{unit:04x}")));
-        } else {
-            shown.push(c);
-        }
-    }
-    shown
-}
-
-/// Whether [`inert`] escapes this character.
-pub(crate) fn is_escaped(c: char) -> bool {
-    let mut units = [0; 4];
-    let text: &str = c.encode_utf8(&mut units);
-    inert(text) != text
 }
 
 /// A table with headings. Each column is as wide as its widest cell, and two spaces separate the columns.

@@ -1,7 +1,5 @@
-//! Writes to the terminal: streams, colours, sheets, the pager and CSV.
+//! Writes to the terminal: streams, interrupts and the pager.
 
 pub(crate) mod console;
 pub(crate) mod interrupt;
 pub(crate) mod pager;
-pub(crate) mod sheet;
-pub(crate) mod style;

@@ -9,6 +9,8 @@ use std::path::Path;
 use plangate_page::{StatusEntry, StatusPage, StatusSection};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Tone;
 use plangate_wire::{ChangesAnswer, Reason, RunsAnswer, WhoamiAnswer};
 use serde::Serialize;
 
@@ -20,8 +22,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::output::sheet::Sheet;
-use crate::output::style::Tone;
 use crate::runs::change::write_html;
 use crate::runs::gravest::{self, GravestFindings};
 use crate::runs::run_list::{self, RunFilter};

@@ -14,6 +14,15 @@ SHIPPED_BUILDS = {
 }
 # Accepted differences, as "crate/feature": why the tests still prove the shipped binary.
 EXCEPTIONS: dict[str, str] = {}
+# `plangate-review` has to build quickly, so it does without shared/features and its HTTP and TLS crates.
+REVIEW_BUILD = {"`cargo install` of plangate-review": ["--package", "plangate-review"]}
+REVIEW_EXCEPTIONS = dict.fromkeys([
+    "clap/unstable-ext", "clap_builder/unstable-ext", "crypto-common/getrandom", "crypto-common/rand_core", "digest/mac", "getrandom/std",
+    "getrandom/sys_rng", "getrandom/wasm_js", "hashbrown/default-hasher", "hashbrown/inline-more", "hybrid-array/alloc", "hybrid-array/subtle",
+    "hybrid-array/zeroize", "icu_locale_core/zerovec", "lazy_static/spin", "lazy_static/spin_no_std", "num-traits/libm", "once_cell/default",
+    "regex-automata/dfa-search", "rustix/pty", "similar/default", "similar/inline", "similar/text", "smallvec/const_generics", "smallvec/const_new",
+    "tinystr/zerovec", "zerotrie/yoke", "zerotrie/zerofrom",
+], "it adds API or picks an equivalent implementation, so a use of it would not compile")
 
 
 def resolve_features(root: pathlib.Path, selection: list[str], edges: str) -> set[tuple[str, frozenset[str]]]:
@@ -38,6 +47,6 @@ def find_differences(root: pathlib.Path, builds: dict[str, list[str]], exception
 
 
 if __name__ == "__main__":
-    if found := find_differences(ROOT, SHIPPED_BUILDS, EXCEPTIONS):
+    if found := find_differences(ROOT, SHIPPED_BUILDS, EXCEPTIONS) + find_differences(ROOT, REVIEW_BUILD, REVIEW_EXCEPTIONS):
         advice = "Enable them in shared/features/Cargo.toml (for the AWS SDK, in Cargo.toml), or give the reason in local/lint/features.py."
         sys.exit("\n".join([*(f"error: {problem}" for problem in found), advice]))

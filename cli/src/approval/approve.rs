@@ -10,6 +10,8 @@ use plangate_overview::{GroupSummary, Marks, TextStyle};
 use plangate_records::run::Choice;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver, Obstacle};
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::sheet::is_narrow;
+use plangate_terminal::style::Tone;
 use plangate_wire::{DecisionRequest, MOST_WORKSPACES, Reason, RunView, WhoamiAnswer};
 
 use crate::api::Api;
@@ -23,8 +25,6 @@ use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
 use crate::output::pager;
-use crate::output::sheet::is_narrow;
-use crate::output::style::Tone;
 use crate::runs::find_run::{Candidates, find_to_decide};
 use crate::runs::follow::{Until, follow, print_outcome};
 use crate::runs::projection::VerifiedProjection;

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use plangate_approval::{APPROVERS_NAMESPACE, Approver, Approvers, ApproversParameter, ApproversSummary, next_version};
 use plangate_base::ids::{Person, WorkspaceId};
 use plangate_records::protocol::keys::approvers_parameter;
+use plangate_terminal::style::{Paint, Tone};
 use serde::Serialize;
 
 use crate::api::credentials;
@@ -18,7 +19,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, shell_word};
 use crate::output::console::Console;
-use crate::output::style::{Paint, Tone};
 
 /// The output with `--json`.
 #[derive(Serialize)]

@@ -3,13 +3,13 @@
 use http::Method;
 use plangate_base::ids::RunId;
 use plangate_records::run::Choice;
+use plangate_terminal::style::Tone;
 use plangate_wire::{DecisionAnswer, DecisionRequest};
 
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
 use crate::format::actor;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// Approves or rejects a run.
 ///

@@ -6,6 +6,7 @@ use plangate_approval::{APPROVAL_NAMESPACE, Approvers, Expected, SignedApproval,
 use plangate_base::digest::Digest;
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::style::Tone;
 use plangate_wire::RunView;
 
 use crate::approval::ssh_key;
@@ -13,7 +14,6 @@ use crate::clock;
 use crate::error::CliError;
 use crate::format::moment;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// Signs the approval of `id`, of which the person has seen the projection with this digest. `None` if the run needs no signature. `key` is the
 /// file of the key, if the arguments name one.

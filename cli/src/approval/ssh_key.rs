@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use plangate_approval::{Approver, PublicKey};
+use plangate_terminal::style::Tone;
 
 use crate::error::CliError;
 use crate::files::text_file::read_file;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// The variable with the file of the key.
 const VARIABLE: &str = "PLANGATE_SSH_KEY";

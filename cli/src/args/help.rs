@@ -51,7 +51,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
     ("Audit", &["audit", "annotate"]),
     (
         "Without the API",
-        &["docs", "project", "guard", "bundle", "conformance", "break-glass", "schema", "completions", "man"],
+        &["review", "docs", "project", "guard", "bundle", "conformance", "break-glass", "schema", "completions", "man"],
     ),
 ];
 

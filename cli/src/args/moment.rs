@@ -3,8 +3,7 @@
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use plangate_base::time::Timestamp;
-
-use crate::files::typed_time;
+use plangate_files::typed_time;
 
 /// The first second that `text` names. A day is one in UTC, as all times of the audit.
 pub(super) fn first_moment(text: &str) -> Result<Timestamp, String> {

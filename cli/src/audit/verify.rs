@@ -7,6 +7,7 @@ use plangate_base::schema;
 use plangate_base::schema::catalog::{Catalog, Side};
 use plangate_records::audit::Chain;
 use plangate_records::audit::history::{Report, Verifier};
+use plangate_terminal::style::{Paint, Tone};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -20,7 +21,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, moment};
 use crate::output::console::Console;
-use crate::output::style::{Paint, Tone};
 
 /// How many signed runs people see. JSON has all.
 const SHOWN: usize = 20;

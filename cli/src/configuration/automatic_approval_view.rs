@@ -4,11 +4,11 @@ use plangate_records::config::approval_budget::SpentBudget;
 use plangate_records::review::verdict::Judgement;
 use plangate_records::run::Choice;
 use plangate_records::run::shadow_review::{Difference, ShadowComparison};
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Tone;
 use serde_json::Value;
 
 use crate::format::{count, inert, moment};
-use crate::output::sheet::Sheet;
-use crate::output::style::Tone;
 
 /// How many runs are shown. `--json` has all of them.
 const SHOWN: usize = 10;

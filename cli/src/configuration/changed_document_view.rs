@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use plangate_records::config::DocumentKind;
 use plangate_records::config::effect::Effect;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{ChangedDocumentView, DocumentAction};
 use serde_json::Value;
 
 use crate::configuration::document_diff::document_diff;
 use crate::format::inert;
-use crate::output::style::{Paint, Tone};
 
 /// The kind and the id of a document. A workspace has its name first: `workspace payments (ws-0123456789abcdef)`.
 pub(crate) fn name(kind: DocumentKind, id: &str, spec: Option<&Value>) -> String {

@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use plangate_files::document_file::{DocumentFile, documents};
+use plangate_files::yaml::{Written, utf8};
 use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentProblem, FolderDocument};
 use serde::Serialize;
 use serde_json::Value;
 
 use crate::error::CliError;
-use crate::files::document_file::{DocumentFile, documents};
 use crate::files::text_file::read_text;
-use crate::files::yaml::{Written, utf8};
 use crate::format::inert;
 
 /// The maximum size of a file, in bytes.

@@ -1,12 +1,12 @@
 //! What changes in a configuration document, as a comparison of lines.
 
+use plangate_files::yaml;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::FolderDocument;
 use serde_json::json;
 use similar::{ChangeTag, TextDiff};
 
-use crate::files::yaml;
 use crate::format::inert_line;
-use crate::output::style::{Paint, Tone};
 
 /// How many lines are shown around a change.
 const CONTEXT: usize = 3;

@@ -1,16 +1,16 @@
 //! Configuration documents for people: one as YAML, which `put` and `edit` read, or many in a table.
 
 use plangate_base::time::Timestamp;
+use plangate_files::yaml;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{Document, DocumentAnswer, FreezeScope, WorkspaceStatus};
 use serde_json::{Map, Value, json};
 
 use crate::configuration::workspace_view;
-use crate::files::yaml;
 use crate::format::{age, inert, table};
-use crate::output::sheet::Sheet;
-use crate::output::style::{Paint, Tone};
 
 /// The width of the labels.
 const LABELS: usize = 10;

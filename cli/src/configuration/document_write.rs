@@ -1,6 +1,7 @@
 //! Writes a configuration document, and reports what became of it.
 
 use http::Method;
+use plangate_files::document_file::DocumentFile;
 use plangate_records::config::DocumentKind;
 use plangate_wire::{DocumentAnswer, DocumentPut};
 
@@ -8,7 +9,6 @@ use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::document_file::DocumentFile;
 use crate::format::inert;
 use crate::output::console::Console;
 
@@ -34,7 +34,7 @@ pub(crate) fn write(
     };
     let path = ["v1", kind.plural(), file.id.as_str()];
     let answer: DocumentAnswer =
-        api.send(&Method::PUT, &path, &request, RetryPolicy::Idempotent).map_err(|error| file.located(error))?;
+        api.send(&Method::PUT, &path, &request, RetryPolicy::Idempotent).map_err(|error| error.in_document(file))?;
     report(console, &answer, if answer.committed { "written" } else { "valid, and not written" })
 }
 

@@ -1,12 +1,12 @@
 //! Shows changes of the configuration that need a second person.
 
 use plangate_base::time::Timestamp;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{ChangeStatus, ChangeView};
 
 use crate::configuration::changed_document_view::{changed_document, effects};
 use crate::configuration::document_diff::document_lines;
 use crate::format::{actor, count, distance, inert, moment, table};
-use crate::output::style::{Paint, Tone};
 
 /// A table of changes.
 pub(crate) fn overview(changes: &[ChangeView], now: Timestamp, paint: Paint) -> String {

@@ -4,12 +4,12 @@ use plangate_records::advice::NextStep;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::state_tracker::ObservedState;
 use plangate_records::state::StateIdentity;
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Tone;
 use plangate_wire::{AdvisedWorkspace, ApplyHoursView, Document, DriftView, KnownView, LockView, SuggestedCommand};
 
 use crate::configuration::automatic_approval_view;
 use crate::format::{self, inert, moment};
-use crate::output::sheet::Sheet;
-use crate::output::style::Tone;
 
 /// Adds what the document contains besides configuration.
 pub(crate) fn add_status(sheet: &mut Sheet, document: &Document) {

@@ -1,115 +1,20 @@
-//! Reads files that a person names on the command line.
+//! The readers of `plangate_files`, with the errors of this binary.
 
-use std::io::Read as _;
 use std::path::Path;
 
-use plangate_bundle::encoding::to_utf8;
+pub(crate) use plangate_files::text_file::PLAN_DOCUMENT_LIMIT;
+use plangate_files::{FileError, text_file};
 
 use crate::error::CliError;
-use crate::format::inert;
 
-/// The maximum size of a plan document, in bytes.
-pub(crate) const PLAN_DOCUMENT_LIMIT: u64 = 256 * 1024 * 1024;
-
-/// Reads a file of at most `limit` bytes; `-` is standard input.
-///
-/// # Errors
-/// The file cannot be read or is larger.
 pub(crate) fn read_file(path: &Path, limit: u64) -> Result<Vec<u8>, CliError> {
-    let bytes = read_beginning(path, limit + 1)?;
-    if bytes.len() as u64 > limit { Err(too_large(path, limit)) } else { Ok(bytes) }
+    Ok(text_file::read_file(path, limit)?)
 }
 
-/// Reads a text file as people save it, of at most `limit` bytes in UTF-8; see [`to_utf8`].
-///
-/// # Errors
-/// The file cannot be read or is larger.
 pub(crate) fn read_text(path: &Path, limit: u64) -> Result<Vec<u8>, CliError> {
-    // In UTF-16, each character has at least two bytes.
-    let most = limit * 2 + 2;
-    let bytes = read_beginning(path, most + 1)?;
-    let is_whole = bytes.len() as u64 <= most;
-    let text = to_utf8(bytes, limit);
-    if is_whole && text.len() as u64 <= limit { Ok(text) } else { Err(too_large(path, limit)) }
+    Ok(text_file::read_text(path, limit)?)
 }
 
-/// Reads the first `length` bytes of a file; `-` is standard input.
-fn read_beginning(path: &Path, length: u64) -> Result<Vec<u8>, CliError> {
-    let mut bytes = Vec::new();
-    let read = if path == Path::new("-") {
-        std::io::stdin().lock().take(length).read_to_end(&mut bytes)
-    } else {
-        std::fs::File::open(path).and_then(|file| file.take(length).read_to_end(&mut bytes))
-    };
-    read.map_err(|source| CliError::read(inert(&path.to_string_lossy()), source))?;
-    Ok(bytes)
-}
-
-fn too_large(path: &Path, limit: u64) -> CliError {
-    invalid(path, format!("more than {limit} bytes"))
-}
-
-/// The error for a file with invalid content.
 pub(crate) fn invalid(path: &Path, detail: impl ToString) -> CliError {
-    CliError::File { path: inert(&path.to_string_lossy()), detail: detail.to_string() }
-}
-
-#[cfg(test)]
-pub(crate) mod tests {
-    use std::io::Write as _;
-
-    use super::*;
-
-    /// The text in each encoding that people save it in, with a name.
-    pub(crate) fn encodings(text: &str) -> Vec<(&'static str, Vec<u8>)> {
-        let units = |mark: bool| [0xfeff].into_iter().take(usize::from(mark)).chain(text.encode_utf16());
-        let gzip = |text: &[u8]| {
-            let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-            encoder.write_all(text).unwrap();
-            encoder.finish().unwrap()
-        };
-        let utf16: Vec<u8> = units(true).flat_map(u16::to_le_bytes).collect();
-        vec![
-            ("UTF-8", text.as_bytes().to_vec()),
-            ("UTF-8 with a mark", format!("\u{feff}{text}").into_bytes()),
-            ("UTF-16 LE without a mark", units(false).flat_map(u16::to_le_bytes).collect()),
-            ("UTF-16 BE without a mark", units(false).flat_map(u16::to_be_bytes).collect()),
-            ("UTF-16 BE", units(true).flat_map(u16::to_be_bytes).collect()),
-            ("gzip", gzip(text.as_bytes())),
-            ("gzip of UTF-16", gzip(&utf16)),
-            ("UTF-16 LE", utf16),
-        ]
-    }
-
-    #[test]
-    fn every_encoding_gives_the_same_text() {
-        let text = "{\"name\": \"größer 🚀\"}\r\n";
-        for (name, bytes) in encodings(text) {
-            assert_eq!(String::from_utf8(to_utf8(bytes, 1000)).unwrap(), text, "{name}");
-        }
-    }
-
-    #[test]
-    fn other_bytes_stay_as_they_are() {
-        let long = encodings(&"x".repeat(2000)).swap_remove(5).1;
-        for bytes in [b"".as_slice(), b"{", b"PK\x03\x04", b"{\0}", b"\xff\xfe\x00\xd8", b"\x1f\x8b\x08", &long] {
-            assert_eq!(to_utf8(bytes.to_vec(), 1000), bytes);
-        }
-    }
-
-    #[test]
-    fn a_limit_is_that_of_the_text_in_utf_8() {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        for length in [100, 101, 500] {
-            for (name, bytes) in encodings(&"x".repeat(length)).into_iter().filter(|(name, _)| !name.contains("gzip")) {
-                std::fs::write(file.path(), bytes).unwrap();
-                match read_text(file.path(), 100) {
-                    Ok(text) => assert_eq!((text.len(), length), (100, 100), "{name}"),
-                    Err(error) => {
-                        assert!(length > 100 && error.to_string().ends_with(": more than 100 bytes"), "{name}: {error}")
-                    }
-                }
-            }
-        }
-    }
+    FileError::invalid(path, detail).into()
 }

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use plangate_files::yaml;
 use plangate_records::config::repository::{Assignment, Workspaces, plain};
 use serde_json::{Value, json};
 
 use crate::error::CliError;
-use crate::files::yaml;
 use crate::repository::settings::SettingsFile;
 
 /// The `text` of `file` with these further workspaces of each folder.

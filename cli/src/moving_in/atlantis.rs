@@ -9,6 +9,7 @@ use std::path::Path;
 
 use plangate_bundle::DEFAULT_WORKSPACE;
 use plangate_bundle::encoding::to_utf8;
+use plangate_files::yaml::{self, Written};
 use plangate_records::config::repository::plain;
 use relative_path::RelativePath;
 use serde_json::Value;
@@ -18,7 +19,6 @@ use super::local_workspace::LocalWorkspace;
 use crate::args::repo::engine_workspace;
 use crate::error::CliError;
 use crate::files::text_file::{invalid, read_text};
-use crate::files::yaml::{self, Written};
 use crate::pull_requests::check::shown;
 
 /// The second name needs a setting of the server, but is common.

@@ -1,6 +1,7 @@
 //! `plangate freeze` and `plangate unfreeze`
 
 use http::Method;
+use plangate_terminal::style::Tone;
 use plangate_wire::{FreezeRequest, GateAnswer, LockView};
 
 use crate::api::{Api, RetryPolicy};
@@ -10,7 +11,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{inert, shell_word};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// Freezes a workspace or the whole control plane.
 ///

@@ -1,5 +1,6 @@
 //! `plangate gate`
 
+use plangate_terminal::style::Tone;
 use plangate_wire::GateAnswer;
 
 use crate::api::Api;
@@ -7,7 +8,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// Shows whether the whole control plane is frozen.
 ///

@@ -4,13 +4,14 @@ use std::io::{IsTerminal, Write};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
+use plangate_terminal::style::{Paint, Tone};
+use plangate_terminal::width::{stderr_width, stdout_width};
 use serde::Serialize;
 
 use crate::error::CliError;
 use crate::format::inert_json;
 use crate::manual::citations;
 use crate::output::pager;
-use crate::output::style::{Paint, Tone};
 
 /// The output streams of this process.
 #[derive(Debug)]
@@ -36,15 +37,14 @@ pub(crate) struct Console {
 }
 
 impl Console {
-    /// The console of this process. It uses colours only on a terminal that supports them and without `NO_COLOR`.
+    /// The console of this process.
     pub(crate) fn of_process(json: bool) -> Self {
-        let plain = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
         let dumb = std::env::var_os("TERM").is_none_or(|term| term == "dumb");
         let (out, err) = (std::io::stdout().is_terminal(), std::io::stderr().is_terminal());
         Self {
             json,
-            paint: Paint(out && !plain && !dumb),
-            err_paint: Paint(err && !plain && !dumb),
+            paint: Paint::for_stream(&std::io::stdout()),
+            err_paint: Paint::for_stream(&std::io::stderr()),
             out_terminal: out,
             err_terminal: err && !dumb,
             in_terminal: std::io::stdin().is_terminal(),
@@ -224,12 +224,12 @@ impl Console {
 
     /// The number of columns for a table on standard output. `None`: a program reads it, so nothing is shortened.
     pub(crate) fn width(&self) -> Option<usize> {
-        named_width().or_else(|| self.out_terminal.then(terminal_width))
+        stdout_width()
     }
 
     /// The number of columns for a line on standard error.
     pub(crate) fn err_width(&self) -> usize {
-        named_width().unwrap_or_else(terminal_width)
+        stderr_width()
     }
 }
 
@@ -239,14 +239,4 @@ fn remember_citation(last: &Mutex<Option<String>>, text: &str) {
     {
         *last = Some(cited.to_owned());
     }
-}
-
-/// The width that the environment sets.
-fn named_width() -> Option<usize> {
-    std::env::var("COLUMNS").ok()?.trim().parse().ok().filter(|columns| *columns > 0)
-}
-
-fn terminal_width() -> usize {
-    let width = terminal_size::terminal_size().map(|(columns, _)| usize::from(columns.0));
-    width.filter(|columns| *columns > 0).unwrap_or(80)
 }

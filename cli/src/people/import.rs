@@ -7,6 +7,7 @@ use std::path::Path;
 use plangate_base::digest::Digest;
 use plangate_base::ids::{DocumentId, Person};
 use plangate_base::suggestion::nearest;
+use plangate_files::yaml;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::group::GroupSpec;
 use plangate_records::config::principal::{IamMatch, PrincipalSpec};
@@ -19,7 +20,6 @@ use crate::args::people::Import;
 use crate::configuration::config_folder::ConfigFolder;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::yaml;
 use crate::format::{bytes, count, inert, shell_word};
 use crate::output::console::Console;
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use include_dir::{Dir, include_dir};
 use plangate_conformance::CaseFiles;
 use plangate_rules::Sandbox;
+use plangate_terminal::style::Tone;
 use serde::Serialize;
 
 use crate::args::offline::Conformance;
@@ -14,7 +15,6 @@ use crate::exit::Exit;
 use crate::files::text_file::{invalid, read_file};
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// The maximum size of a file in a case, in bytes.
 const FILE_LIMIT: u64 = 64 * 1024 * 1024;

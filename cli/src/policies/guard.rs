@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
 use plangate_base::record_format::RecordFormat;
+use plangate_files::policy_file::read_policy;
 use plangate_guardrails::objects::moved_blocks;
 use plangate_guardrails::policy::CustomRules;
 use plangate_guardrails::record::{FindingRecord, GuardrailRecord, RequiredApproval};
@@ -17,19 +18,17 @@ use plangate_plan::provider_target::Setting;
 use plangate_projection::{FORMAT, Projection, ProjectionView, Proof};
 use plangate_records::run::approvers::{in_words, missing};
 use plangate_rules::{Explanation, Sandbox};
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Tone;
 use serde::Serialize;
 
 use crate::args::offline::Guard;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::plan_file::PlanFile;
-use crate::files::policy_file::read_policy;
+use crate::files::plan_file::read_plan;
 use crate::files::text_file::invalid;
 use crate::format::{count, inert, provider};
 use crate::output::console::Console;
-use crate::output::sheet::Sheet;
-use crate::output::style::Tone;
-use crate::runs::facts::add_fact;
 use crate::runs::projection;
 
 /// Evaluates the guardrails of a policy on a plan document. The control plane also knows which resources the workspace
@@ -42,7 +41,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
     if let Some(problem) = never_applies(&policy) {
         return Err(invalid(&args.policy, problem));
     }
-    let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
+    let file = read_plan(console, &args.file, args.configuration.as_deref())?;
     let redactions = policy.withhold().map_err(|error| invalid(&args.policy, error))?;
     let analyzed = file.analyze(&redactions);
     if let Err(error) = &analyzed {
@@ -90,7 +89,7 @@ pub(crate) fn guard(console: &Console, args: &Guard) -> Result<Exit, CliError> {
         let outcome = console.paint.tone(Tone::Wait, "not eligible");
         let mut sheet = Sheet::new(console.paint, "CRITICAL ".len()).within(console.width());
         for finding in &findings {
-            add_fact(&mut sheet, &finding.to_fact());
+            sheet.add_fact(&finding.to_fact());
             sheet.row("", &console.paint.tone(Tone::Dim, &finding.codes()));
         }
         let findings = sheet.into_text();

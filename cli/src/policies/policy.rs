@@ -6,8 +6,10 @@ mod trial;
 use std::path::Path;
 
 use plangate_conformance::policy_tests;
+use plangate_files::policy_file::read_policy;
 use plangate_records::config::DocumentKind;
 use plangate_rules::Sandbox;
+use plangate_terminal::style::Tone;
 use serde_json::json;
 
 use crate::api::Api;
@@ -15,10 +17,8 @@ use crate::args::policies::PolicyCommand;
 use crate::configuration::commands::documents;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::policy_file::read_policy;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// Runs a command about policies.
 ///

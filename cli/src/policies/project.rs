@@ -3,22 +3,22 @@
 use std::path::Path;
 
 use plangate_base::parallel;
+use plangate_files::policy_file::read_policy;
 use plangate_guardrails::providers;
 use plangate_overview::{Overview, redaction_notes};
 use plangate_page::Page;
 use plangate_projection::{FORMAT, Projection};
 use plangate_records::protocol::order::{ORDER_LIMIT, WorkOrder};
 use plangate_secrets::RedactionPolicy;
+use plangate_terminal::style::Tone;
 
 use crate::args::offline::Project;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::plan_file::PlanFile;
-use crate::files::policy_file::read_policy;
+use crate::files::plan_file::read_plan;
 use crate::files::text_file::{invalid, read_file};
 use crate::format;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::runs::{change, projection};
 
 /// The most redacted changes that are explained.
@@ -29,7 +29,7 @@ const MAX_NOTES: usize = 50;
 /// # Errors
 /// The file is not a plan document, or the policy is invalid.
 pub(crate) fn project(console: &Console, args: &Project) -> Result<Exit, CliError> {
-    let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
+    let file = read_plan(console, &args.file, args.configuration.as_deref())?;
     let redactions = match (&args.policy, &args.order) {
         (Some(path), _) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         (None, Some(path)) => redactions_of_order(path)?,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use http::Method;
+use plangate_files::policy_file::{read_policy, read_rules};
 use plangate_projection::FORMAT;
 use plangate_projection::Projection;
 use plangate_projection::own_account;
@@ -12,6 +13,7 @@ use plangate_records::review::verdict::{Judgement, Verdict};
 use plangate_records::rule_sets::{NamedSet, ReviewRules, as_one_module};
 use plangate_rules::{Explanation, Sandbox};
 use plangate_secrets::RedactionPolicy;
+use plangate_terminal::style::Tone;
 use plangate_wire::ReviewerTest;
 use serde_json::json;
 
@@ -20,12 +22,10 @@ use crate::api::{Api, RetryPolicy};
 use crate::args::reviewer::Try;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::plan_file::PlanFile;
-use crate::files::policy_file::{read_policy, read_rules};
+use crate::files::plan_file::read_plan;
 use crate::files::text_file::invalid;
 use crate::format::{inert, remark};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 use crate::runs::{projection, run_view};
 
@@ -85,7 +85,7 @@ pub(crate) fn try_rules(console: &Console, args: &Try) -> Result<Exit, CliError>
         Some(path) => read_policy(path)?.withhold().map_err(|error| invalid(path, error))?,
         None => RedactionPolicy::default(),
     };
-    let file = PlanFile::read(console, &args.file, args.configuration.as_deref())?;
+    let file = read_plan(console, &args.file, args.configuration.as_deref())?;
     let (document, search) = file.analyze(&redactions).map_err(|error| file.explain(&error))?;
     let projected = Projection::new(&search, FORMAT, &document, &redactions);
     let view = projection::view(projected.bytes())?;

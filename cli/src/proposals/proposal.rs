@@ -6,6 +6,7 @@ use plangate_base::purpose::Message;
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_bundle::{Bundle, Source};
 use plangate_records::run::Origin;
+use plangate_terminal::style::Tone;
 use plangate_wire::{BundleAnswer, BundleRequest, ProposeRequest, Reason, RunAnswer};
 
 use crate::api::configuration::ProposedWorkspace;
@@ -14,7 +15,6 @@ use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
 use crate::format::bytes;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::proposals::purpose::Background;
 use crate::proposals::{engine, terragrunt};
 

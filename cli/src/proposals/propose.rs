@@ -2,6 +2,7 @@
 
 use plangate_base::purpose::Message;
 use plangate_base::types::Kind;
+use plangate_terminal::style::Tone;
 use plangate_wire::{ProposeRequest, RunView};
 
 use crate::api::Api;
@@ -13,7 +14,6 @@ use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::proposals::again;
 use crate::proposals::proposal::{self, Proposal};
 use crate::proposals::proposed_values::{assignment, proposed_values};

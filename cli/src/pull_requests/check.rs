@@ -5,6 +5,7 @@ use std::path::Path;
 
 use plangate_bundle::{Limits, Obstacle, SETTINGS_FILE_NAMES, Source, UsageReader, configuration_folders};
 use plangate_records::config::repository::{Assignment, Rule, plain};
+use plangate_terminal::style::Tone;
 use plangate_terragrunt::{examine, read_usage};
 use serde::Serialize;
 
@@ -13,7 +14,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, some_of, table};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::repository::roots::{Role, Roles};
 use crate::repository::settings::SettingsFile;
 use crate::repository::{assigned_values, included, scripts, top};

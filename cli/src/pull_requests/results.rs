@@ -9,6 +9,8 @@ use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_requ
 use plangate_overview::{GroupSummary, RunContext, RunSummary};
 use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Tone;
 use plangate_wire::RunView;
 use serde::Serialize;
 
@@ -23,8 +25,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert, table};
 use crate::output::console::Console;
-use crate::output::sheet::Sheet;
-use crate::output::style::Tone;
 use crate::runs::follow::Until;
 use crate::runs::projection::VerifiedProjection;
 use crate::runs::{engine_error, facts, projection, waiting};
@@ -318,7 +318,7 @@ impl Results<'_> {
         }));
         let mut sheet = Sheet::new(paint, facts::LABELS);
         let group = GroupSummary::new(&Vec::from_iter(&summaries));
-        group.facts.iter().filter(|fact| fact.is_prose()).for_each(|fact| facts::add_fact(&mut sheet, fact));
+        group.facts.iter().filter(|fact| fact.is_prose()).for_each(|fact| sheet.add_fact(fact));
         text += &sheet.into_text();
 
         let untouched = count(self.unaffected.len() as u64, "workspace");

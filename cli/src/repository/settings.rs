@@ -5,13 +5,13 @@ use std::path::Path;
 
 use plangate_bundle::SETTINGS_FILE_NAMES;
 use plangate_bundle::encoding::to_utf8;
+use plangate_files::yaml::{self, Spanned, YamlError};
 use plangate_records::config::repository::RepositorySettings;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
 use crate::error::CliError;
 use crate::files::text_file::read_text;
-use crate::files::yaml::{self, Spanned, YamlError};
 
 /// The maximum size of the settings, in bytes.
 pub(crate) const LIMIT: u64 = 1024 * 1024;
@@ -101,7 +101,7 @@ pub(crate) fn two_files() -> CliError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::text_file::tests::encodings;
+    use plangate_test_inputs::encodings::encodings;
 
     const TEXT: &str = "include:\n  - ./shared/regions.json\nfolders:\n  # the shop\n  environments/*:\n    workspace: shop-*\n    variables:\n      account: 012345678901\n      country: no\n  environments/test/: test\n";
 
@@ -150,7 +150,7 @@ mod tests {
     fn variables_refuse_the_same_numbers_as_in_a_workspace_document() {
         use plangate_records::config::DocumentKind;
 
-        use crate::files::document_file::DocumentFile;
+        use plangate_files::document_file::DocumentFile;
 
         let refused = ["+4915112345678", "0x1F", "0o17", "1_000", "1.10", "1.0", "1e3", ".5", "[1, {a: +2}]"];
         let kept = ["0", "-7", "0.5", "123456789012345678901234567890", "007", "'+49'", "1.2.3", "[1, {a: 2.5}]"];

@@ -9,6 +9,8 @@ use plangate_page::Page;
 use plangate_projection::{ProjectionView, plan_json};
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::sheet::is_narrow;
+use plangate_terminal::style::Paint;
 use plangate_wire::RunView;
 
 use crate::api::Api;
@@ -17,8 +19,6 @@ use crate::clock;
 use crate::error::CliError;
 use crate::format::inert;
 use crate::output::console::Console;
-use crate::output::sheet::is_narrow;
-use crate::output::style::Paint;
 use crate::runs::projection::VerifiedProjection;
 use crate::runs::{facts, projection, state_lock};
 

@@ -2,9 +2,8 @@
 
 use plangate_records::run::confirmation::ConfirmationResult;
 use plangate_records::run::wording::State;
+use plangate_terminal::style::Tone;
 use plangate_wire::RunView;
-
-use crate::output::style::Tone;
 
 /// Whether the apply of a run was confirmed, in one line. `None` if its workspace does not ask for that.
 pub(crate) fn line(view: &RunView) -> Option<(Tone, String)> {

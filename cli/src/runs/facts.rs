@@ -2,10 +2,10 @@
 
 use plangate_base::time::Timestamp;
 use plangate_overview::{Fact, RunSummary};
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Paint;
 
 use crate::format::{distance, moment};
-use crate::output::sheet::Sheet;
-use crate::output::style::Paint;
 
 /// The width of the labels.
 pub(crate) const LABELS: usize = 14;
@@ -46,26 +46,11 @@ pub(crate) fn add_facts(sheet: &mut Sheet, facts: &[Fact], now: Timestamp) {
             Some(at) => format!("{} {}", fact.text, moment(at)),
             None => fact.text.clone(),
         };
-        add_fact(
-            sheet,
-            &Fact {
-                label: if fact.label == last && !fact.is_finding() { "" } else { fact.label },
-                text,
-                ..fact.clone()
-            },
-        );
+        sheet.add_fact(&Fact {
+            label: if fact.label == last && !fact.is_finding() { "" } else { fact.label },
+            text,
+            ..fact.clone()
+        });
         last = fact.label;
     }
-}
-
-/// Adds one fact, without its time.
-pub(crate) fn add_fact(sheet: &mut Sheet, fact: &Fact) {
-    let mut text = sheet.weighted(fact.weight, &fact.text);
-    let mut location = fact.location();
-    if !fact.is_finding() && !location.is_empty() {
-        text += &format!(" ({})", std::mem::take(&mut location));
-    }
-
-    sheet.row(fact.label, &text);
-    [&location, &fact.detail].into_iter().filter(|line| !line.is_empty()).for_each(|line| sheet.row("", line));
 }

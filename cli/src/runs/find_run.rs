@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::RunId;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::style::Tone;
 use plangate_wire::RunView;
 
 use crate::api::Api;
@@ -12,7 +13,6 @@ use crate::clock;
 use crate::error::CliError;
 use crate::format::distance;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::runs::gravest::GravestFindings;
 use crate::runs::run_list::{self, RunFilter};
 use crate::runs::run_table::RunTable;

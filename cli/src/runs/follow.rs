@@ -10,6 +10,7 @@ use plangate_records::config::DocumentKind;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::state::StateIdentity;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{RunAnswer, RunView};
 
 use crate::api::Api;
@@ -20,7 +21,6 @@ use crate::exit::Exit;
 use crate::format::{actor, age, inert, moment, span, time_of_day};
 use crate::output::console::Console;
 use crate::output::interrupt::Interruptible;
-use crate::output::style::{Paint, Tone};
 use crate::runs::log_tail::LogTail;
 use crate::runs::{change, confirmation, engine_error, projection, state_lock, waiting};
 

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 
 use plangate_base::ids::RunId;
 use plangate_overview::TopFinding;
+use plangate_terminal::style::Paint;
 use plangate_wire::RunView;
 
 use crate::api::Api;
 use crate::api::parallel::in_parallel;
-use crate::output::style::Paint;
 use crate::runs::projection;
 
 /// The most projections that are read for one list.

@@ -5,11 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use plangate_base::time::Timestamp;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::sheet::wrapped;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::RunView;
 
 use crate::format::{age, inert, short_moment, table};
-use crate::output::sheet::wrapped;
-use crate::output::style::{Paint, Tone};
 use crate::runs::confirmation;
 use crate::runs::gravest::{self, GravestFindings};
 use crate::runs::run_list::workspace_name;

@@ -2,6 +2,7 @@
 
 use plangate_base::time::Timestamp;
 use plangate_base::types::LockFile;
+use plangate_base::types::StoredObject;
 use plangate_overview::{Judged, NOT_COMPARED, RunSummary, explain, finding, settings};
 use plangate_records::advice::either;
 use plangate_records::protocol::approvers::ApproversSummary;
@@ -12,11 +13,12 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{
     Actor, Agreement, ApplyRecord, Choice, DecisionRecord, FailedPlan, Origin, PlanRecord, Proposer, Run,
 };
+use plangate_records::state::StateIdentity;
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{AnnotationView, QueueView, RunView};
 
 use crate::format::{self, actor, bytes, count, distance, inert, moment, remark, span};
-use crate::output::sheet::Sheet;
-use crate::output::style::{Paint, Tone};
 use crate::runs::confirmation;
 use crate::runs::facts::{LABELS, add_facts, time};
 use crate::runs::state_lock;
@@ -234,7 +236,7 @@ fn add_head(sheet: &mut Sheet, view: &RunView, now: Timestamp) {
         sheet.row("ended at", &format!("{}, after {}", moment(ended), span(run.proposed_at.seconds_until(ended))));
     }
     if !run.unlocks() {
-        sheet.object("bundle", &run.bundle);
+        add_object(sheet, "bundle", &run.bundle);
     }
     add_purge(sheet, view);
 }
@@ -273,15 +275,15 @@ fn add_plan(sheet: &mut Sheet, view: &RunView, plan: &PlanRecord, now: Timestamp
         run.provider_versions.iter().map(|one| inert(&format!("{} {}", one.provider, one.version))),
     );
     add_list(sheet, "warnings", run.engine_warnings.iter().map(|all| inert(&all.to_string())));
-    sheet.object("artifact", &plan.artifact);
-    sheet.object("document", &plan.document);
+    add_object(sheet, "artifact", &plan.artifact);
+    add_object(sheet, "document", &plan.document);
     match (&view.whole_projection, &run.projection) {
         (Some(whole), _) => sheet.row("projection", &format!("{} ({})", whole.digest, bytes(whole.bytes))),
-        (None, Some(projection)) => sheet.object("projection", &projection.object),
+        (None, Some(projection)) => add_object(sheet, "projection", &projection.object),
         (None, None) => {}
     }
     sheet.row("lock file", &lock_file(&plan.lock_file));
-    sheet.state("state", &plan.state);
+    add_state(sheet, "state", &plan.state);
     if let Some(change) = run.external_change() {
         let text = sheet.tone(Tone::Bad, "changed outside plangate");
         sheet.row("", &format!("{text} since {} recorded it", change.before.run));
@@ -465,10 +467,10 @@ fn add_apply(sheet: &mut Sheet, apply: &ApplyRecord) {
         sheet.row("exit code", &code.to_string());
     }
     if let Some(state) = &apply.state_before {
-        sheet.state("state before", state);
+        add_state(sheet, "state before", state);
     }
     if let Some(state) = &apply.state_after {
-        sheet.state("state after", state);
+        add_state(sheet, "state after", state);
     }
     if let Some(object) = &apply.errored_state {
         let address = sheet.tone(Tone::Bad, &inert(&format!("s3://{}/{}", object.bucket, object.key)));
@@ -493,6 +495,26 @@ fn add_remaining_lock(sheet: &mut Sheet, run: &Run, now: Timestamp) {
         sheet.row("state lock", &text);
         if let Some(command) = run.remove_lock_command(lock) {
             sheet.row("", &format!("if no process uses the state any more: {}", inert(&command)));
+        }
+    }
+}
+
+/// Digest, size and version of a stored object.
+fn add_object(sheet: &mut Sheet, label: &str, object: &StoredObject) {
+    sheet.row(label, &format!("{} ({})", object.digest, bytes(object.bytes)));
+    if let Some(version) = &object.version_id {
+        sheet.row("", &format!("version {}", inert(version)));
+    }
+}
+
+/// The identity of a Terraform state.
+fn add_state(sheet: &mut Sheet, label: &str, state: &StateIdentity) {
+    match state {
+        StateIdentity::None => sheet.row(label, "no state"),
+        StateIdentity::Present { lineage, serial, version_id, digest } => {
+            sheet.row(label, &format!("serial {serial} of lineage {}", inert(lineage)));
+            sheet.row("", &format!("version {}", inert(version_id)));
+            sheet.row("", &digest.to_string());
         }
     }
 }

@@ -40,7 +40,7 @@ fn a_plan_in_any_encoding_has_the_projection_of_the_clean_file() {
     save("warned.json", warned.as_bytes());
     let found = said(top.path(), &["project", "warned.json"]);
     assert_eq!((found.code, &found.out), (0, &expected.out));
-    let note = "note: skipped text around the plan document: `Warning: \\u{1b}[31mno configuration file`\n";
+    let note = "note: skipped text around the plan JSON\n";
     assert_eq!(found.err, format!("{note}{}", expected.err));
     save("wrapped.json", format!("[command]/bin/terraform show -json\n{PLAN}\n::debug::0\n").as_bytes());
     let found = said(top.path(), &["project", "wrapped.json"]);

@@ -101,3 +101,27 @@ pub fn age(seconds: u32) -> String {
 pub fn count(number: u64, noun: &str) -> String {
     if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
 }
+
+/// Like [`inert`], for JSON on a terminal: JSON's own escapes are used, so that the value stays the same.
+#[must_use]
+pub fn inert_json(json: &str) -> String {
+    let mut shown = String::with_capacity(json.len());
+    for c in json.chars() {
+        // JSON strings contain no line feed, so each one is layout.
+        if !c.is_ascii_graphic() && c != '\n' && is_escaped(c) {
+            let mut units = [0; 2];
+            shown.extend(c.encode_utf16(&mut units).iter().map(|unit| format!("\\u{unit:04x}")));
+        } else {
+            shown.push(c);
+        }
+    }
+    shown
+}
+
+/// Whether [`inert`] escapes this character.
+#[must_use]
+pub fn is_escaped(c: char) -> bool {
+    let mut units = [0; 4];
+    let text: &str = c.encode_utf8(&mut units);
+    inert(text) != text
+}

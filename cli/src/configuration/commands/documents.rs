@@ -1,6 +1,7 @@
 //! `plangate policy`, `grant`, `principal`, `group` and `profile`, and the same commands for workspaces: get, put, edit, list and delete
 //! configuration documents.
 
+use plangate_files::document_file::DocumentFile;
 use plangate_records::config::DocumentKind;
 use plangate_wire::{Document, DocumentAnswer, DocumentsAnswer, Reason};
 
@@ -15,7 +16,6 @@ use crate::configuration::document_view;
 use crate::configuration::document_write::{report, write};
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::document_file::DocumentFile;
 use crate::output::console::Console;
 
 /// Runs a command about documents of a kind.

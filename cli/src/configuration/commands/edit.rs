@@ -5,7 +5,9 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::Command;
 
+use plangate_files::document_file::{DocumentFile, FILE_LIMIT};
 use plangate_records::config::DocumentKind;
+use plangate_terminal::style::Paint;
 use plangate_wire::{ApiErrorBody, Document, Reason};
 
 use crate::api::Api;
@@ -13,12 +15,10 @@ use crate::api::configuration::document;
 use crate::configuration::{document_view, document_write};
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::document_file::{DocumentFile, FILE_LIMIT};
 use crate::files::text_file::read_text;
 use crate::format::inert;
 use crate::output::console::Console;
 use crate::output::interrupt::leave_terminal_to;
-use crate::output::style::Paint;
 
 /// What the lines with the last error begin with.
 const ERROR: &str = "# error: ";

@@ -1,17 +1,17 @@
 //! `plangate whoami`
 
+use plangate_files::yaml;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
+use plangate_terminal::sheet::Sheet;
+use plangate_terminal::style::Tone;
 use plangate_wire::WhoamiAnswer;
 use serde_json::json;
 
 use crate::api::Api;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::yaml;
 use crate::format::{inert, moment};
 use crate::output::console::Console;
-use crate::output::sheet::Sheet;
-use crate::output::style::Tone;
 
 /// The width of the labels.
 const LABELS: usize = 8;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use plangate_terminal::style::Tone;
 use serde::Serialize;
 
 use super::survey::Survey;
@@ -13,7 +14,6 @@ use crate::format::{count, inert, shell_word, table};
 use crate::moving_in::local_workspace::{LocalWorkspace, listed};
 use crate::moving_in::readers::{Blocks, Readers};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::pull_requests::check::shown;
 
 /// The output with `--json`.

@@ -7,6 +7,7 @@ use plangate_guardrails::record::FindingRecord;
 use plangate_guardrails::toggles::ReassemblyRules;
 use plangate_plan::address::type_of_address;
 use plangate_records::config::DocumentKind;
+use plangate_terminal::style::Tone;
 use plangate_wire::RunView;
 use serde::Serialize;
 
@@ -18,7 +19,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{inert, table};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::runs::run_list::{self, RunFilter};
 
 /// How many runs are read at most.

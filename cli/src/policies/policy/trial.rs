@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use http::Method;
+use plangate_files::policy_file::PolicyFile;
 use plangate_guardrails::record::FindingRecord;
 use plangate_overview::Judged;
+use plangate_terminal::style::Tone;
 use plangate_wire::{NotJudged, RunView, TrialAnswer, TrialRequest, TrialResult};
 use serde::Serialize;
 
@@ -13,11 +15,9 @@ use crate::api::{Api, RetryPolicy};
 use crate::args::policies::TryPolicy;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::policy_file::PolicyFile;
 use crate::files::text_file::invalid;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::runs::run_list::{self, RunFilter};
 
 /// How many runs are read to find those with the policy.

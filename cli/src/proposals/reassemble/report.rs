@@ -11,12 +11,12 @@ use plangate_overview::Judged;
 use plangate_records::config::workspace::Variants;
 use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::style::Tone;
 use serde::Serialize;
 
 use crate::error::CliError;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// The variables of a toggle, and what they avoid.
 #[derive(Debug, Serialize)]

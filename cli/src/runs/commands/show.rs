@@ -6,6 +6,7 @@ use plangate_overview::RunSummary;
 use plangate_page::{Page, RunPart};
 use plangate_projection::ProjectionView;
 use plangate_records::run::lifecycle::Status;
+use plangate_terminal::style::Tone;
 use plangate_wire::{AnnotationView, ProjectionAnswer, RunView};
 use serde::Serialize;
 
@@ -15,7 +16,6 @@ use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
-use crate::output::style::Tone;
 use crate::runs::find_run::{Candidates, find};
 use crate::runs::old_masking;
 use crate::runs::projection::VerifiedProjection;

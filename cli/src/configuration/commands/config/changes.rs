@@ -2,6 +2,7 @@
 
 use http::Method;
 use plangate_base::ids::ChangeId;
+use plangate_terminal::style::Tone;
 use plangate_wire::{
     ChangeAnswer, ChangeChoice, ChangeDecisionRequest, ChangeStatus, ChangeView, ChangesAnswer, Reason,
 };
@@ -14,7 +15,6 @@ use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{count, inert};
 use crate::output::console::Console;
-use crate::output::style::Tone;
 
 /// Lists the changes that wait and those that ended in the last week, or shows one.
 pub(super) fn changes(api: &Api<'_>, console: &Console, change: Option<&ChangeId>) -> Result<Exit, CliError> {

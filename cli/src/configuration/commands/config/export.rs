@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use plangate_files::yaml;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::profile::ProfileUse;
 use plangate_records::config::source::Source;
@@ -15,7 +16,6 @@ use crate::api::parallel::in_parallel;
 use crate::args::config::ConfigExport;
 use crate::error::CliError;
 use crate::exit::Exit;
-use crate::files::yaml;
 use crate::format::{count, inert};
 use crate::output::console::Console;
 

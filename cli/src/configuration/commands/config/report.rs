@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use plangate_base::digest::Digest;
 use plangate_base::ids::ChangeId;
+use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{
     ChangedDocumentView, ConfigurationAnswer, DocumentAction, DocumentProgress, DocumentResult, Reason,
 };
@@ -13,7 +14,6 @@ use crate::configuration::changed_document_view::{changed_document, effects, nam
 use crate::configuration::config_folder::{ConfigFolder, Problem};
 use crate::exit::Exit;
 use crate::format::{count, inert};
-use crate::output::style::{Paint, Tone};
 
 /// How many problems with the same reason are shown to people.
 const SHOWN_PROBLEMS: usize = 20;

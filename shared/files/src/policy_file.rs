@@ -7,16 +7,16 @@ use plangate_guardrails::policy::{CUSTOM_RULES_LIMIT, CustomRules, Policy};
 use plangate_guardrails::useless_patterns;
 use plangate_records::config::DocumentKind;
 
-use crate::error::CliError;
-use crate::files::document_file::{DocumentFile, FILE_LIMIT};
-use crate::files::text_file::{invalid, read_text};
-use crate::files::yaml::{YamlError, utf8};
+use crate::document_file::{DocumentFile, FILE_LIMIT};
+use crate::error::FileError;
+use crate::text_file::read_text;
+use crate::yaml::{YamlError, utf8};
 
 /// A policy in a file.
-pub(crate) struct PolicyFile {
+pub struct PolicyFile {
     /// The id, if the file has the whole document.
-    pub(crate) id: Option<String>,
-    pub(crate) policy: Policy,
+    pub id: Option<String>,
+    pub policy: Policy,
 }
 
 impl PolicyFile {
@@ -24,12 +24,12 @@ impl PolicyFile {
     ///
     /// # Errors
     /// The file cannot be read or is not a policy.
-    pub(crate) fn read(path: &Path) -> Result<Self, CliError> {
+    pub fn read(path: &Path) -> Result<Self, FileError> {
         let bytes = read_text(path, FILE_LIMIT)?;
         if path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("rego")) {
             return Ok(Self { id: None, policy: rules_alone(path, bytes)? });
         }
-        utf8(bytes).and_then(|text| Self::parse(&text)).map_err(|error| invalid(path, error))
+        utf8(bytes).and_then(|text| Self::parse(&text)).map_err(|error| FileError::invalid(path, error))
     }
 
     fn parse(text: &str) -> Result<Self, YamlError> {
@@ -51,15 +51,15 @@ impl PolicyFile {
 ///
 /// # Errors
 /// The file cannot be read or is not a policy.
-pub(crate) fn read_policy(path: &Path) -> Result<Policy, CliError> {
+pub fn read_policy(path: &Path) -> Result<Policy, FileError> {
     PolicyFile::read(path).map(|file| file.policy)
 }
 
 /// The default policy with the rules of one file.
-fn rules_alone(path: &Path, bytes: Vec<u8>) -> Result<Policy, CliError> {
+fn rules_alone(path: &Path, bytes: Vec<u8>) -> Result<Policy, FileError> {
     let modules = [module(path, bytes)?].into();
     let policy = Policy { own_rules: Some(CustomRules { modules }), ..Policy::default() };
-    policy.validate().map_err(|error| invalid(path, error))?;
+    policy.validate().map_err(|error| FileError::invalid(path, error))?;
     Ok(policy)
 }
 
@@ -67,24 +67,24 @@ fn rules_alone(path: &Path, bytes: Vec<u8>) -> Result<Policy, CliError> {
 ///
 /// # Errors
 /// A file cannot be read, or they are too large.
-pub(crate) fn read_rules(paths: &[PathBuf]) -> Result<CustomRules, CliError> {
+pub fn read_rules(paths: &[PathBuf]) -> Result<CustomRules, FileError> {
     let mut modules = BTreeMap::new();
     for path in paths {
         let (name, text) = module(path, read_text(path, CUSTOM_RULES_LIMIT as u64 * 2)?)?;
         if modules.insert(name, text).is_some() {
-            return Err(invalid(path, "another file has the same name"));
+            return Err(FileError::invalid(path, "another file has the same name"));
         }
     }
     let rules = CustomRules { modules };
     let policy = Policy { own_rules: Some(rules.clone()), ..Policy::default() };
     let last = paths.last().map_or(Path::new("rules"), PathBuf::as_path);
-    policy.validate().map_err(|error| invalid(last, error))?;
+    policy.validate().map_err(|error| FileError::invalid(last, error))?;
     Ok(rules)
 }
 
 /// The name and the text of a Rego module.
-fn module(path: &Path, bytes: Vec<u8>) -> Result<(String, String), CliError> {
-    let text = utf8(bytes).map_err(|error| invalid(path, error))?;
+fn module(path: &Path, bytes: Vec<u8>) -> Result<(String, String), FileError> {
+    let text = utf8(bytes).map_err(|error| FileError::invalid(path, error))?;
     let name = path.file_stem().unwrap_or_default().to_string_lossy();
     // The name only appears in messages, and a policy restricts its letters.
     let name: String =

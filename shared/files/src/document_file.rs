@@ -3,33 +3,33 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use plangate_base::display::inert;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::published_schema::{self, ScalarType, field_pointer};
-use plangate_wire::{FolderDocument, Reason};
+use plangate_wire::FolderDocument;
 use serde_json::Value;
 
-use crate::error::CliError;
-use crate::files::text_file::{invalid, read_text};
-use crate::files::typed_time;
-use crate::files::yaml::{self, Written, YamlError};
-use crate::format::inert;
+use crate::error::FileError;
+use crate::text_file::read_text;
+use crate::typed_time;
+use crate::yaml::{self, Written, YamlError};
 
 /// The maximum size of a file, in bytes. The whole answer of the API is larger than its document.
-pub(crate) const FILE_LIMIT: u64 = 1024 * 1024;
+pub const FILE_LIMIT: u64 = 1024 * 1024;
 /// The objects that `get --json` prints of a document besides its content. They cannot be written.
 const READ_ONLY: [&str; 8] =
     ["source", "profile", "status", "lock", "known", "drift", "automatic_approvals", "shadow_reviews"];
 
 /// A document in a file.
 #[derive(Debug, Clone)]
-pub(crate) struct DocumentFile {
+pub struct DocumentFile {
     /// The id.
-    pub(crate) id: String,
-    pub(crate) namespace: String,
-    pub(crate) owner: String,
-    pub(crate) spec: Value,
+    pub id: String,
+    pub namespace: String,
+    pub owner: String,
+    pub spec: Value,
     /// The etag, if the file has one.
-    pub(crate) etag: Option<String>,
+    pub etag: Option<String>,
     /// The name of the file.
     name: String,
     /// Where each part is written. The spec begins at `/spec`.
@@ -41,9 +41,10 @@ impl DocumentFile {
     ///
     /// # Errors
     /// The file cannot be read, or is not such a document.
-    pub(crate) fn read(path: &Path, kind: DocumentKind) -> Result<Self, CliError> {
+    pub fn read(path: &Path, kind: DocumentKind) -> Result<Self, FileError> {
         let text = yaml::utf8(read_text(path, FILE_LIMIT)?);
-        let mut file = text.and_then(|text| Self::parse(&text, kind)).map_err(|error| invalid(path, error))?;
+        let mut file =
+            text.and_then(|text| Self::parse(&text, kind)).map_err(|error| FileError::invalid(path, error))?;
         file.name = inert(&path.to_string_lossy());
         Ok(file)
     }
@@ -52,7 +53,7 @@ impl DocumentFile {
     ///
     /// # Errors
     /// The text is not such a document.
-    pub(crate) fn parse(text: &str, kind: DocumentKind) -> Result<Self, YamlError> {
+    pub fn parse(text: &str, kind: DocumentKind) -> Result<Self, YamlError> {
         let mut documents = documents(text)?;
         let Some(written) = documents.pop() else { return Err(YamlError::new(None, "there is no document")) };
         if !documents.is_empty() {
@@ -68,7 +69,7 @@ impl DocumentFile {
     ///
     /// # Errors
     /// The text has no such spec, or several.
-    pub(crate) fn parse_spec(text: &str, kind: DocumentKind) -> Result<Self, YamlError> {
+    pub fn parse_spec(text: &str, kind: DocumentKind) -> Result<Self, YamlError> {
         let is_kind = |named: &Value| named.as_str().is_some_and(|named| is_named(kind, named));
         let mut documents = documents(text)?;
         documents.retain(|written| written.value.get("kind").is_none_or(is_kind));
@@ -98,7 +99,7 @@ impl DocumentFile {
     ///
     /// # Errors
     /// It is not such a document.
-    pub(crate) fn of(mut written: Written, kind: DocumentKind) -> Result<Self, YamlError> {
+    pub fn of(mut written: Written, kind: DocumentKind) -> Result<Self, YamlError> {
         let error = |line: Option<&u64>, problem: String| YamlError::new(line.copied(), problem);
         let Value::Object(mut fields) = written.value.take() else {
             return Err(error(
@@ -192,28 +193,23 @@ impl DocumentFile {
         })
     }
 
-    /// The refusal of this document, with the line of the field that it names.
-    pub(crate) fn located(&self, error: CliError) -> CliError {
-        let CliError::Refused(mut body) = error else { return error };
-        if body.reason == Reason::InvalidDocument {
-            let (message, line) = self.line_in(&body.message);
-            let file = if self.name.is_empty() { String::new() } else { format!("`{}`: ", self.name) };
-            body.message = match line {
-                Some(line) => format!("{file}line {line}: {message}"),
-                None => message,
-            };
+    /// Adds the file and the line to a message that names a field of this document.
+    pub fn locate(&self, message: &str) -> String {
+        let file = if self.name.is_empty() { String::new() } else { format!("`{}`: ", self.name) };
+        match self.line_in(message) {
+            (message, Some(line)) => format!("{file}line {line}: {message}"),
+            (message, None) => message,
         }
-        CliError::Refused(body)
     }
 
     /// A message about the document, and the line that it is about, if the message names a field.
-    pub(crate) fn line_in(&self, message: &str) -> (String, Option<u64>) {
+    pub fn line_in(&self, message: &str) -> (String, Option<u64>) {
         let (message, place) = self.place_in(message);
         (message, place.and_then(|place| self.written.lines.get(&place).copied()))
     }
 
     /// The document as it is in a folder.
-    pub(crate) fn in_folder(&self, kind: DocumentKind) -> FolderDocument {
+    pub fn in_folder(&self, kind: DocumentKind) -> FolderDocument {
         let Self { id, namespace, owner, spec, .. } = self.clone();
         FolderDocument { kind, id, namespace, owner, spec }
     }
@@ -293,7 +289,7 @@ fn truth(word: &str) -> Option<bool> {
 ///
 /// # Errors
 /// The text is neither.
-pub(crate) fn documents(text: &str) -> Result<Vec<Written>, YamlError> {
+pub fn documents(text: &str) -> Result<Vec<Written>, YamlError> {
     let documents = match serde_json::from_str(text) {
         Ok(value) => {
             // YAML finds the lines, and fields that are there twice. It has no control characters, not even in texts.
@@ -399,7 +395,6 @@ fn pointer_at(value: &Value, column: usize) -> String {
 mod tests {
     use plangate_base::untrusted;
     use plangate_records::config::grant::GrantSpec;
-    use plangate_wire::ApiErrorBody;
     use serde_json::json;
 
     use super::*;
@@ -559,14 +554,6 @@ mod tests {
         let spec = own.spec.to_string();
         let column = |part: &str| spec.find(part).unwrap() + part.len();
         let with_profile = read(DocumentKind::Workspace, &format!("{text}  profile: standard\n"));
-        let located = |file: &DocumentFile, message: &str| {
-            let body =
-                ApiErrorBody { reason: Reason::InvalidDocument, message: message.to_owned(), details: Value::Null };
-            match file.located(CliError::Refused(Box::new(body))) {
-                CliError::Refused(body) => body.message,
-                error => panic!("{error}"),
-            }
-        };
         for (file, message, expected) in [
             (
                 &own,
@@ -608,7 +595,7 @@ mod tests {
                 "line 8: `spec` has `engine.version`, which the profile fixes; it leaves open: name",
             ),
         ] {
-            assert_eq!(located(file, &message), expected);
+            assert_eq!(file.locate(&message), expected);
         }
     }
 }

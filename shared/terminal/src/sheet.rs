@@ -1,22 +1,19 @@
 //! Labelled values in two columns, grouped under headings.
 
-use plangate_base::types::StoredObject;
-use plangate_overview::Weight;
-use plangate_records::state::StateIdentity;
+use plangate_overview::{Fact, Weight};
 
-use crate::format::{bytes, inert};
-use crate::output::style::{Paint, Tone};
+use crate::style::{Paint, Tone};
 
 /// The fewest columns for values, however narrow the terminal is.
 const MIN_ROOM: usize = 30;
 
 /// Whether a terminal has no room for a column of values, as on a phone.
-pub(crate) fn is_narrow(width: Option<usize>) -> bool {
+pub fn is_narrow(width: Option<usize>) -> bool {
     width.is_some_and(|columns| columns < 60)
 }
 
 /// The text in lines that have at most `room` columns, where its words allow that.
-pub(crate) fn wrapped(text: &str, room: usize) -> Vec<String> {
+pub fn wrapped(text: &str, room: usize) -> Vec<String> {
     wrapped_after(0, text, room)
 }
 
@@ -48,7 +45,7 @@ fn columns(text: &str) -> usize {
 }
 
 /// A text that grows by headings and rows.
-pub(crate) struct Sheet {
+pub struct Sheet {
     text: String,
     paint: Paint,
     label_width: usize,
@@ -57,28 +54,28 @@ pub(crate) struct Sheet {
 
 impl Sheet {
     /// An empty sheet whose labels take `label_width` characters.
-    pub(crate) const fn new(paint: Paint, label_width: usize) -> Self {
+    pub const fn new(paint: Paint, label_width: usize) -> Self {
         Self { text: String::new(), paint, label_width, width: None }
     }
 
     /// The same sheet, with values that continue on the next line instead of exceeding the width of the terminal.
-    pub(crate) fn within(self, width: Option<usize>) -> Self {
+    pub fn within(self, width: Option<usize>) -> Self {
         let label_width = if is_narrow(width) { 0 } else { self.label_width };
         Self { label_width, width, ..self }
     }
 
     /// A text in the colour of its tone.
-    pub(crate) fn tone(&self, tone: Tone, text: &str) -> String {
+    pub fn tone(&self, tone: Tone, text: &str) -> String {
         self.paint.tone(tone, text)
     }
 
     /// A text in the colour of its weight.
-    pub(crate) fn weighted(&self, weight: Weight, text: &str) -> String {
+    pub fn weighted(&self, weight: Weight, text: &str) -> String {
         self.paint.weighted(weight, text)
     }
 
     /// A heading, after an empty line unless it is the first.
-    pub(crate) fn heading(&mut self, heading: &str) {
+    pub fn heading(&mut self, heading: &str) {
         if !self.text.is_empty() {
             self.text.push('\n');
         }
@@ -87,7 +84,7 @@ impl Sheet {
     }
 
     /// A label and its value. An empty label continues the row above.
-    pub(crate) fn row(&mut self, label: &str, value: &str) {
+    pub fn row(&mut self, label: &str, value: &str) {
         let indent = self.label_width + 3;
         // A label that is wider than its column takes room from the first line.
         let excess = label.chars().count().saturating_sub(self.label_width);
@@ -99,33 +96,25 @@ impl Sheet {
     }
 
     /// The same for a value that stays on one line, such as a command to copy.
-    pub(crate) fn unbroken_row(&mut self, label: &str, value: &str) {
+    pub fn unbroken_row(&mut self, label: &str, value: &str) {
         let label = self.paint.tone(Tone::Dim, &format!("{label:<width$}", width = self.label_width));
         self.text += &format!("  {label} {value}\n");
     }
 
-    /// Digest, size and version of a stored object.
-    pub(crate) fn object(&mut self, label: &str, object: &StoredObject) {
-        self.row(label, &format!("{} ({})", object.digest, bytes(object.bytes)));
-        if let Some(version) = &object.version_id {
-            self.row("", &format!("version {}", inert(version)));
+    /// Adds one fact, without its time.
+    pub fn add_fact(&mut self, fact: &Fact) {
+        let mut text = self.weighted(fact.weight, &fact.text);
+        let mut location = fact.location();
+        if !fact.is_finding() && !location.is_empty() {
+            text += &format!(" ({})", std::mem::take(&mut location));
         }
-    }
 
-    /// The identity of a Terraform state.
-    pub(crate) fn state(&mut self, label: &str, state: &StateIdentity) {
-        match state {
-            StateIdentity::None => self.row(label, "no state"),
-            StateIdentity::Present { lineage, serial, version_id, digest } => {
-                self.row(label, &format!("serial {serial} of lineage {}", inert(lineage)));
-                self.row("", &format!("version {}", inert(version_id)));
-                self.row("", &digest.to_string());
-            }
-        }
+        self.row(fact.label, &text);
+        [&location, &fact.detail].into_iter().filter(|line| !line.is_empty()).for_each(|line| self.row("", line));
     }
 
     /// The whole text.
-    pub(crate) fn into_text(self) -> String {
+    pub fn into_text(self) -> String {
         self.text
     }
 }

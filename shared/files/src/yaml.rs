@@ -3,41 +3,40 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
+use plangate_base::display::{inert, is_escaped};
 use plangate_records::config::published_schema::field_pointer;
 use serde::de::{Deserialize, DeserializeOwned, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
-pub(crate) use serde_saphyr::Spanned;
+pub use serde_saphyr::Spanned;
 use serde_saphyr::budget::BudgetBreach;
 use serde_saphyr::{MessageFormatter as _, UserMessageFormatter};
-
-use crate::format::{inert, is_escaped};
 
 /// More than a control plane can have, of all kinds together.
 const MOST_DOCUMENTS: usize = 100_000;
 
 /// A value as it is written in a text.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Written {
+pub struct Written {
     /// The value.
-    pub(crate) value: Value,
+    pub value: Value,
     /// The line of each value or of its name, by its JSON pointer.
-    pub(crate) lines: BTreeMap<String, u64>,
+    pub lines: BTreeMap<String, u64>,
     /// The exact text of each number and truth value, by its JSON pointer.
-    pub(crate) texts: BTreeMap<String, String>,
+    pub texts: BTreeMap<String, String>,
 }
 
 /// An error with its line, if that is known.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct YamlError {
+pub struct YamlError {
     /// The line.
-    pub(crate) line: Option<u64>,
+    pub line: Option<u64>,
     /// What is wrong.
-    pub(crate) problem: String,
+    pub problem: String,
 }
 
 impl YamlError {
     /// An error in this line.
-    pub(crate) fn new(line: Option<u64>, problem: impl Into<String>) -> Self {
+    pub fn new(line: Option<u64>, problem: impl Into<String>) -> Self {
         Self { line, problem: problem.into() }
     }
 }
@@ -55,7 +54,7 @@ impl fmt::Display for YamlError {
 ///
 /// # Errors
 /// It is not in UTF-8.
-pub(crate) fn utf8(bytes: Vec<u8>) -> Result<String, YamlError> {
+pub fn utf8(bytes: Vec<u8>) -> Result<String, YamlError> {
     String::from_utf8(bytes).map_err(|error| {
         let valid = error.as_bytes().iter().take(error.utf8_error().valid_up_to());
         let line = 1 + valid.filter(|byte| **byte == b'\n').count() as u64;
@@ -67,14 +66,14 @@ pub(crate) fn utf8(bytes: Vec<u8>) -> Result<String, YamlError> {
 ///
 /// # Errors
 /// The text is not valid.
-pub(crate) fn read(text: &str) -> Result<Vec<Written>, YamlError> {
+pub fn read(text: &str) -> Result<Vec<Written>, YamlError> {
     let nodes: Vec<Option<Spanned<Node>>> =
         serde_saphyr::from_multiple_with_options(text, options(text)).map_err(|error| explained(text, &error))?;
     nodes.into_iter().flatten().map(|node| written(text, node)).collect()
 }
 
 /// Reads the only document of a text into a type. An empty text gives the default.
-pub(crate) fn read_as<T: DeserializeOwned + Default>(text: &str) -> Result<T, YamlError> {
+pub fn read_as<T: DeserializeOwned + Default>(text: &str) -> Result<T, YamlError> {
     check_spaces(text)?;
     let value = serde_saphyr::from_str_with_options(text, options(text));
     value.map(Option::unwrap_or_default).map_err(|error| explained(text, &error))
@@ -92,7 +91,7 @@ fn options(text: &str) -> serde_saphyr::Options {
 
 /// Refuses a no-break space where YAML needs a space: before the line, or behind the colon of its key. Inside of texts, the character is
 /// allowed.
-pub(crate) fn check_spaces(text: &str) -> Result<(), YamlError> {
+pub fn check_spaces(text: &str) -> Result<(), YamlError> {
     // The column of the key or the hyphen before a text of several lines. The lines of the text have a larger indent.
     let mut block: Option<usize> = None;
     for (number, line) in (1..).zip(text.lines()) {
@@ -238,10 +237,7 @@ impl Written {
     ///
     /// # Errors
     /// The number, with the advice to quote it.
-    pub(crate) fn require_exact_numbers<'v>(
-        &self,
-        value_at: impl Fn(&str) -> Option<&'v Value>,
-    ) -> Result<(), YamlError> {
+    pub fn require_exact_numbers<'v>(&self, value_at: impl Fn(&str) -> Option<&'v Value>) -> Result<(), YamlError> {
         for (pointer, text) in &self.texts {
             if value_at(pointer).and_then(Value::as_number).is_some_and(|number| number.as_str() != text) {
                 let problem = format!("write `{}` in quotes, because a number does not keep this form", inert(text));
@@ -284,7 +280,7 @@ impl Written {
 }
 
 /// A value as YAML, which [`read`] reads as the same value. Long texts keep their lines.
-pub(crate) fn to_text(value: &Value) -> String {
+pub fn to_text(value: &Value) -> String {
     let mut text = String::new();
     write(&mut text, value, 0);
     text

@@ -1,0 +1,215 @@
+//! Runs a review from its arguments to its exit code.
+
+use std::collections::HashSet;
+use std::io::{IsTerminal as _, Write as _};
+use std::path::{Path, PathBuf};
+
+use plangate_base::digest::Digest;
+use plangate_base::display::{inert, inert_json};
+use plangate_files::FileError;
+use plangate_files::policy_file::read_policy;
+use plangate_guardrails::{Reason, never_applies};
+use plangate_overview::{Judged, PlanSummary, ReviewSummary};
+use plangate_projection::ProjectionView;
+
+use crate::arguments::ReviewArguments;
+use crate::inputs::{self, PlanInput};
+use crate::judge::{Judge, JudgedPlan, default_policy, to_record};
+use crate::output::{json, sarif, text};
+use crate::overwrites;
+
+/// The exit codes, which [`crate::HELP`] describes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReviewExit {
+    Passed = 0,
+    Incomplete = 1,
+    Usage = 2,
+    Failed = 3,
+}
+
+/// Reviews the plans, and prints the result.
+#[must_use]
+pub fn run(arguments: &ReviewArguments, wants_json: bool) -> ReviewExit {
+    if arguments.plans.is_empty() && std::io::stdin().is_terminal() {
+        note("error: no plan given; run `tofu plan -out tfplan`, then `plangate review tfplan`");
+        return ReviewExit::Usage;
+    }
+
+    review(arguments, wants_json).unwrap_or_else(|error| {
+        note(&format!("error: {error}"));
+        if wants_json {
+            drop(print(&json::write_error(&error)));
+        }
+        ReviewExit::Incomplete
+    })
+}
+
+fn review(arguments: &ReviewArguments, wants_json: bool) -> Result<ReviewExit, FileError> {
+    let stdin = [PathBuf::from("-")];
+    let paths = if arguments.plans.is_empty() { &stdin } else { arguments.plans.as_slice() };
+    let mut errors = Vec::new();
+    let inputs = inputs::collect(paths, arguments.configuration.as_deref(), &mut errors);
+
+    let judge = new_judge(arguments, inputs.len())?;
+    let mut plans = judge_all(&judge, &inputs, &mut errors);
+    let names = inputs::short_names(&Vec::from_iter(plans.iter().map(|plan| plan.path.as_path())));
+    let conflicts = overwrites::find(&Vec::from_iter(names.iter().zip(plans.iter().map(|plan| &plan.objects))));
+    for (plan, findings) in plans.iter_mut().zip(conflicts) {
+        plan.records.extend(findings.iter().map(to_record));
+    }
+
+    let views = plans
+        .iter()
+        .map(|plan| ProjectionView::parse(&plan.projection).map_err(|error| FileError::invalid(&plan.path, error)));
+    let views = views.collect::<Result<Vec<_>, _>>()?;
+    let mut summaries = Vec::new();
+    for ((plan, view), name) in plans.iter().zip(&views).zip(&names) {
+        let summary = summarize(&judge, plan, view, name);
+        errors.extend(why_incomplete(plan, &summary).map(|why| FileError::invalid(&plan.path, why)));
+        summaries.push(summary);
+    }
+    let review = ReviewSummary::new(summaries, errors.iter().map(ToString::to_string).collect());
+
+    match &arguments.html {
+        Some(file) => write_page(file, &plangate_page::review_page(&review))?,
+        None if arguments.markdown => print(&plangate_comment::of_review(&review))?,
+        None if arguments.sarif => print(&inert_json(&sarif::write(&review, &plans)))?,
+        None if wants_json => print(&inert_json(&json::write(&review, &plans, &errors)))?,
+        None => print(&text::write(&review))?,
+    }
+
+    errors.iter().for_each(|error| note(&format!("error: {error}")));
+    let failure = why_failed(arguments, &review);
+    failure.iter().for_each(|why| note(why));
+    Ok(match failure {
+        _ if !errors.is_empty() => ReviewExit::Incomplete,
+        Some(_) => ReviewExit::Failed,
+        None => ReviewExit::Passed,
+    })
+}
+
+fn new_judge(arguments: &ReviewArguments, plan_count: usize) -> Result<Judge, FileError> {
+    if let Some(directory) = arguments.configuration.as_ref().filter(|directory| !directory.is_dir()) {
+        return Err(FileError::invalid(directory, "`--configuration` needs a directory"));
+    }
+
+    let path = arguments.policy.as_deref();
+    let policy = path.map_or_else(|| Ok(default_policy()), read_policy)?;
+    let invalid = |problem: String| FileError::invalid(path.unwrap_or(Path::new("policy")), problem);
+    if let Some(problem) = never_applies(&policy) {
+        return Err(invalid(problem.to_string()));
+    }
+
+    Ok(Judge {
+        redactions: policy.withhold().map_err(|error| invalid(error.to_string()))?,
+        policy,
+        has_own_policy: path.is_some(),
+        has_configuration_flag: arguments.configuration.is_some(),
+        has_several_plans: plan_count > 1,
+    })
+}
+
+/// A plan file and its JSON in the same directory count once. As two plans, each would overwrite the other's objects.
+fn judge_all(judge: &Judge, inputs: &[PlanInput], errors: &mut Vec<FileError>) -> Vec<JudgedPlan> {
+    let mut seen = HashSet::new();
+    let mut plans = Vec::new();
+
+    for input in inputs {
+        let judged = input.load().and_then(|json| {
+            json.note().into_iter().for_each(|text| note(&format!("note: {text}")));
+            judge.judge(&json)
+        });
+        match judged {
+            Ok(plan) => {
+                let identity = (input.path.parent(), Digest::of(&plan.projection));
+                seen.insert((identity, input.is_binary));
+                plans.extend((!seen.contains(&(identity, !input.is_binary))).then_some(plan));
+            }
+            Err(error) => errors.push(error),
+        }
+    }
+    plans
+}
+
+fn summarize<'a>(judge: &Judge, plan: &'a JudgedPlan, view: &'a ProjectionView<'a>, name: &str) -> PlanSummary<'a> {
+    let judged = Judged {
+        limits: Some(judge.policy.limits()),
+        change: Some(view),
+        bytes: Some(plan.projection.len() as u64),
+        account: plan.account.as_deref(),
+    };
+
+    let mut summary = PlanSummary::new(name, view, &plan.records, &plan.redactions, judged);
+    summary.locate(|address, path| plan.sources.locate(address, path));
+    summary.facts.extend(plan.facts.iter().cloned());
+    summary
+}
+
+/// Says why findings may be missing.
+fn why_incomplete(plan: &JudgedPlan, summary: &PlanSummary<'_>) -> Option<String> {
+    if summary.findings().any(|finding| finding.is_over_budget) {
+        return Some(
+            "its policies and network rules are too large to compare, so severities may be too low; split the change"
+                .to_owned(),
+        );
+    }
+
+    plan.records.iter().find_map(|record| {
+        let why = match Reason::of_code(&record.reason)? {
+            Reason::ProjectionOverBudget => {
+                "the redacted plan is larger than the policy's `projection_budget_bytes`, so custom rules do not run; raise it, split the change, or leave out `--policy`"
+            }
+            Reason::CustomRuleError => "the custom rules returned no result; `plangate guard` shows why",
+            Reason::GuardrailError | Reason::UnknownAction => "a part of the plan is not understood, so findings may be missing; update plangate",
+            _ => return None,
+        };
+        Some(format!("{why} ({})", record.reason))
+    })
+}
+
+fn why_failed(arguments: &ReviewArguments, review: &ReviewSummary<'_>) -> Option<String> {
+    let level = arguments.fail_on?;
+    let highest = review.plans.iter().flat_map(PlanSummary::findings).map(|finding| finding.severity).min();
+    if let Some(highest) = highest.filter(|highest| *highest <= level) {
+        return Some(format!("--fail-on {level}: there is a {highest} finding"));
+    }
+
+    let plan = review.plans.iter().find(|plan| !arguments.allow_unknown && plan.has_unreviewable_access())?;
+    Some(format!(
+        "--fail-on {level}: `{}` has an access change that cannot be reviewed; `--allow-unknown` accepts that",
+        plan.name
+    ))
+}
+
+fn write_page(file: &Path, html: &str) -> Result<(), FileError> {
+    if file == Path::new("-") {
+        return print(html);
+    }
+
+    // `--html plans/*.json` would overwrite the first plan.
+    let is_page = file.extension().is_some_and(|extension| extension == "html" || extension == "htm");
+    if !is_page && file.metadata().is_ok_and(|metadata| metadata.len() > 0) {
+        return Err(FileError::invalid(
+            file,
+            "`--html` names the page to write, and replaces only a file that ends in `.html`",
+        ));
+    }
+
+    std::fs::write(file, html).map_err(|source| FileError::write(file, source))?;
+    note(&format!("wrote {}", inert(&file.to_string_lossy())));
+    Ok(())
+}
+
+/// A reader such as `head` may close the pipe, which does not change the result.
+fn print(text: &str) -> Result<(), FileError> {
+    match std::io::stdout().lock().write_all(text.as_bytes()) {
+        Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
+            Err(FileError::write(Path::new("standard output"), error))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn note(line: &str) {
+    drop(writeln!(std::io::stderr().lock(), "{line}"));
+}

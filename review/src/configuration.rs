@@ -1,0 +1,62 @@
+//! Finds the configuration of a plan on disk.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use plangate_bundle::WorkingDirectory;
+use plangate_plan::document::PlanDocument;
+use plangate_secrets::PlanOutline;
+use walkdir::{DirEntry, WalkDir};
+
+pub(crate) const TERRAGRUNT_CACHE: &str = ".terragrunt-cache";
+pub(crate) const TERRAGRUNT_FILE: &str = "terragrunt.hcl";
+
+/// Returns where `init` installs modules and providers, relative to the configuration.
+pub(crate) fn data_directory() -> PathBuf {
+    std::env::var_os("TF_DATA_DIR").filter(|path| !path.is_empty()).unwrap_or_else(|| ".terraform".into()).into()
+}
+
+/// Reads what is in `root`, unless a runner has analyzed the plan already.
+pub(crate) fn read(root: &Path, plan: &PlanDocument<'_>) -> Option<WorkingDirectory> {
+    plan.is_bare().then(|| WorkingDirectory::read(root, Some(&data_directory()), plan))?
+}
+
+/// Reads only the modules that match the plan.
+pub(crate) fn read_matching(
+    root: &Path,
+    plan: &PlanDocument<'_>,
+    outline: &PlanOutline<'_>,
+) -> Option<WorkingDirectory> {
+    read(&working_directory(root), plan)?.retain_modules(|prefix, files| outline.matches(prefix, files))
+}
+
+/// Whether a file was written after the plan. A checkout or a copy writes both at nearly the same time.
+pub(crate) fn is_newer_than(directory: &WorkingDirectory, plan: &Path) -> bool {
+    let modified = |file: &Path| file.metadata().and_then(|metadata| metadata.modified()).ok();
+    let limit = modified(plan).and_then(|time| time.checked_add(Duration::from_secs(1)));
+    directory.files().any(|(_, file, _)| modified(&file) > limit)
+}
+
+/// Returns the directory in which the engine runs. For a Terragrunt unit, that is its copy in the cache, if there is exactly one.
+pub(crate) fn working_directory(root: &Path) -> PathBuf {
+    let unit = std::fs::read(root.join(TERRAGRUNT_FILE)).ok();
+    let entries = WalkDir::new(root.join(TERRAGRUNT_CACHE)).into_iter().filter_entry(is_visible).flatten();
+    let mut copies =
+        entries.filter(|entry| entry.file_name() == TERRAGRUNT_FILE && std::fs::read(entry.path()).ok() == unit);
+
+    let only = copies.next().filter(|_| copies.next().is_none());
+    only.as_ref().and_then(|file| file.path().parent()).unwrap_or(root).to_owned()
+}
+
+/// Whether `directory` has configuration files.
+pub(crate) fn is_in(directory: &Path) -> bool {
+    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
+    entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).any(|name| {
+        name == TERRAGRUNT_FILE || [".tf", ".tofu"].iter().any(|end| name.trim_end_matches(".json").ends_with(end))
+    })
+}
+
+/// Hidden directories have downloaded modules and caches.
+pub(crate) fn is_visible(entry: &DirEntry) -> bool {
+    entry.depth() == 0 || !entry.file_name().as_encoded_bytes().starts_with(b".")
+}

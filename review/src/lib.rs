@@ -1,0 +1,31 @@
+//! `plangate review`: the findings and the redacted diff of a plan, without credentials, a network or an installation.
+//!
+//! ```text
+//! inputs ── engine ── plan_json ── redaction ── judge ── overwrites ── output
+//!                                      │          │
+//!                               configuration ── source_map
+//! ```
+//!
+//! Nothing after `judge` has a secret. `project` and `guard` share the steps up to `redaction`:
+//!
+//! ```ignore
+//! let json = PlanJson::read(Path::new("plan.json"), None)?;
+//! let (plan, secrets) = json.analyze(&RedactionPolicy::default()).map_err(|error| json.explain(&error))?;
+//! ```
+
+mod arguments;
+mod command;
+mod configuration;
+mod engine;
+mod inputs;
+mod judge;
+mod output;
+mod overwrites;
+mod plan_json;
+mod redaction;
+mod source_map;
+mod wrong_input;
+
+pub use arguments::{HELP, ReviewArguments};
+pub use command::{ReviewExit, run};
+pub use plan_json::PlanJson;

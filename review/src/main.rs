@@ -1,0 +1,26 @@
+//! `plangate review` as a binary of its own, without the AWS SDK.
+
+use std::process::ExitCode;
+
+use clap::Parser;
+use plangate_review::{HELP, ReviewArguments};
+
+#[derive(Parser)]
+#[command(version = plangate_release::told(), about, after_help = HELP.replace("plangate review", "plangate-review"), max_term_width = 100)]
+struct Cli {
+    #[command(flatten)]
+    arguments: ReviewArguments,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
+}
+
+fn main() -> ExitCode {
+    // To evaluate custom rules in a sandbox, the binary starts itself again.
+    if let Some(exit) = plangate_rules::serve() {
+        return exit;
+    }
+
+    let cli = Cli::parse();
+    ExitCode::from(plangate_review::run(&cli.arguments, cli.json) as u8)
+}

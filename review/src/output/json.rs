@@ -1,0 +1,82 @@
+//! The output of `--json`. docs/guides/review.md lists its fields.
+
+use plangate_files::FileError;
+use plangate_guardrails::record::FindingRecord;
+use plangate_overview::{Finding, PlanSummary, ReviewSummary, SeverityCounts};
+use serde::Serialize;
+use serde_json::value::RawValue;
+use serde_json::{Value, json};
+
+use crate::judge::JudgedPlan;
+
+#[derive(Serialize)]
+struct JsonReview<'a> {
+    notice: &'static str,
+    severities: SeverityCounts,
+    /// The first error, where every other command has it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    error: Option<Value>,
+    errors: Vec<Value>,
+    plans: Vec<JsonPlan<'a>>,
+}
+
+#[derive(Serialize)]
+struct JsonPlan<'a> {
+    name: &'a str,
+    file: String,
+    changes: Value,
+    unreviewable: bool,
+    notes: Vec<&'a str>,
+    findings: Vec<Value>,
+    records: &'a [FindingRecord],
+    projection: Option<&'a RawValue>,
+}
+
+pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan], errors: &[FileError]) -> String {
+    let output = JsonReview {
+        notice: ReviewSummary::NOTICE,
+        severities: review.group.severities,
+        error: errors.first().map(to_error),
+        errors: errors.iter().map(to_error).collect(),
+        plans: review.plans.iter().zip(plans).map(|(summary, plan)| to_plan(summary, plan)).collect(),
+    };
+    serde_json::to_string(&output).unwrap_or_default() + "\n"
+}
+
+/// Writes an error that ends the review before any plan is read.
+pub(crate) fn write_error(error: &FileError) -> String {
+    format!("{}\n", json!({ "error": to_error(error) }))
+}
+
+fn to_error(error: &FileError) -> Value {
+    json!({ "reason": error.reason(), "message": error.to_string(), "details": null })
+}
+
+fn to_plan<'a>(summary: &'a PlanSummary<'_>, plan: &'a JudgedPlan) -> JsonPlan<'a> {
+    let counts = summary.overview.counts;
+    JsonPlan {
+        name: &summary.name,
+        file: plan.path.to_string_lossy().into_owned(),
+        changes: json!({ "add": counts.add, "change": counts.change, "destroy": counts.destroy }),
+        unreviewable: summary.has_unreviewable_access(),
+        notes: summary.facts.iter().filter(|fact| fact.needs_attention()).map(|fact| fact.text.as_str()).collect(),
+        findings: summary.findings().map(to_finding).collect(),
+        records: &plan.records,
+        projection: serde_json::from_slice(&plan.projection).ok(),
+    }
+}
+
+fn to_finding(finding: &Finding) -> Value {
+    let resources = finding.subjects.iter().map(|subject| {
+        let (file, line) = subject.source.as_ref().map(|source| (&source.file, source.line)).unzip();
+        json!({ "address": subject.address, "path": subject.path, "file": file, "line": line })
+    });
+    json!({
+        "severity": finding.severity,
+        "headline": finding.headline,
+        "details": finding.details,
+        "remedy": finding.remedy,
+        "reasons": finding.reasons,
+        "resources": Vec::from_iter(resources),
+    })
+}

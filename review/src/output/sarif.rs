@@ -1,0 +1,124 @@
+//! The output of `--sarif`: SARIF 2.1.0, with the properties that GitHub code scanning requires.
+
+use std::collections::{BTreeSet, HashSet};
+
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use plangate_base::display::capital;
+use plangate_overview::{FactKind, PlanSummary, ReviewSummary, Severity, SourceLine};
+use serde_json::{Value, json};
+
+use crate::judge::JudgedPlan;
+use crate::source_map::{relative_path, repository_root};
+
+/// GitHub rejects a run with more.
+const MAX_RESULTS: usize = 25_000;
+const ESCAPED_IN_URI: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
+
+/// A finding at one line.
+struct Annotation<'a> {
+    rule: &'a str,
+    severity: Severity,
+    text: String,
+    source: SourceLine,
+}
+
+pub(crate) fn write(review: &ReviewSummary<'_>, plans: &[JudgedPlan]) -> String {
+    let all = review.plans.iter().zip(plans).flat_map(|(summary, plan)| annotations(summary, plan));
+    let mut all = Vec::from_iter(all);
+    all.sort_by_key(|annotation| annotation.severity);
+
+    let mut notifications = vec![notification("note", ReviewSummary::NOTICE)];
+    notifications.extend(review.errors.iter().map(|error| notification("error", error)));
+    let limitations = review.group.facts.iter().filter(|fact| fact.kind == FactKind::Limitation);
+    notifications.extend(limitations.map(|fact| notification("warning", &fact.text)));
+    if all.len() > MAX_RESULTS {
+        notifications.push(notification(
+            "warning",
+            &format!("The {} least severe results are left out.", all.len() - MAX_RESULTS),
+        ));
+        all.truncate(MAX_RESULTS);
+    }
+
+    let rules = BTreeSet::from_iter(all.iter().map(|annotation| annotation.rule));
+    let log = json!({
+        "$schema": "https://json.schemastore.org/sarif-2.1.0.json",
+        "version": "2.1.0",
+        "runs": [{
+            "tool": { "driver": {
+                "name": "plangate",
+                "semanticVersion": plangate_release::VERSION,
+                "rules": Vec::from_iter(rules.into_iter().map(to_rule)),
+            } },
+            "invocations": [{ "executionSuccessful": review.errors.is_empty(), "toolExecutionNotifications": notifications }],
+            "results": Vec::from_iter(all.iter().map(to_result)),
+        }],
+    });
+    format!("{log}\n")
+}
+
+/// GitHub requires a location, so a finding without a line points at its plan.
+fn annotations<'a>(summary: &'a PlanSummary<'_>, plan: &JudgedPlan) -> Vec<Annotation<'a>> {
+    let plan_file = SourceLine { file: relative_path(&plan.path, &repository_root()), line: 1 };
+    let mut all = Vec::new();
+    let mut add = |rule, severity: Severity, text: &str, mut sources: Vec<SourceLine>| {
+        let mut seen = HashSet::new();
+        sources.retain(|source| seen.insert(source.clone()));
+        sources.extend(seen.is_empty().then(|| plan_file.clone()));
+
+        let text = format!("{} in `{}`: {text}", capital(severity.code()), summary.name);
+        all.extend(sources.into_iter().map(|source| Annotation { rule, severity, text: text.clone(), source }));
+    };
+
+    for finding in summary.findings() {
+        let mut addresses = HashSet::new();
+        let subjects = finding.subjects.iter().filter(|subject| addresses.insert(&subject.address));
+        let sources = subjects.filter_map(|subject| subject.source.clone()).collect();
+        add(finding.reasons.first().map_or("", String::as_str), finding.severity, &finding.to_line(), sources);
+    }
+
+    let warnings = summary.facts.iter().filter(|fact| fact.kind == FactKind::Unreviewable);
+    let warning = Vec::from_iter(warnings.map(|fact| capital(&fact.text))).join(". ");
+    if !warning.is_empty() {
+        let unknown =
+            summary.overview.unknown.unreviewable.iter().map(|one| (&one.location.address, &one.location.path));
+        let redacted = summary.overview.unreadable.iter().filter(|one| one.is_access);
+        let places = unknown.chain(redacted.filter_map(|one| Some((one.address.as_ref()?, &one.path))));
+        let sources = places.filter_map(|(address, path)| plan.sources.locate(address, Some(path))).collect();
+        add("cannot-be-reviewed", Severity::Medium, &warning, sources);
+    }
+    all
+}
+
+fn to_rule(id: &str) -> Value {
+    let title = json!({ "text": capital(&id.replace('-', " ")) });
+    let help = format!("See docs/guides/findings.md in the plangate manual. {}", ReviewSummary::NOTICE);
+    json!({ "id": id, "shortDescription": title, "fullDescription": title, "help": { "text": help } })
+}
+
+fn to_result(annotation: &Annotation<'_>) -> Value {
+    let Annotation { rule, severity, text, source } = annotation;
+    let level = match severity {
+        Severity::Critical | Severity::High => "error",
+        Severity::Medium => "warning",
+        Severity::Low => "note",
+    };
+    let scheme = if source.file.starts_with('/') { "file://" } else { "" };
+    let uri = format!("{scheme}{}", utf8_percent_encode(&source.file, ESCAPED_IN_URI));
+
+    json!({
+        "ruleId": rule,
+        "level": level,
+        "message": message(text),
+        "locations": [{ "physicalLocation": { "artifactLocation": { "uri": uri }, "region": { "startLine": source.line } } }],
+        "properties": { "severity": severity },
+    })
+}
+
+fn notification(level: &str, text: &str) -> Value {
+    json!({ "level": level, "message": message(text) })
+}
+
+/// Even in plain text, SARIF reads `{0}` as a placeholder and `[text](url)` as a link.
+fn message(text: &str) -> Value {
+    json!({ "text": text.replace('{', "{{").replace('}', "}}").replace("](", "] (") })
+}

@@ -1,0 +1,49 @@
+//! Finds the AWS objects that one plan creates, imports or deletes while another one manages them.
+
+use std::collections::HashMap;
+
+use plangate_guardrails::Finding;
+use plangate_guardrails::objects::{Claim, claims, managed_after_apply};
+use plangate_plan::document::PlanDocument;
+use plangate_projection::Projection;
+use plangate_secrets::RedactionPolicy;
+
+/// The objects of one plan whose account, region and name are known. The addresses are redacted.
+#[derive(Default)]
+pub(crate) struct PlanObjects {
+    claimed: Vec<Claim>,
+    managed: Vec<Claim>,
+}
+
+impl PlanObjects {
+    pub(crate) fn new(
+        plan: &PlanDocument<'_>,
+        projection: &Projection,
+        policy: &RedactionPolicy,
+        account: Option<&str>,
+    ) -> Self {
+        let redact =
+            |claim: Claim| Claim { address: projection.addresses().displayed(&claim.address).to_owned(), ..claim };
+        Self {
+            claimed: claims(plan, projection, policy, account).into_iter().map(redact).collect(),
+            managed: managed_after_apply(plan, projection, policy, account).into_iter().map(redact).collect(),
+        }
+    }
+}
+
+/// Returns the findings of each named plan.
+pub(crate) fn find(plans: &[(&String, &PlanObjects)]) -> Vec<Vec<Finding>> {
+    let mut owners = HashMap::<_, Vec<_>>::new();
+    for (name, objects) in plans {
+        objects.managed.iter().for_each(|one| owners.entry(one.object).or_default().push((name, &one.address)));
+    }
+
+    let findings = plans.iter().map(|(name, objects)| {
+        let conflicts = objects.claimed.iter().filter_map(|claim| {
+            let (other, address) = owners.get(&claim.object)?.iter().find(|(other, _)| *other != name)?;
+            Some(claim.finding_with_owner(&format!("{other}: {address}")))
+        });
+        conflicts.collect()
+    });
+    findings.collect()
+}

@@ -1,0 +1,80 @@
+//! Adds to a plan what a runner learns from the configuration, and finds its secrets.
+
+use plangate_bundle::WorkingDirectory;
+use plangate_plan::document::PlanDocument;
+use plangate_secrets::{
+    Configuration, FoundSecrets, PlanOutline, RedactionPolicy, SecretInputs, SecretSearch, find_secrets,
+};
+
+pub(crate) struct Redaction {
+    pub(crate) search: SecretSearch,
+    /// What was missing, if that may have caused more to be redacted.
+    pub(crate) gap: Option<ConfigurationGap>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) enum ConfigurationGap {
+    AllFiles,
+    OutdatedFiles,
+    SomeModules,
+    RemovedBlocks,
+}
+
+/// Follows secrets only through the files that are there, so that `project` and `guard` keep their digests and results.
+pub(crate) fn with_files(
+    plan: &mut PlanDocument<'_>,
+    policy: &RedactionPolicy,
+    directory: Option<&WorkingDirectory>,
+) -> SecretSearch {
+    let files = directory.map(|directory| directory.to_configuration(policy.secret_variables.clone()));
+    let secrets = find(plan, policy, files.as_ref());
+
+    if let Some(directory) = directory {
+        plan.set_sole_references(directory.sole_references(plan));
+    }
+    secrets.search
+}
+
+/// Redacts at least what a run does: the `outline` stands in for missing modules, and for all if the `directory` is outdated.
+pub(crate) fn like_a_run(
+    plan: &mut PlanDocument<'_>,
+    policy: &RedactionPolicy,
+    directory: Option<&WorkingDirectory>,
+    is_outdated: bool,
+    outline: &PlanOutline<'_>,
+) -> Redaction {
+    let current = directory.filter(|_| !is_outdated);
+    let mut files = current.map(|directory| directory.to_configuration(Vec::new())).unwrap_or_default();
+    let has_all_modules = outline.is_covered_by(&files.modules);
+    // Redaction concludes from the absence of a `dynamic` block, so it must not get a partial list.
+    if let Some(directory) = current.filter(|_| has_all_modules) {
+        plan.set_dynamic_blocks(directory.dynamic_blocks());
+    }
+    let mut secrets = find(plan, policy, Some(&files));
+
+    let copies = secrets.blocks_with_unmarked_copies();
+    let needs_every_block = !copies.is_empty() && plan.is_bare();
+    let missing = if needs_every_block { outline.missing_modules(plan, &files.modules, &copies) } else { Vec::new() };
+    let gap = match directory {
+        _ if missing.is_empty() => None,
+        None => Some(ConfigurationGap::AllFiles),
+        Some(_) if is_outdated => Some(ConfigurationGap::OutdatedFiles),
+        Some(_) if has_all_modules => Some(ConfigurationGap::RemovedBlocks),
+        Some(_) => Some(ConfigurationGap::SomeModules),
+    };
+    if gap.is_some() {
+        files.modules.extend(missing);
+        secrets = find(plan, policy, Some(&files));
+    }
+
+    if let Some(directory) = directory {
+        plan.set_dynamic_blocks(directory.dynamic_blocks());
+        plan.set_sole_references(directory.sole_references(plan));
+        plan.add_programs(directory.programs());
+    }
+    Redaction { search: secrets.search, gap }
+}
+
+fn find(plan: &mut PlanDocument<'_>, policy: &RedactionPolicy, configuration: Option<&Configuration>) -> FoundSecrets {
+    find_secrets(policy, SecretInputs { plan: Some(plan), configuration, ..SecretInputs::default() })
+}

@@ -1,0 +1,85 @@
+//! Maps the addresses of a plan to the lines that a pull request can annotate.
+
+use std::collections::HashMap;
+use std::path::{Path, PathBuf};
+
+use plangate_bundle::WorkingDirectory;
+use plangate_overview::SourceLine;
+use plangate_plan::address::block_of_address;
+
+use crate::configuration::{TERRAGRUNT_CACHE, TERRAGRUNT_FILE, data_directory};
+
+/// The blocks of a configuration by their addresses, without those of downloaded modules. It keeps no values.
+#[derive(Default)]
+pub(crate) struct SourceMap {
+    blocks: HashMap<String, BlockLines>,
+    /// The file that stands for everything in Terragrunt's cache.
+    unit: Option<SourceLine>,
+}
+
+struct BlockLines {
+    start: SourceLine,
+    arguments: Vec<(String, usize)>,
+}
+
+impl SourceMap {
+    pub(crate) fn new(directory: &WorkingDirectory) -> Self {
+        let top = repository_root();
+        let root =
+            directory.files().next().and_then(|(_, file, _)| Some(file.parent()?.to_owned())).unwrap_or_default();
+        let downloads = root.join(data_directory()).canonicalize().ok();
+        let unit = root.ancestors().find(|above| above.ends_with(TERRAGRUNT_CACHE)).and_then(Path::parent);
+
+        let mut blocks = HashMap::new();
+        for (prefix, mut file, body) in directory.files() {
+            if let Some(unit) = unit {
+                // The cache has copies of the unit's own files.
+                file = unit.join(file.strip_prefix(&root).unwrap_or(Path::new("")));
+            }
+            if !file.is_file() || downloads.as_ref().is_some_and(|downloads| file.starts_with(downloads)) {
+                continue;
+            }
+
+            let file = relative_path(&file, &top);
+            for block in &body.blocks {
+                let kind = if block.kind == "resource" { String::new() } else { format!("{}.", block.kind) };
+                let attributes = block.body.attributes.iter().map(|one| (one.key.clone(), one.line));
+                let nested =
+                    block.body.blocks.iter().map(|one| (one.label().unwrap_or(&one.kind).to_owned(), one.line));
+                let start = SourceLine { file: file.clone(), line: block.line.max(1) };
+                let lines = BlockLines { start, arguments: attributes.chain(nested).collect() };
+                blocks.entry(format!("{prefix}{kind}{}", block.labels.join("."))).or_insert(lines);
+            }
+        }
+
+        let unit = unit.map(|unit| SourceLine { file: relative_path(&unit.join(TERRAGRUNT_FILE), &top), line: 1 });
+        Self { blocks, unit }
+    }
+
+    /// Returns the line of the argument, or else of its block, or else of the nearest module call.
+    pub(crate) fn locate(&self, address: &str, path: Option<&str>) -> Option<SourceLine> {
+        let address = block_of_address(address);
+        let Some(block) = self.blocks.get(&address).or_else(|| self.blocks.get(&format!("output.{address}"))) else {
+            let mut calls = address.rmatch_indices('.').filter_map(|(end, _)| self.blocks.get(address.get(..end)?));
+            return calls.next().map(|call| &call.start).or(self.unit.as_ref()).cloned();
+        };
+
+        // Of several nested blocks, any could be the cause.
+        let name = path.and_then(|path| path.split(['.', '[']).next());
+        let mut arguments = block.arguments.iter().filter(|(key, line)| Some(key.as_str()) == name && *line > 0);
+        let only = arguments.next().filter(|_| arguments.next().is_none());
+        Some(SourceLine { line: only.map_or(block.start.line, |(_, line)| *line), ..block.start.clone() })
+    }
+}
+
+/// Returns the top of the git repository, or else the current directory.
+pub(crate) fn repository_root() -> PathBuf {
+    let current = std::env::current_dir().unwrap_or_default();
+    current.ancestors().find(|directory| directory.join(".git").exists()).unwrap_or(&current).to_owned()
+}
+
+/// A file outside `top` keeps its absolute path.
+pub(crate) fn relative_path(file: &Path, top: &Path) -> String {
+    let file = file.canonicalize().unwrap_or_else(|_| file.to_owned());
+    file.strip_prefix(top).unwrap_or(&file).to_string_lossy().into_owned()
+}

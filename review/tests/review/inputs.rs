@@ -1,0 +1,92 @@
+use plangate_test_inputs::encodings::encodings;
+use serde_json::json;
+
+use crate::project::{Project, SECRET, log_group, open_ssh, plan};
+
+const PLAN_FILE: &[u8] = b"PK\x03\x04\x14\0tfplan";
+
+#[test]
+fn every_way_to_pass_a_plan_gives_the_same_result() {
+    let plan = plan([open_ssh("aws_security_group.a")]);
+    let project = Project::with_plan(&plan);
+    let result = |arguments| ["findings", "projection"].map(|field| project.json(arguments)["plans"][0][field].clone());
+    let expected = result("plan.json");
+    assert_eq!(expected[0][0]["severity"], "critical");
+
+    for arguments in ["", "-", "."] {
+        assert_eq!(result(arguments), expected, "{arguments}");
+    }
+    let wrapped = ("wrapped", format!("{plan}\n::debug::stdout: {SECRET}\n").into_bytes());
+    for (name, bytes) in encodings(&plan.to_string()).into_iter().chain([wrapped]) {
+        project.write("saved", bytes);
+        assert_eq!(result("saved"), expected, "{name}");
+    }
+}
+
+#[test]
+fn a_wrong_file_says_what_to_run_and_is_not_quoted() {
+    for (content, advice) in [
+        (format!("password = {SECRET}\nPlan: 1 to add, 0 to change"), "tofu plan -out"),
+        (json!({ "@level": "info", "@message": SECRET }).to_string(), "tofu plan -out"),
+        (json!({ "version": 4, "lineage": SECRET }).to_string(), "tofu plan -out"),
+        (json!({ "encrypted_data": SECRET }).to_string(), "tofu show -json input |"),
+        (format!(r#"{{"format_version":"1.2","resource_changes":["{SECRET}"#), "show -json"),
+        (String::new(), "show -json"),
+    ] {
+        let project = Project::new();
+        project.write("input", content);
+        let printed = project.review("input");
+
+        assert!(printed.code == 1 && printed.out.is_empty() && printed.err.contains(advice), "{printed:?}");
+        assert_eq!(project.json("input")["error"]["reason"], "file-invalid");
+    }
+}
+
+#[test]
+fn a_directory_skips_other_json_but_not_a_damaged_plan() {
+    let project = Project::new();
+    project.write("out/policy.json", r#"{"Statement": []}"#);
+    project.write("out/.terraform/modules/plan.json", "");
+    let printed = project.review("out");
+    assert!(printed.code == 1 && printed.err.contains("has no plan"), "{printed:?}");
+
+    project.write("out/a/tfplan.json", plan([log_group("a")]).to_string());
+    project.write("out/b/c/tfplan.json", plan([log_group("b")]).to_string());
+    let printed = project.review("out out/a");
+    assert!(printed.code == 0 && printed.out.contains("\n\na: 1 to add\nb/c: 1 to add\n"), "{printed:?}");
+
+    project.write("out/cut.json", r#"{"format_ver"#);
+    let printed = project.review("out --markdown");
+    assert!(
+        printed.code == 1 && printed.out.contains("incomplete") && printed.out.contains("out/cut.json"),
+        "{printed:?}"
+    );
+}
+
+/// The shell is the engine, and runs the file `show`. A script that was just written could not be started while other tests fork.
+fn with_engine(name: &str, script: &str) -> Project {
+    let project = Project::new();
+    project.write("tfplan", PLAN_FILE);
+    project.write("show", script);
+    std::os::unix::fs::symlink("/bin/sh", project.write("bin/keep", "").with_file_name(name)).unwrap();
+    project
+}
+
+#[test]
+fn a_plan_file_is_read_past_a_wrapper_and_counts_once_beside_its_json() {
+    let plan = plan([log_group("a")]);
+    let project = with_engine("terraform-bin", &format!("echo '{plan}'"));
+    project.write("bin/terraform", "");
+    project.write("plan.json", plan.to_string());
+
+    let review = project.json("tfplan plan.json");
+    assert_eq!((review["plans"].as_array().unwrap().len(), &review["errors"]), (1, &json!([])));
+}
+
+#[test]
+fn an_engine_that_fails_or_is_missing_is_named_and_not_quoted() {
+    for (name, advice) in [("tofu", "to see why"), ("other", "PLANGATE_ENGINE")] {
+        let printed = with_engine(name, &format!("echo {SECRET}; echo {SECRET} >&2; exit 1")).review("tfplan");
+        assert!(printed.code == 1 && printed.err.contains(advice), "{printed:?}");
+    }
+}

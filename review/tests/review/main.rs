@@ -1,0 +1,10 @@
+//! Runs `plangate-review` on plans in a temporary directory. tests/real/test_review_plan_files.py uses the real engines.
+
+#![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "test helpers")]
+
+mod exit_codes;
+mod formats;
+mod inputs;
+mod project;
+mod redaction;
+mod several_plans;

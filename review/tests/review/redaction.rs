@@ -1,0 +1,99 @@
+//! tests/real/test_review_plan_files.py has the expressions that the real engines record.
+
+use std::time::{Duration, SystemTime};
+
+use serde_json::{Value, json};
+
+use crate::project::{FORMATS, Project, SECRET, create, plan};
+
+const FILES: &str = r#"
+data template_file start {}
+locals { stage = "from-a-local" }
+resource aws_vpc a {
+  digest = sha1(data.template_file.start.rendered)
+  stage  = local.stage
+  fixed  = "a-constant"
+}
+"#;
+
+fn plan_with(rendered: &str) -> Value {
+    let mut plan =
+        plan([create("aws_vpc.a", &json!({ "digest": "a-digest", "stage": "from-a-local", "fixed": "a-constant" }))]);
+    plan["prior_state"] = json!({ "values": { "root_module": { "resources": [{
+        "address": "data.template_file.start", "type": "template_file",
+        "values": { "template": SECRET, "rendered": rendered }, "sensitive_values": { "template": true },
+    }] } } });
+    plan["configuration"] = json!({ "root_module": { "resources": [
+        { "address": "data.template_file.start", "mode": "data", "type": "template_file" },
+        { "address": "aws_vpc.a", "mode": "managed", "type": "aws_vpc", "expressions": {
+            "digest": { "references": ["data.template_file.start.rendered", "data.template_file.start"] },
+            "stage": { "references": ["local.stage"] },
+            "fixed": { "constant_value": "a-constant" },
+        } },
+    ] } });
+    plan
+}
+
+fn shown(project: &Project, arguments: &str) -> Vec<&'static str> {
+    let text = FORMATS.map(|format| project.review(&format!("{arguments} {format}")).out).concat();
+    ["a-digest", "from-a-local", "a-constant", "shows more"].into_iter().filter(|part| text.contains(part)).collect()
+}
+
+#[test]
+fn only_the_matching_configuration_shows_what_cannot_be_followed() {
+    let project = Project::with_plan(&plan_with(&format!("join {SECRET}")));
+    project.write("own/main.tf", FILES);
+    project.write("older/main.tf", FILES.replace("data.template_file.start.rendered", "1"));
+    project.write("other/main.tf", "resource aws_vpc b {}");
+    project.write("broken/main.tf", FILES);
+    project.write("broken/override.tf", "locals {");
+
+    assert_eq!(shown(&project, "plan.json --configuration own"), ["from-a-local", "a-constant"]);
+    for flags in ["", "--configuration older", "--configuration other", "--configuration broken"] {
+        assert_eq!(shown(&project, &format!("plan.json {flags}")), ["a-constant", "shows more"], "{flags}");
+    }
+}
+
+#[test]
+fn files_beside_the_plan_are_trusted_unless_they_are_newer() {
+    let project = Project::new();
+    let file = project.write("main.tf", FILES);
+    project.write("plan.json", plan_with(&format!("join {SECRET}")).to_string());
+    assert_eq!(shown(&project, "plan.json"), ["from-a-local", "a-constant"]);
+
+    std::fs::File::open(file).unwrap().set_modified(SystemTime::now() + Duration::from_secs(60)).unwrap();
+    assert_eq!(shown(&project, "plan.json"), ["a-constant", "shows more"]);
+    assert_eq!(shown(&project, "plan.json --configuration ."), ["from-a-local", "a-constant"]);
+}
+
+#[test]
+fn without_an_unmarked_copy_nothing_more_is_redacted() {
+    assert_eq!(shown(&Project::with_plan(&plan_with("")), "plan.json"), ["a-digest", "from-a-local", "a-constant"]);
+}
+
+#[test]
+fn without_recorded_references_nothing_can_be_followed() {
+    let mut plan = plan_with(SECRET);
+    plan["configuration"].take();
+    assert_eq!(shown(&Project::with_plan(&plan), "plan.json"), ["shows more"]);
+}
+
+#[test]
+fn the_configuration_adds_the_blocks_that_plan_json_omits() {
+    let mut group = create("aws_security_group.a", &json!({ "name": "a" }));
+    group["change"]["after_unknown"] = json!({ "ingress": true });
+    let mut plan = plan([group]);
+    plan["configuration"] = json!({ "root_module": { "resources": [
+        { "address": "aws_security_group.a", "mode": "managed", "type": "aws_security_group", "expressions": {} },
+    ] } });
+    let project = Project::with_plan(&plan);
+
+    for (files, reason) in [
+        ("resource aws_security_group a {}", None),
+        ("resource aws_security_group a {\n dynamic ingress {}\n}", Some("access-widened")),
+        ("resource aws_security_group a {}\nprovider kubernetes {\n exec {}\n}", Some("program-execution")),
+    ] {
+        project.write("main.tf", files);
+        assert_eq!(project.json("plan.json")["plans"][0]["records"][0]["reason"].as_str(), reason, "{files}");
+    }
+}
