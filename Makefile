@@ -13,7 +13,7 @@ ifeq ($(shell command -v tofu || command -v terraform),)
 export PATH := $(PATH):$(TOOLS)/bin
 endif
 
-EVERYDAY := demo up down install build test check fmt generate docs
+EVERYDAY := demo review up down install test check fmt generate docs
 TARGET_LINES := grep -E '^[a-z -]+:.*\#\# ' Makefile
 AS_HELP := sed -E 's/:[^\#]*\#\# /\t/' | awk -F'\t' '{ printf "  make %-15s", $$1; if (length($$1) > 15) printf "\n%22s", ""; print " " $$2 }'
 
@@ -40,6 +40,15 @@ build: prerequisites ## compile the programs that run on this machine
 .PHONY: ready
 ready: prerequisites
 	@local/setup.sh & setup=$$!; built=0; $(BUILD) || built=$$?; wait $$setup; exit $$built
+
+# The shell expands patterns in PLAN, unless it is the name of a file.
+.PHONY: review
+review: ONLY_NEEDS := rust
+review: prerequisites ## show the findings and the redacted diff of your own PLAN; needs only Rust and a C compiler. OPTIONS="--help" for more
+	@test -n "$${PLAN:-}$${OPTIONS:-}" || { echo "error: name a plan: make review PLAN=examples/second-policy/plan.json" >&2; exit 2; }
+	@cargo build --locked --package plangate-review
+	@plans=("$${PLAN:-}"); [ -e "$${plans[0]}" ] || plans=($${PLAN:+$${PLAN/#\~/$$HOME}}); \
+		"$${CARGO_TARGET_DIR:-target}/debug/plangate-review" $(OPTIONS) $${plans[@]+"$${plans[@]}"}
 
 .PHONY: demo
 demo: ready ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters
@@ -129,8 +138,8 @@ USUAL_ENGINE = $$(command -v "$(PLANGATE_ENGINE)" || command -v tofu || command 
 
 .PHONY: test-real
 test-real: setup build real-tools descriptions ## run the tests that need OpenTofu, Terraform, Terragrunt or the real AWS provider, which it installs
-	@$(if $(PLANGATE_TERRAGRUNT),,$(if $(call selected,terragrunt),$(PYTHON) -m local.tools terragrunt))
-	@$(if $(PLANGATE_TERRAFORM),,$(if $(call selected,engines),$(PYTHON) -m local.tools terraform))
+	@$(if $(PLANGATE_TERRAGRUNT),,$(if $(call selected,terragrunt review),$(PYTHON) -m local.tools terragrunt))
+	@$(if $(PLANGATE_TERRAFORM),,$(if $(call selected,engines review),$(PYTHON) -m local.tools terraform))
 	@$(call for_groups,real,USUAL_ENGINE="$(USUAL_ENGINE)" $(REAL) $(PYTHON) -m pytest -n $(REAL_WORKERS) --dist loadfile)
 ifneq ($(call selected,engines),)
 	@$(if $(filter %tofu,$(REAL_ENGINE)),PLANGATE_ENGINE="$(REAL_ENGINE)" $(IGNORED_RUNNER_TEST) a_state_can_be_encrypted,$(call skip,only OpenTofu encrypts a state))
@@ -174,6 +183,13 @@ test-upgrade: published-release setup build provider ## build each published rel
 .PHONY: test-release
 test-release: setup build provider dist ## build a release, run the corpus and the vectors on its binaries, start them in an empty root, and install it on the emulator
 	@$(PYTHON) -m pytest deploy/tests/test_built_release.py
+
+.PHONY: test-review-install
+test-review-install: setup real-tools ## install `plangate-review` from this repository's last commit, and review a plan of each engine with it
+	@$(if $(PLANGATE_TERRAFORM),,$(PYTHON) -m local.tools terraform)
+	@empty=$$(mktemp -d); trap 'rm -rf "$$empty"' EXIT; \
+		(cd "$$empty" && cargo install --locked --git "file://$(CURDIR)" --root . plangate-review); \
+		PLANGATE_REVIEW="$$empty/bin/plangate-review" $(REAL) $(PYTHON) -m pytest tests/real/test_review_plan_files.py
 
 .PHONY: test-fault-switches
 test-fault-switches: prerequisites ## prove that a release build ignores the fault switches of the tests
@@ -252,7 +268,7 @@ fmt: ## format the Rust code
 	@cargo fmt --all
 
 .PHONY: bench
-bench: bench-core bench-growth bench-run bench-page ## run all benchmarks: the decision core, large control planes, the cost of a run, and the page
+bench: bench-core bench-growth bench-run bench-page bench-review ## run all benchmarks: the decision core, large control planes, the cost of a run, the page, and `plangate review`
 
 BENCH_CORE := cargo bench --locked --quiet --package plangate-records --bench core --
 
@@ -344,6 +360,12 @@ bench-run: setup build provider real-tools ## measure the calls and cost of a ru
 .PHONY: bench-page
 bench-page: setup build ## measure the size of the page with 3 to 5,000 changes, and the time until it can be used, in Chromium
 	@$(PYTHON) -m tests.page
+
+.PHONY: bench-review
+bench-review: setup ## compare the CPU time of the release binary `plangate-review` with Checkov's
+	@local/lint/checkov.sh install
+	@programs=$$($(PYTHON) -m deploy.package --programs plangate-review); \
+		$(OFFLINE) $(PYTHON) -m tests.bench.review "$$programs/plangate-review" local/lint/.checkov/bin/checkov
 
 .PHONY: check-fuzzers
 check-fuzzers: prerequisites ## compile the fuzzers without running them

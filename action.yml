@@ -1,25 +1,53 @@
 name: plangate
-description: Plan the change of a pull request with plangate under the job's own identity, and show the result on the pull request.
+description: Review your pipeline's plans, or have your plangate installation plan a change, and show the result on the pull request.
 author: plangate
 
 inputs:
+  plans:
+    description: Plan files, plan JSON, directories or patterns to review, separated by spaces or line breaks. Needs no installation (docs/guides/review.md).
+    required: false
+    default: ""
+  fail-on:
+    description: With `plans`, fail on a finding of this severity or higher (critical, high, medium or low), or on an access change that cannot be reviewed.
+    required: false
+    default: ""
+  allow-unknown:
+    description: With `fail-on`, judge an access change that cannot be reviewed by its severity alone.
+    required: false
+    default: "false"
+  policy:
+    description: With `plans`, a policy file.
+    required: false
+    default: ""
+  configuration:
+    description: With `plans`, the configuration directory, if the plans are elsewhere.
+    required: false
+    default: ""
+  sarif:
+    description: With `plans`, a file to write SARIF to.
+    required: false
+    default: ""
+
   api:
-    description: The address of the API (output ApiUrl of the control plane's stack).
-    required: true
+    description: The address of the API (output ApiUrl of the control plane's stack). Required without `plans`.
+    required: false
+    default: ""
   workspace:
     description: The workspace of `folder`, by id or name. Without it, the action plans each workspace that the change touches, as plangate.yaml assigns them.
     required: false
     default: ""
   folder:
-    description: The folder with the configuration. Without a workspace, the folder with the repository.
+    description: The folder with the configuration. Without a workspace, the folder with the repository. With `plans`, the directory that paths are relative to.
     required: false
     default: "."
   role:
-    description: ARN of the IAM role that trusts this repository's identity tokens. A principal document maps it to a bot.
-    required: true
+    description: ARN of the IAM role that trusts this repository's identity tokens. A principal document maps it to a bot. Required without `plans`.
+    required: false
+    default: ""
   region:
-    description: The region of the control plane.
-    required: true
+    description: The region of the control plane. Required without `plans`.
+    required: false
+    default: ""
   mode:
     description: plan-only (the run can never be applied) or applicable (the run waits for a person's decision, and the job ends meanwhile). Only with a workspace.
     required: false
@@ -84,6 +112,12 @@ runs:
     shell: bash
     # Inputs are passed as environment variables, so that no shell interprets them.
     env:
+      PLANGATE_PLANS: ${{ inputs.plans }}
+      PLANGATE_FAIL_ON: ${{ inputs.fail-on }}
+      PLANGATE_ALLOW_UNKNOWN: ${{ inputs.allow-unknown }}
+      PLANGATE_POLICY: ${{ inputs.policy }}
+      PLANGATE_CONFIGURATION: ${{ inputs.configuration }}
+      PLANGATE_SARIF: ${{ inputs.sarif }}
       PLANGATE_API: ${{ inputs.api }}
       PLANGATE_WORKSPACE: ${{ inputs.workspace }}
       PLANGATE_FOLDER: ${{ inputs.folder }}
@@ -101,7 +135,9 @@ runs:
       PLANGATE_RELEASE: ${{ inputs.release }}
       PLANGATE_ENGINE_VERSION: ${{ inputs.engine-version }}
       PLANGATE_ACTION_REPOSITORY: ${{ github.action_repository }}
-    run: python3 "$GITHUB_ACTION_PATH/ci/install.py" python3 "$GITHUB_ACTION_PATH/ci/propose.py"
+    run: |
+      if [ -n "$PLANGATE_PLANS" ]; then script="$GITHUB_ACTION_PATH/ci/review.py"; else script="$GITHUB_ACTION_PATH/ci/propose.py"; fi
+      python3 "$GITHUB_ACTION_PATH/ci/install.py" python3 "$script"
 
 branding:
   icon: lock

@@ -109,14 +109,14 @@ def write_program(path: pathlib.Path, content: bytes) -> pathlib.Path:
     return fresh.replace(path)
 
 
-def command_line(release: Published) -> bytes:
-    """The program `plangate` for this machine."""
+def command_line(release: Published, name: str = "plangate") -> bytes:
+    """The program `plangate` or `plangate-review` for this machine."""
     machine, system = architecture().replace("arm64", "aarch64"), platform.system().lower()
-    with tarfile.open(fileobj=io.BytesIO(release.file(rf"plangate-.*-{machine}-\w+-{system}.*\.tar\.gz"))) as archive:
+    with tarfile.open(fileobj=io.BytesIO(release.file(rf"{name}-\d.*-{machine}-\w+-{system}.*\.tar\.gz"))) as archive:
         for entry in archive:
-            if entry.name.endswith("/bin/plangate") and (program := archive.extractfile(entry)):
+            if entry.name.endswith(f"/bin/{name}") and (program := archive.extractfile(entry)):
                 return program.read()
-    raise DownloadError(f"the archive in {release.url} has no bin/plangate")
+    raise DownloadError(f"the archive in {release.url} has no bin/{name}")
 
 
 def engine(name: str, version: str, system: str, machine: str) -> bytes:
@@ -176,11 +176,14 @@ def release_of_action() -> str | None:
 def install(folder: pathlib.Path) -> dict[str, str]:
     """Installs what the job lacks or pins. Returns the variables that name the programs."""
     found, release, wanted = {}, os.environ.get("PLANGATE_RELEASE"), os.environ.get("PLANGATE_ENGINE_VERSION")
-    if not release and os.environ.get("PLANGATE_CLI", "") in ("", "plangate") and not shutil.which("plangate"):
+    is_review = bool(os.environ.get("PLANGATE_PLANS"))
+    binary = "plangate-review" if is_review else "plangate"
+    if not release and os.environ.get("PLANGATE_CLI", "") in ("", "plangate") and not (shutil.which(binary) or shutil.which("plangate")):
         release = release_of_action()
     if release:
-        found["PLANGATE_CLI"] = str(write_program(folder / "plangate", command_line(Published.release(release))))
-    if wanted or (release and not (os.environ.get("PLANGATE_ENGINE") or shutil.which("tofu") or shutil.which("terraform"))):
+        found["PLANGATE_CLI"] = str(write_program(folder / binary, command_line(Published.release(release), binary)))
+    # Only the engine that wrote a plan file can read it.
+    if wanted or (release and not is_review and not (os.environ.get("PLANGATE_ENGINE") or shutil.which("tofu") or shutil.which("terraform"))):
         name, _, version = (wanted or DEFAULT_ENGINE).strip().lower().partition(" ")
         program = engine(name, version, platform.system().lower(), architecture())
         found["PLANGATE_ENGINE"] = str(write_program(folder / MAKERS[name].program, program))

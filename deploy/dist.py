@@ -31,6 +31,12 @@ def add(release: Release, folder: pathlib.Path) -> None:
         shutil.copy(path, folder)
 
 
+def add_review(binary: pathlib.Path, version_and_target: str, folder: pathlib.Path, notices: list[pathlib.Path]) -> pathlib.Path:
+    """Writes the archive of `plangate-review`."""
+    licences = {f"share/doc/plangate-review/{file.name}": file for file in (ROOT / "LICENSE", *notices)}
+    return archives.write(folder, f"plangate-review-{version_and_target}", {"bin/plangate-review": binary, **licences}, programs=[binary])
+
+
 def add_manual(site: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
     """Writes the site of `make docs` as an archive."""
     files = {str(path.relative_to(site)): path for path in site.rglob("*") if path.is_file()}
@@ -42,7 +48,7 @@ def add_manual(site: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
 def finish(folder: pathlib.Path) -> None:
     """Adds the installer, the files for pipelines, and the checksums of everything."""
     wheel.build_wheel(str(folder))
-    for name in ("install.py", "propose.py", "gitlab.yml"):
+    for name in ("install.py", "propose.py", "review.py", "gitlab.yml"):
         shutil.copy(ROOT / "ci" / name, folder)
     (folder / "SHA256SUMS").write_text("".join(f"{digest(path)}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"))
 
@@ -141,13 +147,15 @@ def main() -> None:
     OUT.mkdir(parents=True, exist_ok=True)
     if not arguments.checksums:
         target, version = arguments.target or targets.default(), package.version()
-        for other in set(OUT.iterdir()) - set(OUT.glob(f"plangate-{version}-*")):
+        for other in set(OUT.iterdir()) - set(OUT.glob(f"plangate*-{version}-*")):
             other.unlink()
         if target.endswith("-darwin"):
             built = package.build(ROOT, target, package.TARGET_DIR, package.revision(), ["plangate"])
             command_line.pack(built / "plangate", f"plangate-{version}-{target}", OUT)
         else:
             add(package.make(package.OUT, target), OUT)
+        built = package.build(ROOT, target, package.TARGET_DIR, package.revision(), ["plangate-review"])
+        add_review(built / "plangate-review", f"{version}-{target}", OUT, [] if target.endswith("-darwin") else list(package.OUT.glob("NOTICE")))
     if arguments.site:
         add_manual(arguments.site, OUT)
     finish(OUT)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Says what is missing on this machine, and how to get it; silent if all is there. If only an engine is missing, it installs one.
-# With the argument `python`, it checks only that.
+# With the argument `python` or `rust`, it checks only that.
 set -u
 missing=0
 need() {
@@ -13,7 +13,9 @@ reaches() {
     [ "$(printf '%s\n%s\n' "$1" "${2%%-*}" | sort -V | head -n 1)" = "$1" ]
 }
 python=${PLANGATE_PYTHON:-python3}
-if command -v "$python" >/dev/null 2>&1; then
+if [ "${1:-}" = rust ]; then
+    :
+elif command -v "$python" >/dev/null 2>&1; then
     # Debian's Python has `ensurepip` only with a package of its own. One process finds out both, because each `make` waits for this script.
     venv=yes
     found=$("$python" -c 'import sys; print("%d.%d.%d" % sys.version_info[:3]); import venv, ensurepip' 2>/dev/null) || venv=no
@@ -37,6 +39,8 @@ else
     need "Rust (cargo)" "https://rustup.rs, then a new shell"
 fi
 command -v cc >/dev/null 2>&1 || need "a C compiler (cc), for TLS and zstd" "Debian and Ubuntu: sudo apt-get install build-essential"
+
+[ "${1:-}" != rust ] || exit $missing
 
 engine=${PLANGATE_ENGINE:-$(command -v tofu || command -v terraform)}
 if [ -z "$engine" ]; then

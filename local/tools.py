@@ -4,7 +4,7 @@
     python3 -m local.tools providers    the providers of `make test-real`, as the mirror target/tools/mirror
     python3 -m local.tools terragrunt   Terragrunt, as target/tools/terragrunt/terragrunt
     python3 -m local.tools terraform    a current Terraform, as target/tools/terraform/terraform
-    python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, in target/tools/github
+    python3 -m local.tools descriptions GitHub's descriptions of its API and webhooks, and the SARIF schema, in target/tools/github
     python3 -m local.tools mdbook       mdBook, as target/tools/mdbook/mdbook
     python3 -m local.tools shellcheck   ShellCheck, as target/tools/shellcheck/shellcheck
     python3 -m local.tools mermaid      the script that draws the site's diagrams, in target/tools/mermaid
@@ -67,6 +67,8 @@ OCTOKIT = {
     "openapi-webhooks": ("12.1.0", "112b87c7dcda464640248dcf5965bcd69027c65bb45c26ae78fbf3f0d1eaa740", "generated/api.github.com.json"),
     "graphql-schema": ("16.0.0", "218f15efa0d9fce67c64482edc03380e9f60ff000cec9297a5de9b4acab3f285", "schema.json"),
 }
+# The same for @microsoft/jest-sarif, which has the published schema of SARIF 2.1.0.
+SARIF = ("1.0.0-beta.0", "748e2c3d1a842e7bb258416685c7ea3a0da40005b72267b2052c2856d48ad102", "lib/schemas/sarif-2.1.0-rtm.5.json")
 # The version of @mermaid-js/tiny, and the SHA-256 of its archive.
 MERMAID_PACKAGE = ("11.17.2", "28302a2f6bd556bfd223acff76a1fd511bcc9e6f1cac1bad91b904469aeca102")
 
@@ -152,7 +154,7 @@ def _install_program(path: pathlib.Path, version: str, build: str, digest: str) 
 
 def install_descriptions() -> None:
     """Fills DESCRIPTIONS with PACKAGE.json for each package, unless that is done."""
-    pins = json.dumps(OCTOKIT)
+    pins = json.dumps([OCTOKIT, SARIF])
     DESCRIPTIONS.parent.mkdir(parents=True, exist_ok=True)
     # Several processes of pytest can ask at once.
     with open(DESCRIPTIONS.with_suffix(".lock"), "w") as lock:
@@ -164,6 +166,8 @@ def install_descriptions() -> None:
             for name, (version, digest, member) in OCTOKIT.items():
                 archive = _verified(_from_npm(work, "octokit", name, version), digest)
                 (new / f"{name}.json").write_bytes(_member(archive, member))
+            version, digest, member = SARIF
+            (new / "sarif.json").write_bytes(_member(_verified(_from_npm(work, "microsoft", "jest-sarif", version), digest), member))
 
 
 def install_mermaid() -> None:

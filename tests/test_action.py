@@ -61,7 +61,7 @@ def test_the_job_of_gitlab_asks_for_its_identity_and_holds_no_secret():
 
 
 def test_what_the_jobs_set_is_what_the_script_reads():
-    script = (ROOT / "ci/propose.py").read_text() + (ROOT / "ci/install.py").read_text()
+    script = "".join(file.read_text() for file in (ROOT / "ci").glob("*.py"))
     read = set(re.findall(r'"((?:PLANGATE|AWS)_[A-Z_]+)"', script))
     action = yaml.safe_load((ROOT / "action.yml").read_text())
     job = yaml.safe_load((ROOT / "ci/gitlab.yml").read_text())[".plangate"]

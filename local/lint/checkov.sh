@@ -12,6 +12,7 @@ if [ "$(cat "$home/stamp" 2>/dev/null || true)" != "$stamp" ]; then
     "$home/bin/python" -m pip install --quiet --no-compile --disable-pip-version-check --require-hashes --only-binary :all: -r local/lint/checkov.txt
     echo "$stamp" >"$home/stamp"
 fi
+[ "${1:-}" != install ] || exit 0
 found=$(mktemp)
 trap 'rm -f "$found"' EXIT
 # Nothing is fetched: neither rules nor modules. An exit code other than 0 only says that something was found.
