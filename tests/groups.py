@@ -28,6 +28,7 @@ GROUPS: dict[str, list[str]] = {
     "pull-requests": ["tests/manual/test_pull_request_guide.py", "tests/test_action.py", "tests/test_propose.py"],
     "recovery": ["tests/chaos/"],
     "repositories": ["tests/test_private_modules.py"],
+    "review": ["tests/review/", "tests/real/test_review_"],
     "runs": ["infra/tests/test_run.py", "infra/tests/test_state_machine.py"],
     "sandbox": ["local/tests/"],
     "terragrunt": ["tests/manual/test_terragrunt_guide.py"],

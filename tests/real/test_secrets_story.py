@@ -14,6 +14,7 @@ import pytest
 
 from local import play
 from local.search import Search
+from local.stack import ROOT
 from tests.real import views
 from tests.real.newcomer import engine
 
@@ -35,6 +36,8 @@ class Story:
         self.derived = []
         # By step: the engine's view of the plan, and ours.
         self.views = {}
+        # By step: the findings and the redacted plan of the run, and those of `plangate review`.
+        self.reviews = {}
         shutil.copytree(pathlib.Path(__file__).with_name("secrets"), folder)
         self.literal = "LITERAL"
         newcomer.add(folder)
@@ -83,10 +86,26 @@ class Story:
         self.newcomer.plangate("bob", "show", run, "--markdown")
         self.newcomer.plangate("bob", "show", run, "--html", self.newcomer.stack.directory / f"{step}.html")
         self.views[step] = engine(self.initialised, "show", "-no-color", self.newcomer.plan_file(self.folder, run)), ours
+        # The other steps have former workspace secrets, which only an installation knows.
+        if step in ("create", "edit", "destroy"):
+            self.review(step, run)
         self.newcomer.approve(run)
         for phase in ("plan", "apply"):
             self.newcomer.plangate("bob", "log", run, phase)
         return " ".join(ours.split())
+
+    def review(self, step, run):
+        shutil.copy(self.folder / "main.tf", self.initialised)
+        shown = json.loads(self.newcomer.plangate("bob", "show", run, "--json"))
+        plan = json.loads(engine(self.initialised, "show", "-json", self.newcomer.plan_file(self.folder, run)))
+        # Only an installation knows that this variable is a secret.
+        plan["configuration"]["root_module"].get("variables", {}).get("agent_key", {})["sensitive"] = True
+        (self.initialised / "plan.json").write_text(json.dumps(plan))
+
+        review = self.newcomer.plangate("bob", "review", self.initialised / "plan.json", "--json", "--policy", ROOT / "examples/policy.json")
+        self.reviews[step] = shown, json.loads(review)["plans"][0]
+        # The search for secrets also covers this output.
+        self.newcomer.plangate("bob", "review", (self.initialised / "plan.json").rename(self.folder.with_name("bare.json")))
 
 
 def script(user_data):
@@ -150,6 +169,20 @@ def test_each_change_that_the_engine_prints_is_in_our_view_or_has_a_secret(story
                 lacking.append(line)
     assert [line for line in lacking if not any(re.match(pattern, line) for pattern in EXCEPTIONS)] == []
     assert [pattern for pattern in EXCEPTIONS if not any(re.match(pattern, line) for line in lacking)] == []
+
+
+@pytest.mark.parametrize("step", ["create", "edit", "destroy"])
+def test_a_review_has_the_findings_and_the_redaction_of_the_run(story, step):
+    shown, review = story.reviews[step]
+    assert review["records"] == [finding for finding in shown["run"]["guardrails"]["findings"] if not finding["reason"].startswith("provider-")]
+    ours, theirs = review["projection"], shown["whole_projection"]["projection"]
+    assert ours["outputs"] == theirs["outputs"]
+    for reviewed, stored in zip(ours["resources"], theirs["resources"], strict=True):
+        # Without the record of the last apply, a review also redacts the lines that user data loses.
+        if step != "create":
+            for resource in (reviewed, stored):
+                resource["attributes"].pop("user_data", None)
+        assert reviewed == stored
 
 
 def test_secrets_are_only_in_states_and_plans(story, newcomer):
