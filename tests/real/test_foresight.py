@@ -250,7 +250,7 @@ def test_a_second_creation_fails(named: Json, case: str) -> None:
     assert second in step.failed
     finding = step.at(second)
     assert (finding["reason"], finding["path"]) == ("same-object", f"same as {address(case, 'first')}")
-    assert "fails" in finding["text"] and "overwrites" not in finding["text"]
+    assert "will fail" in finding["text"] and "overwrites" not in finding["text"]
 
 
 def test_creations_fail_because_of_their_names(named: Json) -> None:
