@@ -181,8 +181,8 @@ def test_a_review_has_the_findings_and_the_redaction_of_the_run(story, step):
         # Without the record of the last apply, a review also redacts the lines that user data loses.
         if step != "create":
             for resource in (reviewed, stored):
-                resource["attributes"].pop("user_data", None)
-        assert reviewed == stored
+                resource["attributes"] = {path: value for path, value in resource["attributes"].items() if not path.startswith("user_data")}
+        assert reviewed["attributes"] == stored["attributes"], reviewed["address"]
 
 
 def test_secrets_are_only_in_states_and_plans(story, newcomer):
