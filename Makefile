@@ -46,9 +46,9 @@ ready: prerequisites
 review: ONLY_NEEDS := rust
 review: prerequisites ## show the findings and the redacted diff of your own PLAN; needs only Rust and a C compiler. OPTIONS="--help" for more
 	@test -n "$${PLAN:-}$${OPTIONS:-}" || { echo "error: name a plan: make review PLAN=examples/second-policy/plan.json" >&2; exit 2; }
-	@cargo build --locked --package plangate-review
+	@cargo build --locked --profile quick --package plangate-review
 	@plans=("$${PLAN:-}"); [ -e "$${plans[0]}" ] || plans=($${PLAN:+$${PLAN/#\~/$$HOME}}); \
-		"$${CARGO_TARGET_DIR:-target}/debug/plangate-review" $(OPTIONS) $${plans[@]+"$${plans[@]}"}
+		"$${CARGO_TARGET_DIR:-target}/quick/plangate-review" $(OPTIONS) $${plans[@]+"$${plans[@]}"}
 
 .PHONY: demo
 demo: ready ## play a routine change, a dangerous one, a stale plan and an audit on this machine; ALL=1 adds further chapters
