@@ -97,3 +97,23 @@ fn the_configuration_adds_the_blocks_that_plan_json_omits() {
         assert_eq!(project.json("plan.json")["plans"][0]["records"][0]["reason"].as_str(), reason, "{files}");
     }
 }
+
+#[test]
+fn a_default_tag_that_is_computed_from_a_secret_is_redacted() {
+    let mut plan = plan_with(SECRET);
+    plan["resource_changes"][0]["change"]["after"] =
+        json!({ "tags_all": { "Build": "a-digest", "Team": "a-constant" } });
+    plan["configuration"]["provider_config"] = json!({ "aws": { "name": "aws", "expressions": { "default_tags": [{ "tags": { "references": ["local.tags"] } }] } } });
+    let project = Project::with_plan(&plan);
+    assert_eq!(shown(&project, "plan.json"), ["shows more"]);
+
+    let provider = "variable token { sensitive = true }\nprovider aws {\n default_tags { tags = local.tags }\n}";
+    for (source, is_shown) in
+        [("var.token", false), ("data.template_file.start.rendered", false), ("local.stage", true)]
+    {
+        project
+            .write("main.tf", format!("{FILES}{provider}\nlocals {{ tags = {{ Build = sha1({source}), Team = 1 }} }}"));
+        let shown = shown(&project, "plan.json --configuration .");
+        assert_eq!((shown.contains(&"a-digest"), shown.contains(&"a-constant")), (is_shown, true), "{source}");
+    }
+}

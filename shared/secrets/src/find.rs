@@ -67,7 +67,9 @@ pub fn find_secrets(policy: &RedactionPolicy, mut inputs: SecretInputs<'_, '_, '
 
     let configuration = inputs.configuration;
     let analyze = |sources: &TaintSources| {
-        configuration.map(|files| TaintAnalysis::run(files, sources, false)).unwrap_or_default()
+        configuration
+            .map(|files| TaintAnalysis::run(files, sources, false).with_default_tags(files, sources))
+            .unwrap_or_default()
     };
     let mut taint_sources = TaintSources::default();
     let mut analysis = analyze(&taint_sources);

@@ -104,6 +104,28 @@ impl TaintAnalysis {
         Self { json_fields: context.json_fields.take(), ..analysis }
     }
 
+    /// The AWS provider copies its `default_tags` into `tags_all` of every resource, and drops even the engine's marks.
+    pub(crate) fn with_default_tags(mut self, configuration: &Configuration, sources: &TaintSources) -> Self {
+        let files = configuration.modules.iter().flat_map(|module| &module.files);
+        let mut providers = files.flat_map(|file| file.blocks_of("provider")).map(|provider| &provider.body);
+        if providers.all(|body| body.blocks.is_empty() && body.value("default_tags").is_none()) {
+            return self;
+        }
+
+        let places = Self::run(configuration, sources, true).places.blocks;
+        let providers =
+            configuration.modules.iter().filter_map(|module| places.get(&format!("{}provider", module.prefix)));
+        let tags: Taint = providers.map(|provider| provider.field("default_tags").field("tags")).collect();
+        if tags.kind() == Some(TaintKind::Computed) {
+            let definitions = configuration.modules.iter().flat_map(ModuleFiles::definitions);
+            for resource in definitions.filter(|definition| definition.name.starts_with("aws_")) {
+                let address = format!("{}{}", resource.module.prefix, resource.name);
+                self.places.blocks.entry(address).or_default().grow(tags.clone().below_key("tags_all"));
+            }
+        }
+        self
+    }
+
     /// Returns the strings and numbers in the selected fields of `secret`, if that is JSON.
     pub(crate) fn selected_fields(&self, secret: &str) -> Vec<String> {
         let Some(document) = self.json_fields.first().and_then(|_| Value::of_document(secret)) else {

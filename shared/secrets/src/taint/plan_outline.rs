@@ -60,7 +60,8 @@ impl<'p> PlanOutline<'p> {
                 let address = resource.get("address").text().unwrap_or_default();
                 arguments.insert(format!("{prefix}{address}"), resource.get("expressions"));
             }
-            modules.insert(prefix, blocks_of_module(module, &["local"]));
+            let blocks = blocks_of_module(module, &["local"]).into_iter().chain(self.providers(&prefix)).collect();
+            modules.insert(prefix, blocks);
         }
 
         let definitions = known.iter().flat_map(ModuleFiles::definitions);
@@ -98,6 +99,15 @@ impl<'p> PlanOutline<'p> {
             missing.extend((!known.contains(&prefix)).then_some((prefix, module)));
         }
         missing
+    }
+
+    /// Returns the provider blocks of a module, with the one argument that reaches resources.
+    fn providers(&self, prefix: &str) -> impl Iterator<Item = Block> {
+        let all = self.configuration.get("provider_config").fields().iter().map(|(_, provider)| provider);
+        let own =
+            all.filter(|one| one.get("module_address").text().unwrap_or_default() == prefix.trim_end_matches('.'));
+        let tags = own.filter_map(|provider| provider.get("expressions").field("default_tags"));
+        tags.map(|tags| named_block("provider", vec![attribute("default_tags", to_expression(tags, &["local"]))]))
     }
 
     fn module(&self, prefix: &str) -> &Value<'p> {
@@ -257,7 +267,7 @@ fn split_module(address: &str) -> (&str, &str) {
 }
 
 fn named_block(name: &str, attributes: Vec<Attribute>) -> Block {
-    const KINDS: [&str; 6] = ["action", "data", "ephemeral", "import", "module", "output"];
+    const KINDS: [&str; 7] = ["action", "data", "ephemeral", "import", "module", "output", "provider"];
     let mut labels = name.split('.').peekable();
     let kind = labels.next_if(|first| KINDS.contains(first)).unwrap_or("resource").to_owned();
     let body = Body { attributes, blocks: Vec::new() };
