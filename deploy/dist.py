@@ -48,8 +48,10 @@ def add_manual(site: pathlib.Path, folder: pathlib.Path) -> pathlib.Path:
 def finish(folder: pathlib.Path) -> None:
     """Adds the installer, the files for pipelines, and the checksums of everything."""
     wheel.build_wheel(str(folder))
-    for name in ("install.py", "propose.py", "review.py", "gitlab.yml"):
+    for name in ("install.py", "propose.py", "gitlab.yml"):
         shutil.copy(ROOT / "ci" / name, folder)
+    # Copies of gitlab.yml check every `.py` in SHA256SUMS, and would fail on one that they do not download.
+    shutil.copy(ROOT / "ci/review.py", folder / "review-job")
     (folder / "SHA256SUMS").write_text("".join(f"{digest(path)}  {path.name}\n" for path in sorted(folder.iterdir()) if path.name != "SHA256SUMS"))
 
 
