@@ -4,6 +4,7 @@
 """
 
 import json
+import os
 import pathlib
 import resource
 import subprocess
@@ -32,6 +33,8 @@ def main(review: str, checkov: str) -> int:
 
     ratios = []
     with tempfile.TemporaryDirectory() as directory:
+        # Without cached bytecode, Checkov would compile itself in every round.
+        os.environ.update(PYTHONDONTWRITEBYTECODE="", PYTHONPYCACHEPREFIX=directory)
         file = pathlib.Path(directory, "plan.json")
         for name, plan in [("smallest", plans[0]), ("median", plans[len(plans) // 2]), ("largest", plans[-1])]:
             file.write_text(json.dumps(plan))
