@@ -141,6 +141,10 @@ def test_the_descriptions_are_installed_without_npm_and_only_with_their_digest(t
         tools.install_descriptions()
     assert not tools.DESCRIPTIONS.exists()
     tools.OCTOKIT["openapi"] = ("1.0.0", hashlib.sha256(archive.read_bytes()).hexdigest(), "api.json")
+    sarif = tmp_path / "@microsoft/jest-sarif/-/jest-sarif-1.0.0.tgz"
+    sarif.parent.mkdir(parents=True)
+    sarif.symlink_to(archive)
+    monkeypatch.setattr(tools, "SARIF", tools.OCTOKIT["openapi"])
     tools.install_descriptions()
     archive.unlink()
     tools.install_descriptions()
