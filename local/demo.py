@@ -249,7 +249,7 @@ class Story:
         self.narrator.output(f"(to alice alone) {word}")
         self.check("another approver" in word and self.run(run["id"])["status"] == "awaiting_approval", "alice cannot approve her own change")
         self.press(message, bob, "bob")
-        self.slack.wait(lambda: message.headline.endswith("✅ Applied"), "the message to say that it is applied", SECONDS)
+        self.slack.wait(lambda: message.headline.endswith(": applied"), "the message to say that it is applied", SECONDS)
         self.check(not message.buttons and b"postgres-17" in self.state()[0] and self.run(run["id"])["plan"]["artifact"] == run["plan"]["artifact"],
                    "exactly the plan that bob saw is applied")
         return run, version, self.state()
