@@ -394,7 +394,7 @@ class Story:
         pull = self.github.open(repository, "alice", "more-replicas", {"shop/main.tf": text.replace("replicas = 3", "replicas = 4")}, "Serve more customers")
         self.narrator.tell("", f"(alice opens the pull request #{pull.number}: {pull.title})")
         self.pipeline(pull).does("repo", "plan", "--interval", "0.2")
-        self.shows(pull, "`/plangate apply shop`")
+        self.shows(pull, "| Planned |")
         second_after(self.last_run()["proposed_at"])  # or the comment could go on to show this run as the newest one
         self.github.review(pull, "bob")
         self.narrator.tell("", "(bob approves the pull request, and alice comments: /plangate apply)")
@@ -426,7 +426,7 @@ class Story:
             text, = self.github.server.wait(look, f"`{part}` in the comment on the pull request", SECONDS)
         except AssertionError as error:
             raise NotAsTold(f"{error}\n{[comment.body for comment in self.github.own_comments(pull)]}") from None
-        for line in text.partition("<details")[0].splitlines():
+        for line in (text.partition("<details")[0] + text.rpartition("</details>")[2]).splitlines():
             if line and not line.startswith(("<!--", "pull request")):
                 self.narrator.output(line)
 
