@@ -76,9 +76,9 @@ fn project_and_guard_explain_a_file_that_is_no_plan_document() {
     let top = folder();
     std::fs::write(top.path().join("policy.json"), r#"{"schema":"plangate.policy.v1"}"#).unwrap();
     for (name, text, part) in [
-        ("plan.tfplan", "PK\x03\x04\x14\0\x08\0tfplan", "this is the engine's plan file"),
+        ("plan.tfplan", "PK\x03\x04\x14\0\x08\0tfplan", "this is a binary plan file"),
         ("empty.json", "", "the file is empty"),
-        ("log.json", "{\"@level\":\"info\"}\n{\"@level\":\"info\"}\n", "this is the log of `plan -json`"),
+        ("log.json", "{\"@level\":\"info\"}\n{\"@level\":\"info\"}\n", "this is the event stream of `plan -json`"),
         ("old.json", r#"{"format_version":"0.2","resource_changes":[]}"#, "Terraform before 1.1"),
         ("edited.json", r#"{"resource_changes":[]}"#, "no `format_version`"),
     ] {
