@@ -7,22 +7,13 @@ use super::auto_approval::{auto_approval, releasing_team};
 use crate::tests::world::{ANA, BOB, DAN};
 
 #[tokio::test]
-async fn production_is_compared_with_the_staging_runs_that_it_has_not_followed_yet() {
+async fn production_is_compared_with_the_staging_run_that_it_follows() {
     let mut team = releasing_team(true).await;
     team.configures(1, auto_approval(false)).await;
 
-    // The second pull request does not affect staging. The rejection leaves production behind, so the last run combines two.
-    for (applies, high_findings, choice) in [
-        (Some(1), 0, Choice::Approve),
-        (None, 0, Choice::Approve),
-        (Some(1), 0, Choice::Reject),
-        (Some(2), 1, Choice::Approve),
-    ] {
+    // The second pull request does not affect staging.
+    for (applies, choice) in [(Some(1), Choice::Approve), (None, Choice::Approve), (Some(1), Choice::Reject)] {
         let number = team.lands(ANA, BOB).await;
-        // After a rejection, staging waits for a person too.
-        if high_findings > 0 {
-            assert!(team.approves(DAN).await);
-        }
         let run = team.waiting().await.unwrap();
         let comparison = upstream_comparisons::find(&team.world.store, &run).await.unwrap().pop();
 
@@ -32,7 +23,21 @@ async fn production_is_compared_with_the_staging_runs_that_it_has_not_followed_y
             assert_eq!(comparison.differences.len(), usize::from(number > 3), "{comparison:?}");
             assert!(comparison.from_same_repository);
         }
-        assert_eq!(run.severities.map_or(0, |severities| severities.high), high_findings);
         assert!(team.decides(DAN, choice).await);
+    }
+}
+
+#[tokio::test]
+async fn a_run_stores_the_severities_of_its_findings() {
+    let mut team = releasing_team(true).await;
+    team.configures(1, auto_approval(false)).await;
+
+    // The second run brings back what was rejected.
+    for high_findings in [0, 1] {
+        team.lands(ANA, BOB).await;
+        let run = team.waiting().await.unwrap();
+
+        assert_eq!(run.severities.map_or(0, |severities| severities.high), high_findings);
+        assert!(team.decides(DAN, Choice::Reject).await);
     }
 }
