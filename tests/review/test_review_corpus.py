@@ -16,6 +16,13 @@ from tests.corpus.judge import plangate, write_case
 OF_HISTORY = "provider-role-unconfirmed"
 
 
+def without_origins(projection):
+    """Unlike a run and a review, `project` does not know that an unknown value comes from a `dynamic` block."""
+    for resource in projection["resources"]:
+        resource["attributes"] = {path: value for path, value in resource["attributes"].items() if not path.endswith(" (made from)")}
+    return projection
+
+
 # All plans take minutes with a debug build, so `make test` checks a sample.
 @pytest.mark.parametrize("step", [20, pytest.param(1, marks=pytest.mark.deep)])
 def test_findings_and_redaction_equal_those_of_the_guardrails(step, tmp_path):
@@ -24,7 +31,7 @@ def test_findings_and_redaction_equal_those_of_the_guardrails(step, tmp_path):
         review, = plangate("review", file)["plans"]
 
         assert review["records"] == [finding for finding in plangate("guard", file)["findings"] if finding["reason"] != OF_HISTORY], case.name
-        assert review["projection"] == plangate("project", file, "--format", "2"), case.name
+        assert without_origins(review["projection"]) == without_origins(plangate("project", file, "--format", "2")), case.name
 
 
 def test_sarif_is_valid_and_points_at_the_changed_block(tmp_path):
