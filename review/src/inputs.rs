@@ -20,6 +20,8 @@ pub(crate) struct PlanInput {
     /// The directory that `--configuration` gives it.
     pub(crate) configuration: Option<PathBuf>,
     pub(crate) is_binary: bool,
+    /// An encrypted plan is JSON too, and either can have any name.
+    starts_like_plan_json: bool,
 }
 
 /// Lists the files, and the plans in the directories, each once.
@@ -32,7 +34,7 @@ pub(crate) fn collect(paths: &[PathBuf], configuration: Option<&Path>, errors: &
         }
 
         let count = inputs.len() + errors.len();
-        let entries = WalkDir::new(path).sort_by_file_name().into_iter();
+        let entries = WalkDir::new(path).follow_links(true).sort_by_file_name().into_iter();
         for entry in
             entries.filter_entry(|entry| configuration::is_visible(entry) && entry.file_name() != "node_modules")
         {
@@ -63,6 +65,9 @@ impl PlanInput {
             path: path.to_owned(),
             configuration: configuration.map(Path::to_owned),
             is_binary: has_header && is_plan_file(&header),
+            starts_like_plan_json: [b"{\"format_version\"".as_slice(), b"{\"meta\""]
+                .iter()
+                .any(|start| header.starts_with(start)),
         }
     }
 
@@ -78,8 +83,10 @@ impl PlanInput {
         let unit = configuration.map(|root| root.join(unit)).filter(|directory| directory.is_dir());
         let input = Self::new(path, unit.as_deref().or(configuration));
 
-        let is_json_plan =
-            || name.ends_with(".json") && !PlanJson::read(path, None).is_ok_and(|json| is_unrelated_json(&json.bytes));
+        let is_json_plan = || {
+            (input.starts_like_plan_json || name.ends_with(".json"))
+                && !PlanJson::read(path, None).is_ok_and(|json| is_unrelated_json(&json.bytes))
+        };
         (input.is_binary || is_named_plan || is_json_plan()).then_some(input)
     }
 

@@ -90,3 +90,16 @@ fn an_engine_that_fails_or_is_missing_is_named_and_not_quoted() {
         assert!(printed.code == 1 && printed.err.contains(advice), "{printed:?}");
     }
 }
+
+#[test]
+fn a_directory_includes_linked_directories_and_plans_with_other_names() {
+    let project = Project::new();
+    project.write("elsewhere/saved", plan([open_ssh("aws_security_group.a")]).to_string());
+    let harmless = project.write("out/a.json", plan([log_group("a")]).to_string());
+    std::os::unix::fs::symlink("../elsewhere", harmless.with_file_name("production")).unwrap();
+    assert_eq!(project.review("out --fail-on high").code, 3);
+
+    project.write("out/plan.out", r#"{"meta":{},"encrypted_data":"aaaa"}"#);
+    let printed = project.review("out");
+    assert!(printed.code == 1 && printed.err.contains("is encrypted"), "{printed:?}");
+}
