@@ -222,7 +222,13 @@ impl CommandExecutor<'_> {
             false => Vec::new(),
         };
 
+        let finished_upstream = match self.context.format.allows(Feature::Summaries) {
+            true => situation.finished_upstream(workspace, earlier),
+            false => Vec::new(),
+        };
+
         let source = PullRequestSource {
+            finished_upstream,
             merges,
             id: self.id.clone(),
             commit: if is_outdated { commit } else { None }.unwrap_or(situation.commit()).clone(),

@@ -6,11 +6,12 @@ use plangate_base::ids::WorkspaceId;
 use plangate_base::ordering::{Graph, ordered};
 use plangate_base::types::Kind;
 use plangate_control::workspaces::stops::UpstreamGap;
+use plangate_control::workspaces::upstream_comparisons::MAX_UPSTREAM_WORKSPACES;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::pull_request::command::listed;
 use plangate_records::pull_request::status::Outcome;
-use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
+use plangate_records::run::{EarlierRun, Run};
 
 use crate::situation::{Situation, is_open};
 
@@ -130,6 +131,17 @@ impl Situation {
         let is_newest = |run: &Run| run.commit().is_some_and(|one| [&self.facts.head, self.commit()].contains(&one));
         let run = self.newest_run(workspace).filter(|run| run.kind == Kind::Applicable && is_newest(run));
         run.filter(|run| is_open(run) && !run.options.is_partial() || run.has_succeeded())
+    }
+
+    /// The successful applies in the workspaces directly before one, other than those that it waits for.
+    pub(crate) fn finished_upstream(&self, workspace: &WorkspaceId, awaited: &[WorkspaceId]) -> Vec<EarlierRun> {
+        let upstream = self.reported(workspace).into_iter().flat_map(|reported| &reported.after);
+        upstream
+            .filter(|one| !awaited.contains(one))
+            .filter_map(|one| self.awaitable(one).filter(|run| run.has_succeeded()))
+            .map(|run| EarlierRun { run: run.id.clone(), name: self.name(&run.workspace).to_owned() })
+            .take(MAX_UPSTREAM_WORKSPACES)
+            .collect()
     }
 
     /// The name of a workspace.

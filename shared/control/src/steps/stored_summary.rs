@@ -39,7 +39,7 @@ impl StoredSummary {
         let kept = plangate_guardrails::kept_replacements(document);
         let mut summary = Self { kept_replacements: (kept > 0).then_some(kept), ..Self::default() };
 
-        let is_needed = !findings.is_empty() || !run.after.is_empty();
+        let is_needed = !findings.is_empty() || run.upstream_runs().next().is_some();
         if is_needed
             && projection.bytes().len() <= MAX_PLAN_BYTES
             && let Ok(view) = projection.view()

@@ -17,7 +17,8 @@ use crate::table::rows::{self, RunRow};
 use crate::workspaces::apply_history::ApplyHistory;
 use crate::workspaces::plan_comparison::Touched;
 
-const MAX_UPSTREAM_WORKSPACES: usize = 3;
+/// How many workspaces a run is compared with.
+pub const MAX_UPSTREAM_WORKSPACES: usize = 3;
 const MAX_NAMED_DIFFERENCES: usize = 4;
 /// For all compared plans of one upstream workspace.
 const MAX_COMPARED_BYTES: u64 = 8 * 1024 * 1024;
@@ -31,7 +32,7 @@ pub(crate) async fn compare(
     previous: Option<&Run>,
 ) -> Result<Vec<UpstreamComparison>, Error> {
     let mut comparisons = Vec::new();
-    for earlier in run.after.iter().take(MAX_UPSTREAM_WORKSPACES) {
+    for earlier in run.upstream_runs().take(MAX_UPSTREAM_WORKSPACES) {
         let Some(RunRow { run: followed, .. }) = RunRow::find(context.store, &earlier.run).await? else { continue };
         // A workspace whose outputs this one reads is a lower layer, and not a copy.
         let is_layer = run.reads().iter().any(|read| read.workspace == followed.workspace);
@@ -51,7 +52,8 @@ async fn applies_since(store: &dyn Store, followed: &Run, previous: Option<&Run>
     let position = |run: &RunId| {
         ids.iter().position(|id| *id == run).unwrap_or_else(|| ids.iter().take_while(|id| **id > run).count())
     };
-    let known = previous.and_then(|previous| previous.after.iter().find(|one| one.name == followed.workspace_name()));
+    let known =
+        previous.and_then(|previous| previous.upstream_runs().find(|one| one.name == followed.workspace_name()));
     let end = known.map_or(ids.len(), |known| position(&known.run));
     let since = previous.filter(|_| known.is_none()).map(|previous| previous.proposed_at);
 
@@ -130,7 +132,7 @@ pub(crate) fn put(run: &RunId, comparisons: &[UpstreamComparison], now: Timestam
 /// # Errors
 /// The table does not respond, or the item is corrupt.
 pub async fn find(store: &dyn Store, run: &Run) -> Result<Vec<UpstreamComparison>, Error> {
-    if run.after.is_empty() || run.projection.is_none() {
+    if run.upstream_runs().next().is_none() || run.projection.is_none() {
         return Ok(Vec::new());
     }
     Ok(store.get(&upstream_comparisons_key(&run.id)).await?.as_ref().map(rows::read).transpose()?.unwrap_or_default())

@@ -5,6 +5,7 @@ use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
 use plangate_guardrails::Reason;
 
+use crate::run::EarlierRun;
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 use crate::run::provenance::{PullRequestSource, Renewal, RepeatedRun};
@@ -53,6 +54,11 @@ impl Run {
     #[must_use]
     pub fn commit(&self) -> Option<&CommitId> {
         self.pull_request().map(|source| &source.commit).or_else(|| self.purpose.as_ref()?.commit.as_ref())
+    }
+
+    /// The upstream runs that its plan is compared with, whether it had to wait for them or not.
+    pub fn upstream_runs(&self) -> impl Iterator<Item = &EarlierRun> {
+        self.after.iter().chain(self.pull_request().into_iter().flat_map(|source| &source.finished_upstream))
     }
 
     /// The run that this one repeats.

@@ -7,6 +7,7 @@ use plangate_projection::PlanDifference;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::run::EarlierRun;
 use crate::run::lifecycle::Status;
 use crate::run::merges::IncludedMerge;
 
@@ -75,6 +76,9 @@ pub struct PullRequestSource {
     /// The merges in the run, if different people are behind them. Each needs the required approvals from other people than its own.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub merges: Vec<IncludedMerge>,
+    /// Its runs in upstream workspaces that had succeeded before this one was proposed. They are only compared with it.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub finished_upstream: Vec<EarlierRun>,
     /// The plan that the pull request showed to its reviewers.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub reviewed: Option<RunId>,

@@ -7,12 +7,14 @@ use super::auto_approval::{auto_approval, releasing_team};
 use crate::tests::world::{ANA, BOB, DAN};
 
 #[tokio::test]
-async fn production_is_compared_with_the_staging_run_that_it_follows() {
+async fn production_is_compared_with_the_staging_runs_that_it_has_not_followed_yet() {
     let mut team = releasing_team(true).await;
     team.configures(1, auto_approval(false)).await;
 
-    // The second pull request does not affect staging.
-    for (applies, choice) in [(Some(1), Choice::Approve), (None, Choice::Approve), (Some(1), Choice::Reject)] {
+    // The second pull request does not affect staging. The last one reaches production only after staging has been applied.
+    for (applies, choice) in
+        [(Some(1), Choice::Approve), (None, Choice::Approve), (Some(1), Choice::Reject), (Some(2), Choice::Approve)]
+    {
         let number = team.lands(ANA, BOB).await;
         let run = team.waiting().await.unwrap();
         let comparison = upstream_comparisons::find(&team.world.store, &run).await.unwrap().pop();
