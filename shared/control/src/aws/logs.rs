@@ -1,5 +1,8 @@
 //! The live logs of runners in CloudWatch Logs.
 
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
 use async_trait::async_trait;
 use aws_config::SdkConfig;
 use aws_smithy_types::error::metadata::ProvideErrorMetadata as _;
@@ -16,12 +19,16 @@ use crate::ports::workflow::WorkflowError;
 
 const LOGS: Names = Names { id: "CloudWatch Logs", host: "logs", target: "Logs_20140328" };
 
+const MAX_KNOWN_TASKS: usize = 1_000;
+
 /// The runners' log group. A phase's stream is named by its task.
 #[derive(Debug, Clone)]
 pub struct CloudWatchLogs {
     logs: Service,
     tasks: EcsTasks,
     group: String,
+    /// The task that ECS has last named for a phase. A position names one too, but a client can put any task there.
+    known_tasks: Arc<Mutex<BTreeMap<(RunId, &'static str), String>>>,
 }
 
 #[derive(Serialize)]
@@ -50,15 +57,24 @@ impl CloudWatchLogs {
     /// The group with this name, whose tasks run in `tasks`' cluster.
     #[must_use]
     pub fn new(config: &SdkConfig, tasks: EcsTasks, group: String) -> Self {
-        Self { logs: Service::new(config, LOGS), tasks, group }
+        Self { logs: Service::new(config, LOGS), tasks, group, known_tasks: Arc::default() }
     }
-}
 
-#[async_trait]
-impl LiveLogs for CloudWatchLogs {
-    async fn page(&self, run: &RunId, phase: Phase, from: Option<&str>) -> Result<LogPage, WorkflowError> {
-        let Some(task) = self.tasks.of(run, phase).await?.into_iter().next() else { return Ok(LogPage::default()) };
+    /// Lists and describes all recent tasks, which ECS throttles for the whole account.
+    async fn find_task(&self, run: &RunId, phase: Phase) -> Result<Option<String>, WorkflowError> {
+        let Some(task) = self.tasks.of(run, phase).await?.into_iter().next() else { return Ok(None) };
         let task = task.task_arn.as_deref().and_then(|arn| arn.rsplit('/').next()).unwrap_or_default();
+
+        if let Ok(mut known) = self.known_tasks.lock() {
+            known.insert((run.clone(), phase.as_str()), task.to_owned());
+            if known.len() > MAX_KNOWN_TASKS {
+                known.pop_first();
+            }
+        }
+        Ok(Some(task.to_owned()))
+    }
+
+    async fn read(&self, task: &str, from: Option<&str>) -> Result<LogPage, WorkflowError> {
         // A position names its task, because another one can follow a task that was started ahead. Older positions name none.
         let from = from.and_then(|from| match from.rsplit_once('~') {
             Some((token, of)) => (of == task).then_some(token),
@@ -79,6 +95,29 @@ impl LiveLogs for CloudWatchLogs {
             // The task has not logged anything yet.
             Err(error) if error.code() == Some("ResourceNotFoundException") => Ok(LogPage::default()),
             Err(error) => Err(WorkflowError { call: "GetLogEvents", error: kind(&error) }),
+        }
+    }
+}
+
+#[async_trait]
+impl LiveLogs for CloudWatchLogs {
+    async fn page(&self, run: &RunId, phase: Phase, from: Option<&str>) -> Result<LogPage, WorkflowError> {
+        let known = self.known_tasks.lock().ok().and_then(|known| known.get(&(run.clone(), phase.as_str())).cloned());
+        // Another instance of the function may have found a newer task.
+        let named = from.and_then(|from| from.rsplit_once('~')).map(|(_, task)| task);
+        let known = known.filter(|task| named.is_none_or(|named| named == task));
+
+        let page = match &known {
+            Some(task) => self.read(task, from).await?,
+            None => LogPage::default(),
+        };
+        if !page.lines.is_empty() {
+            return Ok(page);
+        }
+
+        match self.find_task(run, phase).await?.filter(|task| Some(task) != known.as_ref()) {
+            Some(task) => self.read(&task, from).await,
+            None => Ok(page),
         }
     }
 }

@@ -146,6 +146,30 @@ async fn a_task_that_has_logged_nothing_has_an_empty_page() {
 }
 
 #[tokio::test]
+async fn ecs_is_searched_again_only_if_the_log_is_silent_or_the_position_names_another_task() {
+    let search = |id| vec![json!({"taskArns": [id]}), json!({"tasks": [task(id, "plan", "RUNNING")]}), json!({})];
+    let lines = || vec![json!({"events": [{"timestamp": 1, "message": "Planning"}], "nextForwardToken": "f/1"})];
+    let silence = || vec![json!({"nextForwardToken": "f/1"})];
+    let steps = [
+        (None, [search("a"), lines()].concat(), "f/1~a"),
+        (Some("f/1~a"), lines(), "f/1~a"),
+        (Some("f/1~of-another-run"), [search("a"), lines()].concat(), "f/1~a"),
+        (Some("f/1~a"), [silence(), search("b"), lines()].concat(), "f/1~b"),
+    ];
+    let replies = steps.iter().flat_map(|(_, bodies, _)| bodies).map(|body| Reply::new(200, body.to_string()));
+    let replies = Vec::from_iter(replies);
+    let server = Server::scripted(&replies);
+    let config = config(&server.address());
+    let logs = CloudWatchLogs::new(&config, EcsTasks::new(&config, "cluster".to_owned()), "group".to_owned());
+
+    for (from, _, next) in steps {
+        let page = logs.page(&run(), Phase::Plan, from).await.unwrap();
+        assert_eq!((page.lines.len(), page.next.as_deref()), (1, Some(next)), "{from:?}");
+    }
+    assert_eq!(server.seen().len(), replies.len());
+}
+
+#[tokio::test]
 async fn a_function_is_called_once_and_its_own_failure_is_recognized() {
     let broken = Reply::new(200, "{}").with("x-amz-function-error", "Unhandled");
     let cases = [
