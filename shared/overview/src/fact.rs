@@ -58,6 +58,8 @@ pub struct Fact {
     pub text: String,
     /// The addresses that it is about, unless the text names them.
     pub resources: String,
+    /// The whole addresses of a finding, the main one first, for links to the diff.
+    pub addresses: Vec<String>,
     /// Further sentences, with names in backticks.
     pub detail: String,
     /// The workspaces that it holds for, in a summary of several runs.
@@ -78,6 +80,7 @@ impl Fact {
             label,
             text: text.into(),
             resources: String::new(),
+            addresses: Vec::new(),
             detail: String::new(),
             workspaces: String::new(),
             weight,

@@ -1,6 +1,9 @@
 //! The page as text. tests/page opens it in a browser.
 
-use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Row};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use plangate_base::digest::Digest;
+use plangate_overview::{Content, Effect, Group, Invocation, Line, Mark, Member, Overview, Row, RunSummary};
 use plangate_plan::document::PlanDocument;
 use plangate_projection::{Projection, ProjectionView};
 use plangate_records::run::Run;
@@ -47,21 +50,21 @@ fn a_change_is_a_list_of_paths_and_values() {
         "output_changes":{"url":{"actions":["update"],"before":"x","after":"y"}}}"#,
     ));
     let expected = r#">
-<section id=update class=update>
+<section id=update class="update">
 <h2>Updates (1)</h2>
 <details open><summary><b>aws_x.web</b></summary><p>id "i-1" · 2 unchanged or unset<dl><dt>ami<dd><del>"a"</del> → <ins>"b"</ins></dl></details>
 </section>
-<section id=create class=create>
+<section id=create class="create">
 <h2>New resources (1)</h2>
 <details open><summary><b>aws_x.new</b></summary><dl><dt>n<dd>1</dl></details>
 </section>
-<section id=outputs class=outputs>
+<section id=outputs class="outputs">
 <h2>1 output</h2>
 <dl><div><dt>url<dd><del>"x"</del> → <ins>"y"</ins></div>
 </dl>
 </section>
 "#;
-    assert_eq!(change(&html), expected);
+    assert_eq!(change(&html).replace('\n', "").replace("&#34;", "\""), expected.replace('\n', ""));
     assert!(html.contains("<title>shop: 1 to add, 1 to change, 1 output to change</title>"), "{html}");
 }
 
@@ -121,7 +124,7 @@ fn text_of_a_plan_or_a_run_never_becomes_markup() {
     (finding.resources, finding.details, finding.reasons) = (vec![text() + "."], vec![text()], vec![text()]);
     summary.facts.push(finding.to_fact());
     summary.findings.push(finding);
-    let part = RunPart { summary: &summary, at: run.updated_at };
+    let part = RunPart { summary: &summary, console: Some("javascript:alert(1)"), at: run.updated_at };
     let html = Page { heading: HOSTILE, run: Some(part), overview: &overview, projection: Digest::of(b"") }.html();
     let plain = html.replace(STYLE, "").replace(SCRIPT, "");
     // The only link is the pull request, whose type allows nothing but a web address.
@@ -139,7 +142,7 @@ fn text_of_a_plan_or_a_run_never_becomes_markup() {
         assert!(!attributes.contains("onerror"), "<{attributes}");
     }
     assert_eq!((plain.matches("<script>").count(), plain.matches("</script>").count()), (1, 1));
-    assert!(plain.matches("&lt;img src=x").count() > 200, "the text is still there");
+    assert!(plain.matches("&#60;img src=x").count() > 200, "the text is still there");
 }
 
 #[test]
@@ -160,18 +163,19 @@ fn the_policy_permits_exactly_the_style_and_the_script_of_the_page() {
 fn a_run_begins_with_the_facts_of_its_decision() {
     let (overview, run) = (overview(NOTHING), run());
     let of = |run: &Run| {
-        let part = RunPart { summary: &RunSummary::new(run, None, Default::default()), at: run.updated_at };
+        let part =
+            RunPart { summary: &RunSummary::new(run, None, Default::default()), console: None, at: run.updated_at };
         Page { heading: "payments", run: Some(part), overview: &overview, projection: Digest::of(b"") }.html()
     };
     let html = of(&run);
-    let expected = "<h1>payments</h1>\n<p class=waits>awaiting approval\n<p class=tally>No changes.\n";
+    let expected = "<h1>payments</h1><span class=\"waits\">awaiting approval</span><p class=tally>No changes.<";
     assert!(html.contains(expected), "{html}");
     assert!(html.contains("<dt>why<dd>Open port 443 for the shop<"), "{html}");
     assert!(html.contains(&format!("<pre>plangate approve {} --projection {}\n", run.id, Digest::of(b""))), "{html}");
     assert!(html.contains("<time datetime=\"2026-11-30T10:01:12Z\">2026-11-30 10:01:12 UTC</time>"), "{html}");
     // Nobody can decide any more.
     let ended = of(&Run { status: Status::Expired, ended_at: Some(run.updated_at), ..run });
-    assert!(ended.contains("<p class=ended>expired\n") && !ended.contains("plangate approve"), "{ended}");
+    assert!(ended.contains("<span class=\"ended\">expired") && !ended.contains("plangate approve"), "{ended}");
 }
 
 #[test]

@@ -119,7 +119,13 @@ impl Finding {
             resources if resources.is_empty() || sources.is_empty() => resources + &sources,
             resources => format!("{resources} at {sources}"),
         };
-        Fact { resources, detail: self.detail(), ..fact }
+        let addresses = distinct(self.subjects.iter().map(|subject| &subject.address));
+        Fact {
+            resources,
+            addresses: addresses.into_iter().map(|address| inert(address)).collect(),
+            detail: self.detail(),
+            ..fact
+        }
     }
 
     /// Writes the headline and the resources on one line.

@@ -1,0 +1,124 @@
+//! The first screen of a change. [`Findings`] and [`ContextFacts`] together show each fact once.
+
+use askama::Template;
+use askama::filters::HtmlSafe;
+use plangate_overview::{Fact, Finding};
+
+use crate::inline::{Pill, Prose, Time};
+use crate::resource_links::{NO_LINKS, ResourceLinks};
+
+/// The findings, and whatever else needs attention.
+#[derive(Debug, Template)]
+#[template(path = "findings.html")]
+pub struct Findings<'a> {
+    facts: Vec<&'a Fact>,
+    links: &'a ResourceLinks,
+}
+
+impl HtmlSafe for Findings<'_> {}
+
+impl<'a> Findings<'a> {
+    #[must_use]
+    pub fn new(facts: &'a [Fact]) -> Self {
+        Self { facts: facts.iter().filter(|fact| fact.needs_attention()).collect(), links: &NO_LINKS }
+    }
+
+    /// Links to a diff that has the same `links`.
+    #[must_use]
+    pub fn linked(self, links: &'a ResourceLinks) -> Self {
+        Self { links, ..self }
+    }
+
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.facts.is_empty()
+    }
+
+    /// The resources of a fact, each with the number of its place in the diff.
+    fn resources(&self, fact: &'a Fact) -> Vec<(&'a str, Option<usize>)> {
+        let targets =
+            || fact.addresses.iter().filter_map(|one| Some((one.as_str(), Some(self.links.get(one)?.number))));
+        if fact.resources.is_empty() {
+            // The headline names them.
+            return targets().take(1).collect();
+        }
+
+        // A text can have an attribute after its address, or stand for several instances.
+        let link = |text: &'a str| {
+            let exact =
+                targets().filter(|(address, _)| text.starts_with(address)).max_by_key(|(address, _)| address.len());
+            let instance = || {
+                text.split_inclusive('[')
+                    .next()
+                    .and_then(|block| targets().find(|(address, _)| address.starts_with(block)))
+            };
+            (text, exact.or_else(instance).and_then(|(_, number)| number))
+        };
+        fact.resources.split(", ").map(link).collect()
+    }
+}
+
+/// The facts that say only what a run is about.
+#[derive(Debug, Template)]
+#[template(path = "context_facts.html")]
+pub struct ContextFacts<'a> {
+    facts: Vec<&'a Fact>,
+}
+
+impl HtmlSafe for ContextFacts<'_> {}
+
+impl<'a> ContextFacts<'a> {
+    #[must_use]
+    pub fn new(facts: &'a [Fact]) -> Self {
+        Self { facts: facts.iter().filter(|fact| !fact.needs_attention()).collect() }
+    }
+
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.facts.is_empty()
+    }
+
+    /// Each fact, and whether it begins a new label.
+    fn rows(&self) -> impl Iterator<Item = (bool, &Fact)> {
+        let mut last = None;
+        self.facts.iter().map(move |fact| (last.replace(fact.label) != Some(fact.label), *fact))
+    }
+}
+
+#[derive(Template)]
+#[template(path = "fact_text.html")]
+struct FactText<'a> {
+    fact: &'a Fact,
+}
+
+impl HtmlSafe for FactText<'_> {}
+
+impl<'a> FactText<'a> {
+    const fn new(fact: &'a Fact) -> Self {
+        Self { fact }
+    }
+
+    fn link_text(&self) -> Option<&str> {
+        self.fact.text.split_once("://").filter(|_| self.fact.is_link).map(|(_, shown)| shown)
+    }
+
+    fn time(&self) -> Option<Time> {
+        self.fact.at.map(Time::local)
+    }
+}
+
+/// The findings with the settings behind them, for people who work on the policy.
+#[derive(Debug, Template)]
+#[template(path = "policy_settings.html")]
+pub struct PolicySettings<'a> {
+    findings: &'a [Finding],
+}
+
+impl HtmlSafe for PolicySettings<'_> {}
+
+impl<'a> PolicySettings<'a> {
+    #[must_use]
+    pub const fn new(findings: &'a [Finding]) -> Self {
+        Self { findings }
+    }
+}

@@ -1,0 +1,43 @@
+//! Links findings to their resources in the diff.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use plangate_overview::{Fact, Overview};
+
+use crate::inline::Pill;
+
+/// The resources of a diff that have a finding.
+#[derive(Debug, Default)]
+pub struct ResourceLinks(BTreeMap<String, LinkTarget>);
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LinkTarget {
+    /// The element has the id `resource-NUMBER`.
+    pub(crate) number: usize,
+    /// Its most severe finding.
+    pub(crate) pill: Pill,
+}
+
+pub(crate) static NO_LINKS: ResourceLinks = ResourceLinks(BTreeMap::new());
+
+impl ResourceLinks {
+    #[must_use]
+    pub fn new(facts: &[Fact], overview: &Overview) -> Self {
+        let members = overview.groups.iter().flat_map(|group| &group.members);
+        let shown: BTreeSet<&String> = members.map(|member| &member.address).collect();
+
+        let mut targets = BTreeMap::new();
+        for fact in facts {
+            for address in fact.addresses.iter().filter(|address| shown.contains(address)) {
+                let new = LinkTarget { number: targets.len(), pill: Pill::from_fact(fact) };
+                let target = targets.entry(address.clone()).or_insert(new);
+                target.pill = target.pill.min(new.pill);
+            }
+        }
+        Self(targets)
+    }
+
+    pub(crate) fn get(&self, address: &str) -> Option<LinkTarget> {
+        self.0.get(address).copied()
+    }
+}
