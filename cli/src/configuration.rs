@@ -8,4 +8,5 @@ pub(crate) mod document_diff;
 pub(crate) mod document_view;
 pub(crate) mod document_write;
 pub(crate) mod held_change_view;
+pub(crate) mod workspace_names;
 pub(crate) mod workspace_view;

@@ -9,6 +9,7 @@ use plangate_terminal::style::{Paint, Tone};
 use plangate_wire::{Document, DocumentAnswer, FreezeScope, WorkspaceStatus};
 use serde_json::{Map, Value, json};
 
+use crate::configuration::workspace_names::{WorkspaceNames, granted};
 use crate::configuration::workspace_view;
 use crate::format::{age, inert, table};
 
@@ -17,10 +18,16 @@ const LABELS: usize = 10;
 
 /// One document as YAML. Comments have its source, the status of a workspace, warnings, and the values that apply because the document leaves
 /// them out.
-pub(crate) fn document(answer: &DocumentAnswer, paint: Paint) -> String {
+pub(crate) fn document(answer: &DocumentAnswer, names: &WorkspaceNames, paint: Paint) -> String {
     let mut sheet = Sheet::new(paint, LABELS);
     if let Some(source) = &answer.document.source {
         sheet.row("source", &inert(&source.name));
+    }
+    if let Some(url) = &answer.console {
+        sheet.row("console", &inert(url));
+    }
+    for id in granted(&answer.document).filter(|id| names.get(id) != *id) {
+        sheet.row("workspace", &format!("{} ({})", names.get(id), inert(id)));
     }
     workspace_view::add_status(&mut sheet, &answer.document);
     for warning in &answer.warnings {
@@ -74,7 +81,13 @@ fn comment(line: &str, paint: Paint) -> String {
 }
 
 /// Documents of one kind in a table.
-pub(crate) fn documents(kind: DocumentKind, documents: &[Document], now: Timestamp, paint: Paint) -> String {
+pub(crate) fn documents(
+    kind: DocumentKind,
+    documents: &[Document],
+    names: &WorkspaceNames,
+    now: Timestamp,
+    paint: Paint,
+) -> String {
     // Control planes of release 0.1 do not return the status.
     let with_status = documents.iter().any(|document| document.status.is_some());
     let columns: &[&str] = match kind {
@@ -85,8 +98,10 @@ pub(crate) fn documents(kind: DocumentKind, documents: &[Document], now: Timesta
         DocumentKind::Principal => &["ID", "OWNER", "PERSON"],
         DocumentKind::Group => &["ID", "OWNER", "MEMBERS"],
     };
-    let rows: Vec<Vec<String>> =
-        documents.iter().map(|document| columns.iter().map(|column| cell(document, column, now)).collect()).collect();
+    let rows: Vec<Vec<String>> = documents
+        .iter()
+        .map(|document| columns.iter().map(|column| cell(document, column, names, now)).collect())
+        .collect();
     let painted = |row: usize, column: usize, cell: &str| {
         let status = documents.get(row).and_then(|document| document.status.as_ref());
         let tone = match (columns.get(column), status) {
@@ -101,7 +116,7 @@ pub(crate) fn documents(kind: DocumentKind, documents: &[Document], now: Timesta
     table(columns, &rows, painted, |name| paint.tone(Tone::Dim, name))
 }
 
-fn cell(document: &Document, column: &str, now: Timestamp) -> String {
+fn cell(document: &Document, column: &str, names: &WorkspaceNames, now: Timestamp) -> String {
     let text = |pointer: &str| inert(document.spec.pointer(pointer).and_then(Value::as_str).unwrap_or("-"));
     let list = |pointer: &str| {
         let items = document.spec.pointer(pointer).and_then(Value::as_array).into_iter().flatten();
@@ -126,8 +141,7 @@ fn cell(document: &Document, column: &str, now: Timestamp) -> String {
         "WORKSPACES" => {
             let namespaces = document.spec.get("namespaces").and_then(Value::as_array).into_iter().flatten();
             let namespaces = namespaces.filter_map(Value::as_str).map(|name| format!("{}/*", inert(name)));
-            let workspaces = Some(list("/workspaces")).filter(|workspaces| !workspaces.is_empty());
-            workspaces.into_iter().chain(namespaces).collect::<Vec<_>>().join(", ")
+            granted(document).map(|id| names.get(id)).chain(namespaces).collect::<Vec<_>>().join(", ")
         }
         "MEMBERS" => list("/members"),
         _ => String::new(),

@@ -7,6 +7,8 @@ use plangate_wire::{DocumentAnswer, DocumentPut};
 
 use crate::api::random_ids;
 use crate::api::{Api, RetryPolicy};
+use crate::configuration::changed_document_view::name;
+use crate::configuration::workspace_names;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::inert;
@@ -24,13 +26,16 @@ pub(crate) fn write(
     etag: Option<String>,
     validate_only: bool,
 ) -> Result<Exit, CliError> {
+    let mut document = file.in_folder(kind);
+    workspace_names::resolve(api, console, std::slice::from_mut(&mut document))?;
+
     let request = DocumentPut {
         etag,
         request_id: random_ids::request_id()?,
         validate_only,
         namespace: file.namespace.clone(),
         owner: file.owner.clone(),
-        spec: file.spec.clone(),
+        spec: document.spec,
     };
     let path = ["v1", kind.plural(), file.id.as_str()];
     let answer: DocumentAnswer =
@@ -47,7 +52,7 @@ pub(crate) fn report(console: &Console, answer: &DocumentAnswer, result: &str) -
         console.out_json(answer)?;
     }
     let DocumentAnswer { document, change, warnings, .. } = answer;
-    let what = format!("{} {}", document.kind.as_str(), inert(&document.id));
+    let what = name(document.kind, &document.id, Some(&document.spec));
     match change {
         Some(change) => {
             console.note(&format!("{what} is unchanged until a second person accepts {change}"));

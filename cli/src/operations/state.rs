@@ -8,6 +8,7 @@ use aws_sdk_s3::error::ProvideErrorMetadata as _;
 use aws_sdk_s3::primitives::ByteStream;
 use http::Method;
 use plangate_base::digest::Digest;
+use plangate_base::display::shell_word;
 use plangate_base::ids::WorkspaceId;
 use plangate_wire::{AdoptAnswer, AdoptRequest};
 
@@ -49,9 +50,10 @@ pub(crate) fn adopt_file(
         }))?;
     }
     let resources = resources.map_or("an encrypted state".to_owned(), |number| count(number as u64, "resource"));
-    console.note(&format!("{id} has adopted {resources}, serial {serial} of lineage {}", inert(&lineage)));
+    let name = shell_word(&inert(workspace));
+    console.note(&format!("{name} has adopted {resources}, serial {serial} of lineage {}", inert(&lineage)));
     console.note(&format!(
-        "next: `plangate propose FOLDER --workspace {id} --plan-only --watch` shows whether anything would change"
+        "next: `plangate propose FOLDER --workspace {name} --plan-only --watch` shows whether anything would change"
     ));
     Ok(Exit::Success)
 }

@@ -14,6 +14,7 @@ use crate::clock;
 use crate::configuration::changed_document_view::name;
 use crate::configuration::document_view;
 use crate::configuration::document_write::{report, write};
+use crate::configuration::workspace_names::WorkspaceNames;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::output::console::Console;
@@ -43,14 +44,15 @@ pub(crate) fn get(api: &Api<'_>, console: &Console, kind: DocumentKind, id: &str
     if console.json {
         console.out_json(&answer)?;
     } else {
-        console.out(&document_view::document(&answer, console.paint))?;
+        let names = WorkspaceNames::for_grants(api, std::slice::from_ref(&answer.document));
+        console.out(&document_view::document(&answer, &names, console.paint))?;
     }
     Ok(Exit::Success)
 }
 
 /// Lists all documents of a kind.
 pub(crate) fn list(api: &Api<'_>, console: &Console, kind: DocumentKind) -> Result<Exit, CliError> {
-    let documents = match kind {
+    let mut documents = match kind {
         DocumentKind::Workspace => workspaces_with_status(api)?,
         kind => all(api, kind)?,
     };
@@ -59,7 +61,11 @@ pub(crate) fn list(api: &Api<'_>, console: &Console, kind: DocumentKind) -> Resu
     } else if documents.is_empty() {
         console.note(&format!("no {} that you may read", kind.plural()));
     } else {
-        console.out(&document_view::documents(kind, &documents, clock::now()?, console.paint))?;
+        if kind == DocumentKind::Workspace {
+            documents.sort_by_cached_key(|one| one.name().to_lowercase());
+        }
+        let names = WorkspaceNames::for_grants(api, &documents);
+        console.out(&document_view::documents(kind, &documents, &names, clock::now()?, console.paint))?;
     }
     Ok(Exit::Success)
 }

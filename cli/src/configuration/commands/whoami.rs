@@ -8,6 +8,7 @@ use plangate_wire::WhoamiAnswer;
 use serde_json::json;
 
 use crate::api::Api;
+use crate::configuration::workspace_names::WorkspaceNames;
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{inert, moment};
@@ -35,7 +36,11 @@ pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError>
             if !answer.groups.is_empty() {
                 sheet.row("groups", &answer.groups.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "));
             }
-            add_rights(&mut sheet, &answer);
+            let ids = answer.grants.iter().flat_map(|grant| &grant.workspaces).filter_map(|scope| match scope {
+                Scope::Workspace(id) => Some(id.as_str()),
+                Scope::Everywhere(_) => None,
+            });
+            add_rights(&mut sheet, &answer, &WorkspaceNames::load(api, ids));
         }
         None => {
             sheet.heading("nobody: no principal has your identity");
@@ -55,14 +60,14 @@ pub(crate) fn whoami(api: &Api<'_>, console: &Console) -> Result<Exit, CliError>
     Ok(Exit::Success)
 }
 
-fn add_rights(sheet: &mut Sheet, answer: &WhoamiAnswer) {
+fn add_rights(sheet: &mut Sheet, answer: &WhoamiAnswer, names: &WorkspaceNames) {
     let mut label = "may";
     if answer.first_administrator {
         sheet.row(label, "read and administer everywhere, because the stack names your role as `AdministratorRoleArn`");
         label = "";
     }
     for grant in &answer.grants {
-        sheet.row(label, &right(grant));
+        sheet.row(label, &right(grant, names));
         label = "";
     }
     if label == "may" {
@@ -71,13 +76,13 @@ fn add_rights(sheet: &mut Sheet, answer: &WhoamiAnswer) {
     }
 }
 
-/// A grant in one line: `read, approve in ws-…, until 2026-12-31 …`.
-fn right(grant: &GrantSpec) -> String {
+/// A grant in one line: `read, approve in payments, until 2026-12-31 …`.
+fn right(grant: &GrantSpec, names: &WorkspaceNames) -> String {
     let name = |action: &Action| json!(action).as_str().unwrap_or_default().to_owned();
     let actions: Vec<String> = grant.actions.iter().map(name).collect();
     let workspaces = grant.workspaces.iter().map(|scope| match scope {
         Scope::Everywhere(_) => "everywhere".to_owned(),
-        Scope::Workspace(id) => format!("in {id}"),
+        Scope::Workspace(id) => format!("in {}", names.get(id.as_str())),
     });
     let namespaces = grant.namespaces.iter().map(|name| format!("in the namespace `{}`", inert(name)));
     let places: Vec<String> = workspaces.chain(namespaces).collect();

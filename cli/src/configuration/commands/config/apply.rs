@@ -22,7 +22,7 @@ pub(super) fn apply(api: &Api<'_>, console: &Console, args: &ConfigApply) -> Res
     if !folder.problems.is_empty() {
         return plan::print(console, &folder, &Report::of_files(folder.problems.clone()));
     }
-    let request = FolderRequest::new(folder, &args.folder)?;
+    let request = FolderRequest::new(api, console, folder, &args.folder)?;
     let mut report = Report::default();
     if !args.yes {
         report = request.plan(api)?;

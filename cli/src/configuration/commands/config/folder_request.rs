@@ -13,6 +13,7 @@ use crate::api::{Api, RetryPolicy};
 use crate::args::config::FolderArguments;
 use crate::configuration::commands::config::report::Report;
 use crate::configuration::config_folder::ConfigFolder;
+use crate::configuration::workspace_names;
 use crate::error::CliError;
 use crate::format::{bytes, inert};
 use crate::output::console::Console;
@@ -28,7 +29,12 @@ impl FolderRequest {
     ///
     /// # Errors
     /// The folder has no documents, or too many, or its source has no name.
-    pub(super) fn new(folder: ConfigFolder, args: &FolderArguments) -> Result<Self, CliError> {
+    pub(super) fn new(
+        api: &Api<'_>,
+        console: &Console,
+        folder: ConfigFolder,
+        args: &FolderArguments,
+    ) -> Result<Self, CliError> {
         let name = inert(&args.folder.to_string_lossy());
         if folder.is_empty() && !args.allow_empty {
             return Err(CliError::Usage(format!(
@@ -43,13 +49,15 @@ impl FolderRequest {
                 ))
             })?,
         };
+        let mut documents = folder.documents();
+        workspace_names::resolve(api, console, &mut documents)?;
         let request = ConfigurationRequest {
             source,
             validate_only: true,
             take_over: args.take_over,
             on_behalf_of: args.on_behalf_of.clone(),
             digest: None,
-            documents: folder.documents(),
+            documents,
         };
         let size = serde_json::to_string(&request).map_or(0, |text| text.len());
         if size > FOLDER_LIMIT {

@@ -15,7 +15,7 @@ pub(super) fn plan(api: &Api<'_>, console: &Console, args: &FolderArguments) -> 
     if !folder.problems.is_empty() {
         return print(console, &folder, &Report::of_files(folder.problems.clone()));
     }
-    let request = FolderRequest::new(folder, args)?;
+    let request = FolderRequest::new(api, console, folder, args)?;
     print(console, &request.folder, &request.plan(api)?)
 }
 
