@@ -67,6 +67,9 @@ class Deployment:
         if "\n  Console:" in template:
             # An upgrade opens no route that anybody can call.
             given.setdefault("Console", stands.get("Console", "DISABLED") if stands else "ENABLED")
+        if "\n  ConsoleErrors:" in template:
+            # An upgrade shows no text of a log in a new place.
+            given.setdefault("ConsoleErrors", stands.get("ConsoleErrors", "DISABLED") if stands else "ENABLED")
         if stands.get("SlackBotTokenParameter"):
             # Until release 0.3, its default limited a route that anybody can call.
             given.setdefault("SlackConcurrency", stands["SlackConcurrency"])

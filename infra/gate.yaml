@@ -137,7 +137,17 @@ Parameters:
     Type: String
     Default: DISABLED
     AllowedValues: [ENABLED, DISABLED]
-    Description: Whether people can approve, reject and renew runs in the console. Otherwise its function has no right to change a run.
+    Description: Whether people can approve, reject and renew runs in the console. Otherwise its function has no permission to record a decision.
+  ConsoleActions:
+    Type: String
+    Default: DISABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: Whether people can cancel, interrupt and retry runs, dismiss stopped changes and check for drift in the console. Its function gets the permissions for that.
+  ConsoleErrors:
+    Type: String
+    Default: DISABLED
+    AllowedValues: [ENABLED, DISABLED]
+    Description: Whether the console shows the redacted error of a failed run to people with `read-logs`. `plangate-install` enables it for a new control plane.
   ConsoleIssuer:
     Type: String
     Default: ""
@@ -323,6 +333,8 @@ Conditions:
   HasPages: !Equals [!Ref PageLinks, ENABLED]
   HasConsole: !Equals [!Ref Console, ENABLED]
   DecidesInConsole: !Equals [!Ref ConsoleDecisions, ENABLED]
+  ActsInConsole: !Equals [!Ref ConsoleActions, ENABLED]
+  ChangesRunsInConsole: !Or [!Condition DecidesInConsole, !Condition ActsInConsole]
   HasConsoleSecret: !Not [!Equals [!Ref ConsoleClientSecretParameter, ""]]
   HasSlack: !And [!Not [!Equals [!Ref SlackSigningSecretParameter, ""]], !Not [!Equals [!Ref SlackBotTokenParameter, ""]]]
   HasPreviousSecret: !Not [!Equals [!Ref SlackPreviousSecretParameter, ""]]
@@ -880,12 +892,16 @@ Resources:
           Action: s3:PutObject
           Resource: [!Sub "${ExchangeBucket.Arn}/orders/*/apply.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.sig.json", !Sub "${ExchangeBucket.Arn}/orders/*/apply.approvals.json"]
           Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-authorize"}}
-        - Sid: ApiAloneInterrupts
+        - Sid: ApiAndConsoleAloneInterrupt
           Effect: Deny
           Principal: "*"
           Action: s3:PutObject
           Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
-          Condition: {ArnNotEquals: {aws:PrincipalArn: !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"}}
+          Condition:
+            ArnNotEquals:
+              aws:PrincipalArn:
+              - !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-api"
+              - !If [ActsInConsole, !Sub "arn:${AWS::Partition}:iam::${AWS::AccountId}:role/plangate/control/${GateName}-console", !Ref AWS::NoValue]
         - Sid: ProjectAloneProjects
           Effect: Deny
           Principal: "*"
@@ -1796,14 +1812,14 @@ Resources:
             Resource: !GetAtt MainTable.Arn
             Condition:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "CHAIN#gate", "CHAIN#strangers", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "REQ#*", "DEC#*", "FREEZE#gate", "WORKSPACES", "REPORT#*", "CHANGES", "CHANGE#*", "ADMINISTRATORS", "SIGNIN#*"]}
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "CHAIN#gate", "CHAIN#strangers", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "REQ#*", "DEC#*", "FREEZE#gate", "WORKSPACES", "REPORT#*", "CHANGES", "CHANGE#*", "ADMINISTRATORS", "SIGNIN#*", "DRIFT#*"]}
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: CheckRunsLocksAndDocuments
             Effect: Allow
             Action: dynamodb:ConditionCheckItem
             Resource: !GetAtt MainTable.Arn
             Condition:
-              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "CHAIN#gate", "CHAIN#strangers", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "REQ#*", "DEC#*", "FREEZE#gate", "WORKSPACES", "REPORT#*", "CHANGES", "CHANGE#*", "ADMINISTRATORS", "SIGNIN#*"]}
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: ["RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "CHAIN#gate", "CHAIN#strangers", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "REQ#*", "DEC#*", "FREEZE#gate", "WORKSPACES", "REPORT#*", "CHANGES", "CHANGE#*", "ADMINISTRATORS", "SIGNIN#*", "DRIFT#*"]}
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: AppendAudit
             Effect: Allow
@@ -1921,7 +1937,8 @@ Resources:
           PLANGATE_CONFIGURATION_REVIEW: !Ref ConfigurationReview
           PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
 
-  # console: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions, and never a document.
+  # console: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions or ConsoleActions, and never
+  # a document.
   ConsoleRole:
     Type: AWS::IAM::Role
     Condition: HasConsole
@@ -1945,8 +1962,10 @@ Resources:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
               ForAllValues:StringLike:
                 dynamodb:LeadingKeys: !If
-                - DecidesInConsole
-                - ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", !If [ChecksWholeTransactions, "DOC#workspace#*", !Ref AWS::NoValue]]
+                - ChangesRunsInConsole
+                - ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*",
+                    !If [DecidesInConsole, "DEC#*", !Ref AWS::NoValue],
+                    !If [ActsInConsole, "REQ#*", !Ref AWS::NoValue], !If [ActsInConsole, "DRIFT#*", !Ref AWS::NoValue], !If [ActsInConsole, "EVENT#*", !Ref AWS::NoValue], !If [ChecksWholeTransactions, "DOC#workspace#*", !Ref AWS::NoValue]]
                 - ["SESSION#*", "USED#*", "CHAIN#strangers"]
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: EndSessionsAndPassTheLockOn # a rejection deletes the queue entry of the next holder
@@ -1957,8 +1976,10 @@ Resources:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
               ForAllValues:StringLike:
                 dynamodb:LeadingKeys: !If
-                - DecidesInConsole
-                - !If [ChecksWholeTransactions, ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "DOC#workspace#*"], ["SESSION#*", "WS#*"]]
+                - ChangesRunsInConsole
+                - !If [ChecksWholeTransactions, ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*",
+                    !If [DecidesInConsole, "DEC#*", !Ref AWS::NoValue],
+                    !If [ActsInConsole, "REQ#*", !Ref AWS::NoValue], !If [ActsInConsole, "DRIFT#*", !Ref AWS::NoValue], !If [ActsInConsole, "EVENT#*", !Ref AWS::NoValue], "DOC#workspace#*"], ["SESSION#*", "WS#*"]]
                 - ["SESSION#*"]
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: AppendAudit
@@ -1967,7 +1988,7 @@ Resources:
             Resource: !GetAtt AuditTable.Arn
             Condition:
               ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-              ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [DecidesInConsole, ["strangers", "run/*", "ws/*"], ["strangers"]]}
+              ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [ChangesRunsInConsole, ["strangers", "run/*", "ws/*"], ["strangers"]]}
               "Null": {dynamodb:LeadingKeys: "false"}
           - Sid: ReadLinesRightsAndWorkspaces
             Effect: Allow
@@ -1995,7 +2016,7 @@ Resources:
             - !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
             - !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
             - !Sub "${ExchangeBucket.Arn}/outputs/*/resources.json"
-          - Sid: ReadProgress # from the log of an apply, of which no text leaves the function
+          - Sid: ReadProgressAndErrors # text of a log leaves the function only with ConsoleErrors
             Effect: Allow
             Action: s3:GetObject
             Resource: !Sub "${ExchangeBucket.Arn}/logs/*"
@@ -2014,28 +2035,53 @@ Resources:
             Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${Cluster}/*
             Condition: {ArnEquals: {ecs:cluster: !GetAtt Cluster.Arn}}
           - !If
-            - DecidesInConsole
+            - ChangesRunsInConsole
             - Sid: HoldTheWorkspacesDocumentAndLock
               Effect: Allow
               Action: dynamodb:ConditionCheckItem
               Resource: !GetAtt MainTable.Arn
               Condition:
-                ForAllValues:StringLike: {dynamodb:LeadingKeys: ["DOC#workspace#*", "SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*"]}
+                ForAllValues:StringLike: {dynamodb:LeadingKeys: ["DOC#workspace#*", "SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*",
+                    !If [DecidesInConsole, "DEC#*", !Ref AWS::NoValue],
+                    !If [ActsInConsole, "REQ#*", !Ref AWS::NoValue], !If [ActsInConsole, "DRIFT#*", !Ref AWS::NoValue], !If [ActsInConsole, "EVENT#*", !Ref AWS::NoValue]]}
                 "Null": {dynamodb:LeadingKeys: "false"}
             - !Ref AWS::NoValue
           - !If
-            - DecidesInConsole
-            - Sid: StartRenewals
+            - ChangesRunsInConsole
+            - Sid: StartRenewalsAndRetries
               Effect: Allow
               Action: states:StartExecution
               Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
             - !Ref AWS::NoValue
           - !If
-            - DecidesInConsole
+            - ChangesRunsInConsole
             - Sid: AnyTaskToken
               Effect: Allow
               Action: states:SendTaskSuccess
               Resource: "*"
+            - !Ref AWS::NoValue
+          - !If
+            - ActsInConsole
+            - Sid: StartPlanOnlyRuns
+              Effect: Allow
+              Action: states:StartExecution
+              Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
+            - !Ref AWS::NoValue
+          - !If
+            - ActsInConsole
+            - Sid: StopCanceledRuns
+              Effect: Allow
+              Action: states:StopExecution
+              Resource:
+              - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
+              - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
+            - !Ref AWS::NoValue
+          - !If
+            - ActsInConsole
+            - Sid: AskRunnersToInterrupt
+              Effect: Allow
+              Action: s3:PutObject
+              Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
             - !Ref AWS::NoValue
           - !If
             - HasConsoleSecret
@@ -2077,11 +2123,14 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_CONSOLE: !GetAtt ConsoleApi.ApiEndpoint
+          PLANGATE_CONSOLE_ACTIONS: !Ref ConsoleActions
           PLANGATE_CONSOLE_DECISIONS: !Ref ConsoleDecisions
+          PLANGATE_CONSOLE_ERRORS: !Ref ConsoleErrors
           PLANGATE_CONSOLE_ISSUER: !Ref ConsoleIssuer
           PLANGATE_CONSOLE_CLIENT: !Ref ConsoleClientId
           PLANGATE_CONSOLE_SECRET: !Ref ConsoleClientSecretParameter
           PLANGATE_ADMINISTRATOR: !Ref AdministratorRoleArn
+          PLANGATE_MACHINE_PLAN_ONLY: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
           PLANGATE_MACHINE_APPLICABLE: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
           PLANGATE_CLUSTER: !Ref Cluster
           PLANGATE_LOG_GROUP: !Ref RunnerLogGroup
@@ -2139,6 +2188,7 @@ Resources:
           PLANGATE_BUCKET: !Ref ExchangeBucket
           PLANGATE_RECORD_FORMAT: !Ref RecordFormat
           PLANGATE_PAGE_KEY: !GetAtt PageKey.Arn
+          PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
 
   # purge: deletes bundles that contain a secret, for the first administrator, and on a schedule those that were never planned. No other role
   # may.
@@ -3196,6 +3246,7 @@ Resources:
           PLANGATE_LONGEST_PLAN_EXPIRY: !Ref LongestPlanExpirySeconds
           PLANGATE_LINK_KEY: !If [HasPages, !GetAtt PageKey.Arn, ""]
           PLANGATE_PAGES: !If [HasPages, !GetAtt Api.ApiEndpoint, ""]
+          PLANGATE_CONSOLE: !If [HasConsole, !GetAtt ConsoleApi.ApiEndpoint, ""]
           PLANGATE_GITHUB_APP: !If [HasGitHub, !Ref GitHubAppId, ""]
           PLANGATE_GITHUB_HOST: !Ref GitHubHost
           PLANGATE_GITHUB_API: !Ref GitHubApiUrl

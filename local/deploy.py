@@ -271,7 +271,8 @@ def deploy_gate(stack, profile="dev", name="plangate", engine=None, provider_mir
     parameters = {
         "GateName": name, "CodeBucket": CODE_BUCKET, "CodePrefix": CODE_PREFIX, "RunnerImage": IMAGE,
         "Architecture": ARCHITECTURE, "RecordFormat": "5", "SharedRolePaths": "DISABLED", "ReviewModelArns": ",".join(review_models),
-        "AdministratorRoleArn": administrator, "Console": "ENABLED", "ConsoleDecisions": "ENABLED", **chat, **forges}
+        "AdministratorRoleArn": administrator, "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED",
+        "ConsoleErrors": "ENABLED", **chat, **forges}
     outputs = stack.deploy(ROOT / "infra/gate.yaml", name, parameters)
     say("making the runner's image")
     build_image(stack, outputs, [engine], profile, provider_mirror, limits)

@@ -92,7 +92,7 @@ pub(crate) enum Command {
     Reassemble(Reassemble),
     /// Propose the configuration of an earlier apply again
     Rollback(Rollback),
-    /// Undo drift, or accept it
+    /// Check for drift, undo it, or accept it
     #[command(subcommand)]
     Drift(DriftCommand),
     /// Show what waits for you, what runs, and what needs attention

@@ -50,6 +50,9 @@ def settings(ask: Ask, workspaces: dict[str, Any]) -> Settings:
     say("The web console shows changes to people who sign in. With decisions, its function can record approvals (docs/guides/console.md).")
     if ask("Approve and reject in the console, yes or no", "yes|no|y|n", "write yes or no", "no").startswith("y"):
         parameters["ConsoleDecisions"] = "ENABLED"
+    say("With actions, its function can also start and stop runs. Each person still needs the permissions for that.")
+    if ask("Cancel, retry and check for drift in the console, yes or no", "yes|no|y|n", "write yes or no", "no").startswith("y"):
+        parameters["ConsoleActions"] = "ENABLED"
     people: dict[str, Any] = {}
     for person in _administrators(ask):
         people[person] = _person(account, ask, stack, person, bool(channel), people)

@@ -19,7 +19,7 @@ def sign_in(target: Target) -> Iterator[Finding]:
         yield Finding(f"`parameters` has {named[0]} and no {missing[0]}, so people could not sign in at the provider.",
                       f"Add {missing[0]}. See docs/guides/console.md#sign-in-at-an-identity-provider")
     stays_off = target.stack and "Console" not in given and changes.parameters(target.stack).get("Console") != "ENABLED"
-    if stays_off and (named or given.get("ConsoleDecisions") == "ENABLED"):
+    if stays_off and (named or "ENABLED" in map(given.get, ("ConsoleDecisions", "ConsoleActions", "ConsoleErrors"))):
         yield Finding("`parameters` has settings of the console, but the console is off.", "Set Console to ENABLED")
     if given.get(SECRET):
         yield from secrets.stored(target, [given[SECRET]])

@@ -133,7 +133,7 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(r
         clone.variables.update(SLACK_API_URL=slack.api)
         clone.types(f"{program} --pause 0.2 --release {address}", [
             ("AWS region", ""), ("trial or production", ""), ("Engine", f"{clone.engine.name} {clone.engine.version}"), ("first workspace", ""),
-            ("IAM policy", "PowerUserAccess"), ("Rule sets", ""), ("Slack channel", "#changes"), ("in the console", "no"),
+            ("IAM policy", "PowerUserAccess"), ("Rule sets", ""), ("Slack channel", "#changes"), ("in the console", "no"), ("drift in the console", "no"),
             ("the administrators", "alice bob"), ("set of alice", "alice"), ("address of alice", "alice@example.com"), ("set of bob", "bob"),
             ("address of bob", "bob@example.com"), ("Carry this out?", "yes"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])
         gate = clone.stacks()["plangatetrial"]

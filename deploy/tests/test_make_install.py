@@ -50,7 +50,8 @@ def test_four_commands_lead_from_an_empty_folder_to_a_change_approved_in_slack(c
         screen = clone.types(first, [
             ("AWS region", ""), ("trial or production", ""), (f"[{clone.engine.name} {clone.engine.version}]", ""), ("first workspace", ""),
             ("IAM policy", "PowerUserAccess"), ("Rule sets", "release"), ("Rule sets", "Releases, everyday"),
-            ("Slack channel", "#changes"), ("in the console", "yes"), ("the administrators", "alice bob dana"), ("set of alice", "alice"),
+            ("Slack channel", "#changes"), ("in the console", "yes"), ("drift in the console", "yes"),
+            ("the administrators", "alice bob dana"), ("set of alice", "alice"),
             ("address of alice", "alice@example.com"), ("set of bob", "alice"), ("set of bob", "bob"), ("address of bob", "bob@example.com"),
             ("set of dana", ""), ("user of dana", "dana"), ("address of dana", "no"), AGREES,
             ("Signing Secret", "1234567.7654321"), ("Signing Secret", slack.secret), ("OAuth Token", slack.token)])

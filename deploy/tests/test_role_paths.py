@@ -49,6 +49,13 @@ def test_only_a_new_control_plane_gets_the_console_without_asking(
     assert deployment(settings).parameters(before, set())["Console"] == expected
 
 
+@pytest.mark.parametrize(("before", "expected"), [(None, "ENABLED"), (stack(Console="ENABLED"), "DISABLED"), (stack(ConsoleErrors="ENABLED"), "ENABLED")])
+def test_an_upgrade_switches_on_neither_errors_nor_actions(monkeypatch, before, expected):
+    monkeypatch.setattr(Release, "prefix", "releases/1")
+    parameters = deployment({}).parameters(before, set())
+    assert (parameters["ConsoleErrors"], parameters.get("ConsoleActions", "DISABLED")) == (expected, "DISABLED")
+
+
 @pytest.mark.parametrize(("workspace", "before", "refused"), [
     (stack(GateName=""), "ENABLED", True), (stack(), "ENABLED", True), (stack(GateName="gate"), "ENABLED", False), (stack(), "DISABLED", False)])
 def test_the_shared_paths_stay_until_the_last_workspace_has_moved(workspace: dict[str, Any], before: str, refused: bool) -> None:

@@ -20,7 +20,7 @@ from tests.manual.examples import Examples
 from tests.manual.pages import blocks
 
 PEOPLE = ("alice", "bob", "carol")
-ANSWERS = ["eu-central-1", "trial", "", "shop", "PowerUserAccess", "none", "none", "yes", " ".join(PEOPLE), *PEOPLE]
+ANSWERS = ["eu-central-1", "trial", "", "shop", "PowerUserAccess", "none", "none", "yes", "yes", " ".join(PEOPLE), *PEOPLE]
 
 
 def account(answers):

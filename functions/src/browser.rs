@@ -7,16 +7,9 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use plangate_base::purpose::PullRequestId;
-use plangate_http::address::encoded;
 use serde::Serialize;
 
 use crate::events::api_gateway::HttpRequest;
-
-/// The path of a pull request in the console.
-pub(crate) fn pull_request_path(id: &PullRequestId) -> String {
-    format!("/pull-request?repository={}&number={}", encoded(id.repository.as_str()), id.number)
-}
 
 /// The largest projection that is shown, in bytes. Its page would be too large for a phone, too.
 pub(crate) const PROJECTION_LIMIT: u64 = 16_000_000;

@@ -88,18 +88,21 @@ functions:
     - PLANGATE_CONFIGURATION_REVIEW
     - PLANGATE_CONSOLE
   console:
-    description: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions, and never a document.
+    description: shows runs and workspaces to people who have signed in. It changes a run only with ConsoleDecisions or ConsoleActions, and never a document.
     condition: HasConsole
     memory: 1024 # for processor time, as page
     timeout: 29
     shared_policies: [MissingObjectsPolicy]
     variables:
     - PLANGATE_CONSOLE
+    - PLANGATE_CONSOLE_ACTIONS
     - PLANGATE_CONSOLE_DECISIONS
+    - PLANGATE_CONSOLE_ERRORS
     - PLANGATE_CONSOLE_ISSUER
     - PLANGATE_CONSOLE_CLIENT
     - PLANGATE_CONSOLE_SECRET
     - PLANGATE_ADMINISTRATOR
+    - PLANGATE_MACHINE_PLAN_ONLY
     - PLANGATE_MACHINE_APPLICABLE
     - PLANGATE_CLUSTER
     - PLANGATE_LOG_GROUP
@@ -108,7 +111,7 @@ functions:
     condition: HasPages
     memory: 1024 # for processor time: it draws thousands of changes while a person waits
     timeout: 29
-    variables: [PLANGATE_PAGE_KEY]
+    variables: [PLANGATE_PAGE_KEY, PLANGATE_CONSOLE]
   purge:
     description: deletes bundles that contain a secret, for the first administrator, and on a schedule those that were never planned. No other role may.
     memory: 256
@@ -206,6 +209,7 @@ functions:
     - PLANGATE_LONGEST_PLAN_EXPIRY
     - PLANGATE_LINK_KEY
     - PLANGATE_PAGES
+    - PLANGATE_CONSOLE
     - PLANGATE_GITHUB_APP
     - PLANGATE_GITHUB_HOST
     - PLANGATE_GITHUB_API
@@ -223,8 +227,10 @@ variables:
   PLANGATE_CONFIGURATION_CHANNEL: "!Ref ConfigurationChannel"
   PLANGATE_CONFIGURATION_REVIEW: "!Ref ConfigurationReview"
   PLANGATE_CONSOLE: {value: "!GetAtt ConsoleApi.ApiEndpoint", condition: HasConsole} # otherwise empty
+  PLANGATE_CONSOLE_ACTIONS: "!Ref ConsoleActions"
   PLANGATE_CONSOLE_CLIENT: "!Ref ConsoleClientId"
   PLANGATE_CONSOLE_DECISIONS: "!Ref ConsoleDecisions"
+  PLANGATE_CONSOLE_ERRORS: "!Ref ConsoleErrors"
   PLANGATE_CONSOLE_ISSUER: "!Ref ConsoleIssuer"
   PLANGATE_CONSOLE_SECRET: "!Ref ConsoleClientSecretParameter"
   PLANGATE_ENGINES: "!Ref RunnerEngines"

@@ -117,7 +117,17 @@ ConsoleDecisions:
   Type: String
   Default: DISABLED
   AllowedValues: [ENABLED, DISABLED]
-  Description: Whether people can approve, reject and renew runs in the console. Otherwise its function has no right to change a run.
+  Description: Whether people can approve, reject and renew runs in the console. Otherwise its function has no permission to record a decision.
+ConsoleActions:
+  Type: String
+  Default: DISABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: Whether people can cancel, interrupt and retry runs, dismiss stopped changes and check for drift in the console. Its function gets the permissions for that.
+ConsoleErrors:
+  Type: String
+  Default: DISABLED
+  AllowedValues: [ENABLED, DISABLED]
+  Description: Whether the console shows the redacted error of a failed run to people with `read-logs`. `plangate-install` enables it for a new control plane.
 ConsoleIssuer:
   Type: String
   Default: ""

@@ -20,6 +20,14 @@ def test_without_decisions_its_role_changes_no_run_and_starts_nothing():
             assert right in deciding and right not in reading, right
 
 
+def test_actions_and_decisions_each_need_their_own_parameter():
+    for transactions in ("ITEM", "TABLE"):
+        acting, deciding = (console_role(**{name: "ENABLED"}, TransactionKeys=transactions) for name in ("ConsoleActions", "ConsoleDecisions"))
+        assert "DEC#*" not in acting and "RUN#*" in acting
+        for right in ("REQ#*", "DRIFT#*", "EVENT#*", "StopExecution", "-plan-only", "s3:PutObject"):
+            assert right in acting and right not in deciding, right
+
+
 def test_its_role_has_neither_the_key_of_page_links_nor_the_archive_nor_plan_documents():
-    role = console_role(ConsoleDecisions="ENABLED", ConsoleClientSecretParameter="/c")
-    assert "ExchangeBucket" in role and not any(name in role for name in ("PageKey", "ArchiveBucket", "/documents/", "SIGNIN#"))
+    role = console_role(ConsoleDecisions="ENABLED", ConsoleActions="ENABLED", ConsoleClientSecretParameter="/c")
+    assert "ExchangeBucket" in role and not any(name in role for name in ("PageKey", "ArchiveBucket", "/documents/", "/bundles/", "SIGNIN#"))

@@ -85,7 +85,7 @@ def choices(found):
         {"RecordFormat": "2"}, {"WitnessCopyBucket": "there"},
         {"PageLinks": "DISABLED", "SlackSigningSecretParameter": "/s", "SlackBotTokenParameter": "/t"},
         GITHUB, GITLAB, {**GITHUB, **GITLAB}, {**GITLAB, "PageLinks": "DISABLED", "ExistingGateKeyArn": KEY}, {**GITHUB, "PullRequestDecisions": "ENABLED"},
-        {"Console": "ENABLED"}, {"Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleClientSecretParameter": "/c", "TransactionKeys": "TABLE"},
+        {"Console": "ENABLED"}, {"Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED", "ConsoleClientSecretParameter": "/c", "TransactionKeys": "TABLE"},
         *({**GITHUB, "GitHubAppKey": keys} for keys in ("first-second", "second-first", "second")),
     ]
     workspace = [

@@ -42,11 +42,11 @@ WRITING = [name for name in CONTROL if name not in ("archive", "announce", "witn
 CHATS = ["MAC#x", "ACT#x", "WORD#x", "NOTICE#x"]
 SESSIONS = ["SIGNIN#x", "SESSION#x", "USED#x"]
 PULL_REQUESTS = ["EVENT#x", "PULL#x", "REPORT#x"]
-ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
+ITEMS = {"api": RUNS + LINE + CONFIGURATION + ["REPORT#x", "SIGNIN#x", "DRIFT#x"], "prepare": [*RUNS, "POLICY#x", "CAPACITY"], "review": [*RUNS, "AUTO#x"], "request-approval": RUNS,
          "slack": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", *CHATS[:3]], "notify": ["CHAIN#run/x", "NOTICE#x"], "drift": [*RUNS, "CHAIN#ws/x", "DRIFT#x", "OBJECT#x"],
          "purge": ["PURGED#x", "CHAIN#run/x", "CHAIN#strangers"], "test-reviewer": ["CHAIN#strangers"],
          "configure": RUNS + LINE + DOCUMENTS, "webhook": ["EVENT#x"], "pull-requests": [*RUNS, *LINE, "REQ#x", "PULL#x", "DEC#x"],
-         "console": [*RUNS, *LINE, "DEC#x", "CHAIN#strangers", *SESSIONS[1:]]}
+         "console": [*RUNS, *LINE, "DEC#x", "REQ#x", "DRIFT#x", "EVENT#x", "CHAIN#strangers", *SESSIONS[1:]]}
 # Who may end a run; whose partitions of the table a function looks through, by one of each kind; who looks for objects that may not be there.
 ENDERS = ("admit", "intake", "project", "guard", "authorize", "conclude", "sweep")
 LOOKS = {"WS#x": (*ENDERS, "api", "configure", "slack", "pull-requests", "notify", "page", "console"), "GRANTED#x": ("api", "console", "configure", "slack", "purge", "notify", "test-reviewer", "pull-requests", "guard", "authorize", "sweep"),

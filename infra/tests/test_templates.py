@@ -101,13 +101,13 @@ def items_have_their_writers(found):
     """
     runs, line = {"RUN#*", "CHAIN#run/*"}, {"CHAIN#ws/*", "WS#*"}
     configuration = {"CHAIN#gate", "CHAIN#strangers", "DOC#*", "GRANTED#*", "IDENTITY#*", "UNIQUE#*", "REQ#*", "DEC#*", "FREEZE#gate", "WORKSPACES", "REPORT#*", "CHANGES", "CHANGE#*", "ADMINISTRATORS"}
-    kinds = {"Api": runs | line | configuration | {"SIGNIN#*"}, "Prepare": runs | {"POLICY#*", "CAPACITY"}, "Review": runs | {"AUTO#*"}, "RequestApproval": runs, "Archive": set(), "Announce": set(), "Witness": set(), "Page": set(),
+    kinds = {"Api": runs | line | configuration | {"SIGNIN#*", "DRIFT#*"}, "Prepare": runs | {"POLICY#*", "CAPACITY"}, "Review": runs | {"AUTO#*"}, "RequestApproval": runs, "Archive": set(), "Announce": set(), "Witness": set(), "Page": set(),
              "Drift": runs | {"CHAIN#ws/*", "DRIFT#*", "OBJECT#*"}, "Slack": runs | line | {"DEC#*", "MAC#*", "ACT#*", "WORD#*", "CHAIN#strangers"}, "Notify": {"CHAIN#run/*", "NOTICE#*"},
              "Purge": {"PURGED#*", "CHAIN#run/*", "CHAIN#strangers"}, "TestReviewer": {"CHAIN#strangers"},
              "Configure": runs | line | configuration - {"CHAIN#strangers", "REQ#*", "DEC#*", "FREEZE#gate", "REPORT#*"},
-             "Console": runs | line | {"DEC#*", "SESSION#*", "USED#*", "CHAIN#strangers"}, "Webhook": {"EVENT#*"}, "PullRequests": runs | line | {"PULL#*", "REQ#*", "DEC#*"}}
+             "Console": runs | line | {"DEC#*", "REQ#*", "DRIFT#*", "EVENT#*", "SESSION#*", "USED#*", "CHAIN#strangers"}, "Webhook": {"EVENT#*"}, "PullRequests": runs | line | {"PULL#*", "REQ#*", "DEC#*"}}
     checked = {name: kinds[name] | more for name, more in (("Prepare", {"WS#*"}), ("Review", {"DOC#workspace#*", "WS#*"}), ("Slack", {"DOC#workspace#*"}), ("Console", {"DOC#workspace#*"}), ("PullRequests", {"DOC#workspace#*"}))}
-    found = resolved(found, {**SLACK, **GITHUB, "PullRequestDecisions": "ENABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED"})
+    found = resolved(found, {**SLACK, **GITHUB, "PullRequestDecisions": "ENABLED", "Console": "ENABLED", "ConsoleDecisions": "ENABLED", "ConsoleActions": "ENABLED"})
     for name in FUNCTIONS:
         allowed, audited = set(), set()
         for statement in permissions(found, f"{name}Role"):

@@ -63,6 +63,13 @@ class Visit:
         opened = self.send("/decide", {"token": token, "action": action, "reason": reason})
         assert opened.status == 303, opened.text.partition("<main")[2][:500]
 
+    def act(self, place, name, reason=""):
+        """Presses the button `name` on a page. Returns the id at the end of the URL that it leads to."""
+        token, = re.findall(f'name="act" value="({name}[^"]+)"', self.page(place))
+        opened = self.send("/act", {"act": token, "reason": reason})
+        assert opened.status == 303, opened.text.partition("<main")[2][:500]
+        return opened.headers["location"].rpartition("/")[2]
+
 
 @contextlib.contextmanager
 def provider_of(world):

@@ -127,7 +127,8 @@ def live(world: World, estate: dict[str, Workspace], post: Post) -> dict[str, st
     shop = f"/workspaces/{estate['payments-production'].id}"
     return {"console": "/", "console-run": f"/runs/{grave.id}", "applying": f"/runs/{applying.id}", "failed": f"/runs/{failed.id}",
             "pull-request": "/pull-request?repository=gitlab.example.com/acme/infrastructure&number=203", "workspaces": "/workspaces",
-            "order": "/workspaces/order", "workspace": shop, "outputs": f"{shop}/outputs", "settings": f"{shop}/settings", "decisions": "/decisions"}
+            "order": "/dependencies", "runs": "/runs",
+            "workspace": shop, "outputs": f"{shop}/outputs", "settings": f"{shop}/settings", "decisions": "/decisions"}
 
 
 def draw(browser: chromium.Chromium, address: str, name: str, folder: pathlib.Path | None) -> None:

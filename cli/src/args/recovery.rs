@@ -48,10 +48,24 @@ pub(crate) struct Rollback {
 /// `drift`
 #[derive(Debug, Subcommand)]
 pub(crate) enum DriftCommand {
+    /// Check now whether the infrastructure still matches the current configuration
+    Check(CheckDrift),
     /// Propose the current configuration again, so that the infrastructure matches it
     Undo(Recovery),
     /// Check that a folder matches the infrastructure, and ask for approval to make it the current configuration
     Accept(AcceptDrift),
+}
+
+/// `drift check`
+#[derive(Debug, Args)]
+pub(crate) struct CheckDrift {
+    /// Id or name of the workspace
+    pub(crate) workspace: String,
+    /// Follow the check, and show its result
+    #[arg(long)]
+    pub(crate) watch: bool,
+    #[command(flatten)]
+    pub(crate) follow: Follow,
 }
 
 /// `drift accept`

@@ -135,6 +135,13 @@ impl Console {
         Ok(())
     }
 
+    /// Forgets the pages that earlier messages have cited. A hint at them would seem to be about what follows.
+    pub(crate) fn forget_citations(&self) {
+        if let Ok(mut cited) = self.cited_in_messages.lock() {
+            *cited = None;
+        }
+    }
+
     /// Says how to read the page of the manual that the command has cited, if any.
     pub(crate) fn explain_citation(&self, failed: bool) {
         let take = |cited: &Mutex<Option<String>>| cited.lock().ok()?.take();

@@ -3,7 +3,7 @@
 use plangate_base::purpose::Message;
 use plangate_base::types::Kind;
 use plangate_terminal::style::Tone;
-use plangate_wire::{ProposeRequest, RunView};
+use plangate_wire::{ProposeRequest, RunAnswer, RunView};
 
 use crate::api::Api;
 use crate::api::configuration;
@@ -13,6 +13,7 @@ use crate::args::run::RunName;
 use crate::clock;
 use crate::error::CliError;
 use crate::exit::Exit;
+use crate::format::inert;
 use crate::output::console::Console;
 use crate::proposals::again;
 use crate::proposals::proposal::{self, Proposal};
@@ -64,7 +65,19 @@ pub(super) fn submit(
     request: ProposeRequest,
     followed: Option<(Until, f64)>,
 ) -> Result<(RunView, Exit), CliError> {
-    let answer = proposal::send(api, console, request)?;
+    report(api, console, proposal::send(api, console, request)?, followed)
+}
+
+/// Prints the id of a new run, and follows it if that is wanted.
+pub(super) fn report(
+    api: &Api<'_>,
+    console: &Console,
+    answer: RunAnswer,
+    followed: Option<(Until, f64)>,
+) -> Result<(RunView, Exit), CliError> {
+    if let Some(url) = answer.run.console.as_ref().filter(|_| !console.json) {
+        console.note(&format!("console: {}", inert(url)));
+    }
     let Some((until, interval)) = followed else {
         if console.json {
             console.out_json(&answer)?;

@@ -1,7 +1,8 @@
-//! `plangate rollback`, `drift undo`, `drift accept` and `state unlock`. Each ends in an ordinary run, on which people decide.
+//! `plangate rollback`, `drift` and `state unlock`. Each ends in an ordinary run.
 
+use http::Method;
 use plangate_base::digest::Digest;
-use plangate_base::ids::WorkspaceId;
+use plangate_base::display::shell_word;
 use plangate_base::purpose::{Message, Purpose};
 use plangate_base::types::{Kind, PlanOptions};
 use plangate_records::config::DocumentKind;
@@ -10,17 +11,17 @@ use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Origin, Run};
 use plangate_wire::{ProposeRequest, RunView};
 
-use crate::api::Api;
 use crate::api::configuration::{document, proposed_workspace, workspace_id};
 use crate::api::random_ids;
-use crate::args::recovery::{AcceptDrift, Recovery, Rollback};
+use crate::api::{Api, RetryPolicy};
+use crate::args::recovery::{AcceptDrift, CheckDrift, Recovery, Rollback};
 use crate::error::CliError;
 use crate::exit::Exit;
 use crate::format::{inert, moment};
 use crate::output::console::Console;
 use crate::proposals::again::repetition;
 use crate::proposals::proposal::{self, Proposal};
-use crate::proposals::propose::submit;
+use crate::proposals::propose::{report, submit};
 use crate::proposals::proposed_values::{assignment, proposed_values};
 use crate::proposals::purpose::Background;
 use crate::repository::Repository;
@@ -44,7 +45,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
             let statuses = [Status::Applied, Status::Failed].map(|status| status.as_str().to_owned()).to_vec();
             let filter = RunFilter { workspace: Some(workspace.clone()), statuses, ..RunFilter::default() };
             let runs = run_list::list(api, &filter, SEARCHED)?.runs;
-            previous(runs.into_iter().map(|view| view.run).collect(), &workspace)?.id
+            previous(runs.into_iter().map(|view| view.run).collect(), &args.recovery.workspace)?.id
         }
     };
     let view = api.run(&id)?;
@@ -52,7 +53,7 @@ pub(crate) fn rollback(api: &Api<'_>, console: &Console, args: &Rollback) -> Res
         let name = inert(&args.recovery.workspace);
         return Err(CliError::Usage(format!(
             "{id} has not applied a configuration in `{name}`; {}",
-            choose(&workspace)
+            choose(&args.recovery.workspace)
         )));
     }
     let at = view.run.ended_at.map(moment).unwrap_or_default();
@@ -65,12 +66,13 @@ fn has_set_configuration(run: &Run) -> bool {
     run.was_fully_applied() && !run.options.destroy && !run.options.refresh_only && !run.unlocks()
 }
 
-fn choose(workspace: &WorkspaceId) -> String {
+fn choose(workspace: &str) -> String {
+    let workspace = shell_word(&inert(workspace));
     format!("choose one from `plangate runs -w {workspace} --status applied`, and name it with `--to`")
 }
 
 /// The last successful apply with another configuration than the last apply, which may have failed.
-fn previous(mut runs: Vec<Run>, workspace: &WorkspaceId) -> Result<Run, CliError> {
+fn previous(mut runs: Vec<Run>, workspace: &str) -> Result<Run, CliError> {
     if runs.len() < SEARCHED && runs.iter().all(|run| run.status != Status::Applied) {
         return Err(CliError::Usage(
             "no run was applied, so there is nothing to go back to; propose a folder".to_owned(),
@@ -108,6 +110,19 @@ pub(crate) fn undo_drift(api: &Api<'_>, console: &Console, args: &Recovery) -> R
     })?;
     let request = request(api, &api.run(&current.run)?, args, "Undo drift")?;
     send(api, console, ProposeRequest { undo_drift: true, ..request }, args)
+}
+
+/// Starts a drift check.
+///
+/// # Errors
+/// The API refuses or does not respond.
+pub(crate) fn check_drift(api: &Api<'_>, console: &Console, args: &CheckDrift) -> Result<Exit, CliError> {
+    let workspace = workspace_id(api, &args.workspace)?;
+    let path = ["v1", "workspaces", workspace.as_str(), "drift-check"];
+    let answer = api.send(&Method::POST, &path, &serde_json::json!({}), RetryPolicy::Idempotent)?;
+
+    let followed = Until::from_flags(args.watch, args.follow.to_end).map(|until| (until, args.follow.interval));
+    Ok(report(api, console, answer, followed)?.1)
 }
 
 /// Plans a folder. If it matches the infrastructure, proposes to make it the current configuration.

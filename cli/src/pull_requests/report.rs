@@ -14,6 +14,7 @@ use super::order::Order;
 use super::workspaces::RepositoryWorkspace;
 use crate::api::{Api, RetryPolicy};
 use crate::error::CliError;
+use crate::format::inert;
 use crate::output::console::Console;
 
 /// The maximum length of a message, in characters.
@@ -85,7 +86,12 @@ pub(super) fn send(
         }
     }
     match answer {
-        Ok(answer) => Ok(Some(answer)),
+        Ok(answer) => {
+            if let Some(url) = &answer.console {
+                console.note(&format!("console: {}", inert(url)));
+            }
+            Ok(Some(answer))
+        }
         // Release 0.1 has no pull requests.
         Err(CliError::RequestRefused { status: 404, .. }) => Ok(None),
         Err(error) if error.is(Reason::NoSuchRoute) => Ok(None),

@@ -343,6 +343,7 @@ impl Results<'_> {
         sections.sort_by_key(|section| section.name);
         let notice = self.notices.join(" ");
         Some(of_pull_request(&PullRequestComment {
+            console: None,
             commit: &self.change.commit,
             workspaces: &sections,
             unaffected: self.unaffected.len(),

@@ -224,6 +224,7 @@ pub(crate) fn print_outcome(api: &Api<'_>, console: &Console, view: &RunView) ->
     console.out(&state_lock::found(run, clock::now()?))?;
     let error = engine_error::of(api, view);
     if let Some(error) = &error {
+        console.forget_citations();
         console.out(error)?;
     }
     // The engine's own message is printed above, so the next step is not the log.

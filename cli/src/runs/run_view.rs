@@ -78,6 +78,9 @@ pub(crate) fn summary(
     }
     add_purge(&mut sheet, view);
     add_remaining_lock(&mut sheet, run, now);
+    if let Some(url) = &view.console {
+        sheet.row("console", &inert(url));
+    }
     if let Some(page) = &view.page {
         sheet.row("page", &inert(page));
     }

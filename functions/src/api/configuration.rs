@@ -61,8 +61,10 @@ pub(crate) async fn read(
         return Err(Refusal::new(Reason::NotFound, format!("there is no {} `{id}`", kind.as_str())).into());
     };
     let (mut platform, mut reassembly) = (None, None);
+    let mut console = None;
     if let (DocumentKind::Workspace, Ok(workspace)) = (kind, id.parse()) {
         platform = Some(context.platform.to_owned()).filter(|platform| !platform.is_empty());
+        console = context.console_urls().map(|urls| urls.workspace(&workspace));
         let spec = documents::workspace_spec(document.spec.clone())?;
         let known = StateTrackerRow::load(context.store, &workspace).await?.tracker;
         let mut lock = workspace_status::lock(context, &workspace).await?;
@@ -86,7 +88,7 @@ pub(crate) async fn read(
     }
     let warnings = grant_warnings(context, &document).await;
     let effective = Some(published_schema::with_defaults(kind, &document.spec));
-    Ok(DocumentAnswer { warnings, platform, reassembly, effective, ..DocumentAnswer::of(document) })
+    Ok(DocumentAnswer { warnings, platform, reassembly, effective, console, ..DocumentAnswer::of(document) })
 }
 
 /// The warnings about a grant. An answer does not fail without them.

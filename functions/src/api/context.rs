@@ -2,11 +2,12 @@
 
 use std::sync::LazyLock;
 
+use plangate_base::ids::RunId;
 use plangate_base::record_format::RecordFormat;
 use plangate_base::time::Timestamp;
-use plangate_control::StepContext;
 use plangate_control::aws::{GuardFunction, KmsPageKey};
 use plangate_control::configuration::document_write::ConfigurationRules;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::logs::LiveLogs;
 use plangate_control::ports::objects::{Objects, Presigner};
 use plangate_control::ports::store::Store;
@@ -14,8 +15,9 @@ use plangate_control::ports::trials::Trials;
 use plangate_control::ports::workflow::Workflow;
 use plangate_control::refused_callers::RefusedCallers;
 use plangate_control::runs::page_links::PageLinks;
-use plangate_records::run::Surface;
-use plangate_wire::Release;
+use plangate_control::{Refusal, StepContext};
+use plangate_records::run::{Run, Surface};
+use plangate_wire::{Reason, Release, RunView};
 
 use crate::runtime::{Clients, optional_env};
 
@@ -61,6 +63,22 @@ pub(crate) struct RequestContext<'a> {
 }
 
 impl<'a> RequestContext<'a> {
+    pub(crate) fn console_urls(&self) -> Option<ConsoleUrls<'a>> {
+        ConsoleUrls::new(self.console)
+    }
+
+    /// Converts the record of a single run for a response.
+    pub(crate) fn view(&self, run: Run) -> RunView {
+        RunView { console: self.console_urls().map(|urls| urls.run(&run.id)), ..run.into() }
+    }
+
+    pub(crate) fn new_run_id(&self) -> Result<RunId, Refusal> {
+        let mut randomness = [0; 10];
+        getrandom::fill(&mut randomness)
+            .map_err(|_| Refusal::new(Reason::Unavailable, "the random number generator of the system failed"))?;
+        Ok(RunId::new(self.now, randomness))
+    }
+
     /// What an action gets.
     pub(crate) fn step(&self) -> StepContext<'a> {
         let Self { store, objects, workflow, format, now, .. } = *self;

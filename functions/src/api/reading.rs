@@ -72,7 +72,7 @@ pub(crate) async fn run(context: &RequestContext<'_>, caller: &Caller, run: &str
 pub(crate) async fn run_view(context: &RequestContext<'_>, caller: &Caller, run: &str) -> Result<RunView, Error> {
     let mut run = readable(context, caller, run, Action::Read).await?;
     drop_lapsed(context.store, &mut run, context.now).await?;
-    let mut run = RunView::from(run);
+    let mut run = context.view(run);
     waiting::add_to(context, &mut run, None).await?;
     next_steps::add_to(context, caller, &mut run).await;
     owners::add_to(context, caller, &mut run).await?;

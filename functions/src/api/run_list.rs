@@ -5,9 +5,11 @@ use std::collections::BTreeSet;
 use plangate_base::ids::{Person, RunId, WorkspaceId};
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::documents;
+use plangate_control::ports::store::MOST_KEYS;
 use plangate_control::runs::confirmations;
 use plangate_control::runs::run_lists::{self, Content, ListedRun, RunLists, StatusLists};
 use plangate_control::{Error, Refusal};
+use plangate_overview::{RunContext, Severity, TopFinding};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Run, Surface};
@@ -34,6 +36,10 @@ pub(crate) struct Filter {
     pub(crate) statuses: Vec<Status>,
     /// The person that proposed the run, or for whom a bot did.
     pub(crate) proposer: Option<Person>,
+    /// Any of the proposers, also the author of a pull request.
+    pub(crate) contributor: Option<Person>,
+    /// The run has a finding of this severity, or of a higher one.
+    pub(crate) severity: Option<Severity>,
 }
 
 impl Filter {
@@ -47,7 +53,7 @@ impl Filter {
         };
         // API Gateway joins repeated parameters with commas.
         let statuses = query.get("status").map_or("", String::as_str).split(',').filter(|name| !name.is_empty());
-        Ok(Self { workspace, statuses: statuses.map(status).collect::<Result<_, _>>()?, proposer })
+        Ok(Self { workspace, statuses: statuses.map(status).collect::<Result<_, _>>()?, proposer, ..Self::default() })
     }
 
     fn allows_status(&self, status: Status) -> bool {
@@ -70,6 +76,15 @@ impl Filter {
         self.allows_status(run.status)
             && self.allows_workspace(&run.workspace, caller)
             && self.allows_proposer(&run.proposer.person, run.proposer.on_behalf_of.as_ref())
+            && self.contributor.as_ref().is_none_or(|person| run.proposer.includes(person))
+            && self.severity.is_none_or(|least| {
+                TopFinding::new(run, None, RunContext::default()).is_some_and(|top| top.severity() <= least)
+            })
+    }
+
+    /// Whether it asks for something that the entries of lists do not have.
+    const fn needs_records(&self) -> bool {
+        self.contributor.is_some() || self.severity.is_some()
     }
 
     /// Whether the record of a listed run may be one that is wanted.
@@ -128,18 +143,22 @@ pub(crate) async fn page(
     if let Some(workspace) = &filter.workspace {
         caller.require(Action::Read, Some(workspace))?;
     }
-    let mut lists = lists(context, caller, filter, before, limit + 1).await?;
+    // Most records may not match, and must not be read one by one.
+    let min_batch = if filter.needs_records() { MOST_KEYS } else { 0 };
+    let mut lists = lists(context, caller, filter, before, min_batch.max(limit + 1)).await?;
     let (mut found, mut compared, mut cursor) = (Vec::new(), 0, None);
     // One run more than the page has shows that there is another page.
     while found.len() <= limit && cursor.is_none() {
         let mut listed = Vec::new();
-        while found.len() + listed.len() <= limit {
+        while found.len() + listed.len() <= limit || listed.len() < min_batch {
             let Some(run) = lists.next(context.store).await? else { break };
-            compared += if matches!(run.content, Content::Entry { .. }) { 1 } else { RECORD };
+            let may_allow = filter.may_allow(&run, caller);
+            let is_cheap = matches!(run.content, Content::Entry { .. }) && !(may_allow && filter.needs_records());
+            compared += if is_cheap { 1 } else { RECORD };
             if compared >= COMPARED {
                 cursor = Some(run.id.clone());
             }
-            if filter.may_allow(&run, caller) {
+            if may_allow {
                 listed.push(run);
             }
             if cursor.is_some() {

@@ -9,6 +9,7 @@ use plangate_control::StepContext;
 use plangate_control::access::{Caller, not_permitted};
 use plangate_control::actions::annotate;
 use plangate_control::actions::cancel;
+use plangate_control::actions::check_drift;
 use plangate_control::actions::decide;
 use plangate_control::actions::interrupt;
 use plangate_control::actions::propose;
@@ -72,13 +73,7 @@ pub(crate) async fn propose(
     if !request.options.is_default() {
         context.format.require(Feature::PlanOptions)?;
     }
-    let mut proposer = Proposer {
-        person: caller.person().clone(),
-        arn: caller.identity().to_owned(),
-        on_behalf_of: request.on_behalf_of.clone(),
-        unknown_person: false,
-        changed_by: Vec::new(),
-    };
+    let mut proposer = Proposer { on_behalf_of: request.on_behalf_of.clone(), ..caller.to_proposer() };
     let store = propose::prefetch(context.store, &request, &proposer, context.now).await?;
     let spec = known_workspace(&store, &request.workspace).await?;
     propose::require_engine(&spec, &request.options)?;
@@ -110,16 +105,13 @@ pub(crate) async fn propose(
     }
     propose::permit_urgent(caller, &request, &proposer)?;
     if request.origin == Origin::Drift {
-        let message = "only plangate's own schedule starts drift checks; propose a plan-only run instead";
+        let message = "a proposal cannot be a drift check; use `plangate drift check`, or propose a plan-only run";
         return Err(Refusal::new(Reason::InvalidRequest, message).into());
     }
-    let mut randomness = [0; 10];
-    getrandom::fill(&mut randomness)
-        .map_err(|_| Refusal::new(Reason::Unavailable, "the random number generator of the system failed"))?;
-    let run = RunId::new(context.now, randomness);
+    let run = context.new_run_id()?;
     let step = StepContext { store: &store, ..context.step() };
     let after = propose::earlier(&step, caller, &request).await?;
-    let mut run = propose::propose(&step, context.bucket, &request, &proposer, &after, &run).await?.into();
+    let mut run = context.view(propose::propose(&step, context.bucket, &request, &proposer, &after, &run).await?);
     // The run exists, so the answer must not fail.
     if let Err(error) = waiting::add_to(context, &mut run, Some(&spec.policy)).await {
         tracing::warn!(%error, "the answer does not say what the run waits for");
@@ -128,11 +120,25 @@ pub(crate) async fn propose(
     Ok(HttpAnswer::of(201, &RunAnswer { run })?)
 }
 
+/// `POST /v1/workspaces/{id}/drift-check`.
+pub(crate) async fn check_drift(
+    context: &RequestContext<'_>,
+    caller: &Caller,
+    workspace: &str,
+) -> Result<HttpAnswer, Error> {
+    let workspace = workspace.parse().map_err(|_| not_permitted())?;
+    let run = Box::pin(check_drift::check_drift(&context.step(), caller, &workspace, &context.new_run_id()?)).await?;
+
+    let mut run = context.view(run);
+    next_steps::add_to(context, caller, &mut run).await;
+    Ok(HttpAnswer::of(201, &RunAnswer { run })?)
+}
+
 /// `POST /v1/runs/{id}/renew`.
 pub(crate) async fn renew(context: &RequestContext<'_>, caller: &Caller, run: &str) -> Result<HttpAnswer, Error> {
     let Renewed { run, later } = Box::pin(renewals::renew(&context.step(), caller, &id(run)?)).await?;
     let later = later.into_iter().map(|run| run.id).collect();
-    Ok(HttpAnswer::of(201, &RenewAnswer { run: run.into(), later })?)
+    Ok(HttpAnswer::of(201, &RenewAnswer { run: context.view(run), later })?)
 }
 
 /// `POST /v1/runs/{id}/decision`.
@@ -148,7 +154,7 @@ pub(crate) async fn decide(
         old_clients::require_sight_of_options(context, event, caller, Action::Approve, &run).await?;
     }
     let (run, decision) = decide::decide(&context.step(), caller, &run, &request, Surface::Api).await?;
-    Ok(HttpAnswer::of(200, &DecisionAnswer { run: run.into(), decision })?)
+    Ok(HttpAnswer::of(200, &DecisionAnswer { run: context.view(run), decision })?)
 }
 
 /// `POST /v1/runs/{id}/cancel`.
@@ -160,7 +166,7 @@ pub(crate) async fn cancel(
 ) -> Result<HttpAnswer, Error> {
     let request: CancelRequest = event.json()?;
     let run = cancel::cancel(&context.step(), caller, &id(run)?, &request).await?;
-    Ok(HttpAnswer::of(200, &RunAnswer { run: run.into() })?)
+    Ok(HttpAnswer::of(200, &RunAnswer { run: context.view(run) })?)
 }
 
 /// `POST /v1/runs/{id}/interrupt`.
@@ -172,7 +178,7 @@ pub(crate) async fn interrupt(
 ) -> Result<HttpAnswer, Error> {
     let request: InterruptRequest = event.json()?;
     let run = Box::pin(interrupt::interrupt(&context.step(), caller, &id(run)?, &request.reason)).await?;
-    Ok(HttpAnswer::of(200, &RunAnswer { run: run.into() })?)
+    Ok(HttpAnswer::of(200, &RunAnswer { run: context.view(run) })?)
 }
 
 /// `POST /v1/runs/{id}/dismiss-stop`.

@@ -22,8 +22,9 @@ static POLICY: LazyLock<String> = LazyLock::new(|| {
 });
 
 /// The parts of the console, each with its path and its name in the navigation.
-const AREAS: [(Area, &str, &str); 3] = [
-    (Area::Waiting, "/", "Waiting for me"),
+const AREAS: [(Area, &str, &str); 4] = [
+    (Area::Waiting, "/", "Inbox"),
+    (Area::Runs, "/runs", "Runs"),
     (Area::Workspaces, "/workspaces", "Workspaces"),
     (Area::Decisions, "/decisions", "Decisions"),
 ];
@@ -32,6 +33,7 @@ const AREAS: [(Area, &str, &str); 3] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Area {
     Waiting,
+    Runs,
     Workspaces,
     Decisions,
     None,
@@ -60,6 +62,7 @@ pub(super) struct Page {
     content: String,
     /// Whether the page changes without a person, and so refreshes itself.
     pub(super) is_live: bool,
+    pub(super) cookies: Vec<String>,
 }
 
 #[derive(Template)]
@@ -84,7 +87,14 @@ fn rendered(template: &impl Template) -> Result<String, Error> {
 
 impl Page {
     pub(super) fn of(title: &str, area: Area, content: &impl Template) -> Result<Self, Error> {
-        Ok(Self { status: 200, title: inert(title), area, content: rendered(content)?, is_live: false })
+        Ok(Self {
+            status: 200,
+            title: inert(title),
+            area,
+            content: rendered(content)?,
+            is_live: false,
+            cookies: Vec::new(),
+        })
     }
 
     fn is_in(&self, area: Area) -> bool {
@@ -94,7 +104,7 @@ impl Page {
     /// A heading and one sentence.
     pub(super) fn notice(status: u16, heading: &str, text: &str) -> Self {
         let content = rendered(&Notice { heading, text: sentence(text) }).unwrap_or_default();
-        Self { status, title: heading.to_owned(), area: Area::None, content, is_live: false }
+        Self { status, title: heading.to_owned(), area: Area::None, content, is_live: false, cookies: Vec::new() }
     }
 }
 
@@ -115,7 +125,8 @@ impl Answer {
         let answer = match self {
             Self::Page(page) => {
                 let frame = Frame { page: &page, person, style: &STYLE, script: &SCRIPT };
-                BrowserAnswer::html(page.status, rendered(&frame).unwrap_or_default(), &POLICY)
+                let answer = BrowserAnswer::html(page.status, rendered(&frame).unwrap_or_default(), &POLICY);
+                BrowserAnswer { cookies: page.cookies, ..answer }
             }
             Self::Csv { name, text } => BrowserAnswer::html(200, text, &POLICY)
                 .with("content-type", "text/csv; charset=utf-8")

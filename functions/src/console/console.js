@@ -21,3 +21,28 @@ async function keepFresh() {
 }
 
 if ('live' in document.body.dataset) setTimeout(keepFresh, PAUSE);
+
+// The server checks all of the following again.
+for (const every of all('[data-all]')) {
+  const boxes = all(`[name=token][form=${every.form.id}]`);
+  const update = () => {
+    const selected = boxes.filter(box => box.checked);
+    every.checked = selected.length === boxes.length;
+    every.indeterminate = selected.length > 0 && !every.checked;
+    every.setCustomValidity(selected.length ? '' : 'Select at least one run.');
+    every.nextElementSibling.value = `(${selected.length} of ${boxes.length})`;
+    if (every.form.critical) every.form.critical.required = selected.some(box => 'critical' in box.dataset);
+  };
+  every.addEventListener('change', () => boxes.forEach(box => { box.checked = every.checked; }));
+  document.addEventListener('change', update);
+  addEventListener('pageshow', update);
+  every.parentElement.hidden = false;
+}
+
+document.querySelector('[name=action][value=reject]')?.addEventListener('click', event => {
+  const reason = event.target.form.reason;
+  if (reason.value.trim()) return;
+  event.preventDefault();
+  reason.placeholder = 'A rejection needs a reason';
+  reason.focus();
+});

@@ -5,7 +5,7 @@ use futures_util::future::join_all;
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_control::actions::decide;
-use plangate_control::{Error, Refusal, renewals, sessions};
+use plangate_control::{Error, Refusal, renewals};
 use plangate_records::config::grant::Action;
 use plangate_records::run::batch::MAX_BATCH_RUNS;
 use plangate_records::run::{Choice, Run};
@@ -17,7 +17,6 @@ use super::visit::{Console, Visit};
 use crate::api::reading::readable;
 use crate::api::refusals::refusal;
 use crate::events::api_gateway::HttpRequest;
-use crate::secret::Secret;
 
 /// The most runs of one form.
 pub(super) const MOST_RUNS: usize = MAX_BATCH_RUNS;
@@ -53,7 +52,7 @@ fn invalid(message: impl Into<String>) -> Refusal {
 }
 
 pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &HttpRequest) -> Result<Answer, Error> {
-    if !visit.takes_decisions {
+    if !visit.enabled.decisions {
         return Ok(
             Page::notice(403, "This console takes no decisions", "its parameter ConsoleDecisions is DISABLED").into()
         );
@@ -76,6 +75,10 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
     }
     let tokens: Option<Vec<Token>> = texts.into_iter().map(|text| Token::verify(visit.session, text)).collect();
     let tokens = tokens.ok_or_else(|| invalid("this form belongs to another session. Open the run again"))?;
+    let has_critical = tokens.iter().any(|token| token.critical > 0);
+    if button == Button::Decide(Choice::Approve) && has_critical && form.get("critical") != "accepted" {
+        return Err(invalid("nothing was approved. Go back, and confirm that you accept the critical findings").into());
+    }
 
     let handle = async |token: &Token| {
         let done =
@@ -97,9 +100,7 @@ pub(super) async fn decide(console: &Console<'_>, visit: &Visit<'_>, request: &H
 /// Uses a token, and does what the API would do.
 async fn act(visit: &Visit<'_>, token: &Token, button: Button, reason: Option<&str>) -> Result<Run, Error> {
     let (api, caller) = (visit.api, visit.caller);
-    if !sessions::use_once(api.store, &token.id, &Secret::random()?.digest(), api.now).await? {
-        return Err(invalid("this form was sent before, and works only once. Open the run again").into());
-    }
+    visit.use_once(&token.id).await?;
     let Button::Decide(choice) = button else {
         return Ok(renewals::renew(&api.step(), caller, &token.run).await?.run);
     };
@@ -140,7 +141,7 @@ async fn outcome(visit: &Visit<'_>, asked: RunId, button: Button, done: Result<R
 /// A single run shows its success itself. Everything else gets a list.
 fn answer(visit: &Visit<'_>, outcomes: Vec<Outcome>) -> Result<Answer, Error> {
     if let [Outcome { run, result: Ok(_), .. }] = outcomes.as_slice() {
-        return Ok(Answer::Redirect { address: format!("{}/runs/{run}", visit.api.console), cookies: Vec::new() });
+        return Ok(visit.redirect(&format!("/runs/{run}")));
     }
     let refused = outcomes.iter().filter(|outcome| outcome.result.is_err()).count();
     let heading = match refused {

@@ -3,6 +3,8 @@
 //! Its routes have no authentication by IAM. Each page gets the [`Caller`](plangate_control::access::Caller) of its session, and reads
 //! with the code of the API, so both make the same checks (`R48`).
 
+mod act;
+mod action_form;
 mod answers;
 mod decide;
 mod pages;
@@ -19,7 +21,7 @@ use plangate_base::time::Timestamp;
 use plangate_records::run::Surface;
 
 use self::provider::{OpenIdProvider, Provider};
-use self::visit::Console;
+use self::visit::{Console, Enabled};
 use crate::api::context::Installation;
 use crate::browser::BrowserAnswer;
 use crate::events::api_gateway::HttpRequest;
@@ -43,9 +45,14 @@ async fn handle(
     add_request_to_log(request.request_id());
     let installation = Installation::of(clients);
     let provider = OpenIdProvider::of_environment(clients);
+    let is_enabled = |name| optional_env(name) == "ENABLED";
     let console = Console {
         api: installation.context(Surface::Console, now),
-        takes_decisions: optional_env("PLANGATE_CONSOLE_DECISIONS") == "ENABLED",
+        enabled: Enabled {
+            decisions: is_enabled("PLANGATE_CONSOLE_DECISIONS"),
+            actions: is_enabled("PLANGATE_CONSOLE_ACTIONS"),
+            errors: is_enabled("PLANGATE_CONSOLE_ERRORS"),
+        },
         provider: provider.as_ref().map(|provider| provider as &dyn Provider),
     };
     Ok(routes::answer(&console, &request).await)

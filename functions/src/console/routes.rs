@@ -7,9 +7,9 @@ use plangate_records::audit::measure::Measurement;
 use plangate_wire::Reason;
 
 use super::answers::{Answer, Page};
-use super::pages::{decisions, home, pull_request, run, workspace, workspaces};
+use super::pages::{decisions, home, pull_request, retry, run, runs, workspace, workspaces};
 use super::visit::{Console, Visit};
-use super::{decide, sign_in};
+use super::{act, decide, sign_in};
 use crate::api::refusals::refusal;
 use crate::browser::BrowserAnswer;
 use crate::events::api_gateway::HttpRequest;
@@ -49,12 +49,13 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
         ("POST", ["sign-out"]) => return sign_in::sign_out(console, request).await,
         _ => {}
     }
-    let Some((session, caller)) = sign_in::signed_in(console, request).await? else {
+    let Some((session, signed_in, caller)) = sign_in::signed_in(console, request).await? else {
         return sign_in::ask(console, request);
     };
     let visit = Visit {
         api: &console.api,
-        takes_decisions: console.takes_decisions,
+        enabled: console.enabled,
+        signed_in: &signed_in,
         caller: identified.insert(caller),
         session: &session,
         query: request.query_fields(),
@@ -62,14 +63,20 @@ async fn route(console: &Console<'_>, request: &HttpRequest, identified: &mut Op
     match (method, path.as_slice()) {
         ("GET", [""]) => home::page(&visit).await,
         ("GET", ["workspaces"]) => workspaces::list(&visit).await,
-        ("GET", ["workspaces", "order"]) => workspaces::order(&visit).await,
-        ("GET", ["workspaces", id]) => workspace::history(&visit, id).await,
-        ("GET", ["workspaces", id, "outputs"]) => workspace::outputs(&visit, id).await,
-        ("GET", ["workspaces", id, "settings"]) => workspace::settings(&visit, id).await,
+        ("GET", ["dependencies"]) => workspaces::order(&visit).await,
+        ("GET", ["workspaces", rest @ ..]) => match workspace::find(&visit, rest).await? {
+            Some((id, tab)) => workspace::page(&visit, &id, tab).await,
+            // The path of the drawing in release 0.4, unless a workspace has this name.
+            None if rest == ["order"] => workspaces::order(&visit).await,
+            None => Err(not_permitted().into()),
+        },
+        ("GET", ["runs"]) => runs::page(&visit).await,
+        ("GET", ["runs", id, "retries", request]) => retry::page(&visit, id, request).await,
         ("GET", ["runs", id]) => run::page(&visit, id).await,
         ("GET", ["pull-request"]) => pull_request::page(&visit).await,
         ("GET", ["decisions"]) => decisions::page(&visit).await,
         ("GET", ["decisions.csv"]) => decisions::file(&visit).await,
+        ("POST", ["act"]) => act::act(&visit, request).await,
         ("POST", ["decide"]) => decide::decide(console, &visit, request).await,
         _ => Err(Refusal::new(Reason::NoSuchRoute, "the console has no such page").into()),
     }

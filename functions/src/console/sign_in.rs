@@ -6,7 +6,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use plangate_base::display::inert;
 use plangate_control::Error;
 use plangate_control::access::Caller;
-use plangate_control::sessions::{self, Opened, SESSION_SECONDS, SignedInAs};
+use plangate_control::sessions::{self, Opened, SESSION_SECONDS, Session, SignedInAs};
 use plangate_http::address::encoded;
 use plangate_records::config::principal::OidcMatch;
 
@@ -20,6 +20,8 @@ use crate::secret::Secret;
 pub(super) const SESSION_COOKIE: &str = "__Host-plangate-session";
 /// The cookie of a sign-in at the provider: its secret, and the page to return to.
 const ATTEMPT_COOKIE: &str = "__Host-plangate-sign-in";
+/// The page to return to after a sign-in with `plangate console`.
+const RETURN_COOKIE: &str = "__Host-plangate-return";
 /// How long a person may take at the provider.
 const ATTEMPT_SECONDS: u32 = 900;
 /// The most bytes of the page to return to. A cookie has 4096.
@@ -62,7 +64,10 @@ fn session_of(request: &HttpRequest) -> Option<Secret> {
 }
 
 /// The session of a request and its person, unless it has ended or its identity has lost the principal.
-pub(super) async fn signed_in(console: &Console<'_>, request: &HttpRequest) -> Result<Option<(Secret, Caller)>, Error> {
+pub(super) async fn signed_in(
+    console: &Console<'_>,
+    request: &HttpRequest,
+) -> Result<Option<(Secret, Session, Caller)>, Error> {
     let api = &console.api;
     let Some(secret) = session_of(request) else { return Ok(None) };
     let Some(session) = sessions::find(api.store, &secret.digest(), api.now).await? else { return Ok(None) };
@@ -71,22 +76,45 @@ pub(super) async fn signed_in(console: &Console<'_>, request: &HttpRequest) -> R
     {
         return Ok(None);
     }
-    Ok(session.caller(api.store, api.administrator, api.now).await?.map(|caller| (secret, caller)))
+    Ok(session.caller(api.store, api.administrator, api.now).await?.map(|caller| (secret, session, caller)))
 }
 
 /// The page for a request without a session.
 pub(super) fn ask(console: &Console<'_>, request: &HttpRequest) -> Result<Answer, Error> {
     if request.method() != "GET" {
-        return SignIn::new(console, Some("Your session has ended, so nothing was decided."), "/").answer(401);
+        return SignIn::new(console, Some("Your session has ended, so nothing was done."), "/").answer(401);
     }
     let problem = session_of(request).map(|_| "Your session has ended.");
-    SignIn::new(console, problem, &request.place()).answer(401)
+    let place = request.place();
+
+    let mut page = Page::of("Sign in", Area::None, &SignIn::new(console, problem, &place))?;
+    page.status = 401;
+    page.cookies
+        .extend(is_page(&place).then(|| cookie(RETURN_COOKIE, &URL_SAFE_NO_PAD.encode(&place), ATTEMPT_SECONDS)));
+    Ok(page.into())
+}
+
+/// Whether an untrusted path with its query names a page. It must not lead to `/sign-in`, with the link of another person.
+fn is_page(place: &str) -> bool {
+    let path = place.split(['?', '#']).next().unwrap_or_default().to_ascii_lowercase().replace("%2e", ".");
+    let is_plain = place.len() <= PLACE_LIMIT && place.bytes().all(|byte| byte.is_ascii_graphic());
+    let has_parent = path.split(['/', '\\']).any(|segment| segment == "..");
+    let area = path.strip_prefix('/').and_then(|path| path.split('/').next());
+    let is_known =
+        path == "/" || matches!(area, Some("runs" | "workspaces" | "dependencies" | "pull-request" | "decisions"));
+    is_plain && is_known && !has_parent
+}
+
+fn decode_place(encoded: &str) -> Option<String> {
+    String::from_utf8(URL_SAFE_NO_PAD.decode(encoded).ok()?).ok()
 }
 
 /// The redirect to a page of the console. `place` is untrusted, and cannot lead elsewhere behind the console's own address.
 fn go_to(console: &Console<'_>, place: &str, cookies: Vec<String>) -> Answer {
-    let is_path = place.starts_with('/') && place.bytes().all(|byte| byte.is_ascii_graphic());
-    Answer::Redirect { address: format!("{}{}", console.api.console, if is_path { place } else { "/" }), cookies }
+    Answer::Redirect {
+        address: format!("{}{}", console.api.console, if is_page(place) { place } else { "/" }),
+        cookies,
+    }
 }
 
 /// `GET /sign-in?link=SECRET`.
@@ -98,7 +126,12 @@ pub(super) async fn with_link(console: &Console<'_>, request: &HttpRequest) -> R
         None => Opened::Invalid,
     };
     let problem = match opened {
-        Opened::Began => return Ok(go_to(console, "/", vec![cookie(SESSION_COOKIE, &new.reveal(), SESSION_SECONDS)])),
+        Opened::Began => {
+            let place = request.cookie(RETURN_COOKIE).and_then(decode_place);
+            let mut cookies = vec![cookie(SESSION_COOKIE, &new.reveal(), SESSION_SECONDS)];
+            cookies.extend(place.is_some().then(|| cookie(RETURN_COOKIE, "", 0)));
+            return Ok(go_to(console, &place.unwrap_or_default(), cookies));
+        }
         Opened::Used(first) if session_of(request).is_some_and(|own| own.digest() == first) => {
             return Ok(go_to(console, "/", Vec::new()));
         }
@@ -129,7 +162,7 @@ pub(super) async fn go_to_provider(console: &Console<'_>, request: &HttpRequest)
 
 fn attempt_of(request: &HttpRequest) -> Option<(Secret, String)> {
     let (secret, place) = request.cookie(ATTEMPT_COOKIE)?.split_once('.')?;
-    Some((Secret::parse(secret)?, String::from_utf8(URL_SAFE_NO_PAD.decode(place).ok()?).ok()?))
+    Some((Secret::parse(secret)?, decode_place(place)?))
 }
 
 /// `GET /sign-in/callback?code=CODE&state=STATE`.

@@ -1,11 +1,15 @@
 //! The console over stores in memory. `tests/e2e/console/test_console.py` has the browser and a real provider.
 
+mod actions;
 mod decisions;
+mod failures;
+mod findings;
 mod grouping;
 mod growth;
 mod id_tokens;
 mod pages;
 mod signing_in;
+mod urls;
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::StepContext;
@@ -23,7 +27,7 @@ use serde_json::{Value, json};
 use super::provider::Provider;
 use super::routes;
 use super::sign_in::SESSION_COOKIE;
-use super::visit::Console;
+use super::visit::{Console, Enabled};
 use crate::api::context::RequestContext;
 use crate::browser::BrowserAnswer;
 use crate::testing::{edit_run, plan_to_sign, workspace};
@@ -34,7 +38,7 @@ const ISSUER: &str = "https://login.example";
 /// In `payments`, `ana` reads and proposes, `bob` and `cleo` read and approve, and `eve` may do nothing.
 struct World {
     api: crate::api::tests::World,
-    takes_decisions: bool,
+    enabled: Enabled,
     provider: Option<Box<dyn Provider>>,
 }
 
@@ -79,7 +83,7 @@ impl World {
             let grant = json!({ "person": person, "workspaces": [workspace()], "actions": ["read", "approve"] });
             api.put(DocumentKind::Grant, person, grant).await;
         }
-        Self { api, takes_decisions: true, provider: None }
+        Self { api, enabled: Enabled { decisions: true, actions: true, errors: true }, provider: None }
     }
 
     async fn send(&self, request: Request) -> BrowserAnswer {
@@ -94,7 +98,7 @@ impl World {
             "requestContext": { "requestId": "r", "http": { "method": if request.form.is_some() { "POST" } else { "GET" } } },
         });
         let api = RequestContext { surface: Surface::Console, pages: None, ..self.request_context(step) };
-        let console = Console { api, takes_decisions: self.takes_decisions, provider: self.provider.as_deref() };
+        let console = Console { api, enabled: self.enabled, provider: self.provider.as_deref() };
         routes::answer(&console, &serde_json::from_value(event).unwrap()).await
     }
 
@@ -153,12 +157,7 @@ impl World {
         let change = json!({ "actions": ["create"], "before": null, "after": { "input": "<script>value</script>" } });
         let resource =
             json!({ "address": format!("terraform_data.run{number}"), "type": "terraform_data", "change": change });
-        let document = json!({ "format_version": "1.2", "resource_changes": [resource] }).to_string();
-        let projection = Projection::from_plan(
-            &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
-            &RedactionPolicy::default(),
-        );
-        self.project(&self.record(&run.id).await, projection.bytes()).await;
+        self.plan(&run.id, json!([resource])).await;
         let spec = plangate_control::documents::known_workspace(&self.store, workspace).await.unwrap();
         let plan = PlanRecord { approvers: None, ..plan_to_sign(self.now().plus_seconds(7200)) };
         edit_run(&self.store, &id, |run| {
@@ -168,6 +167,16 @@ impl World {
         })
         .await;
         id
+    }
+
+    /// Gives a run the redacted plan of these resource changes.
+    async fn plan(&self, run: &RunId, changes: Value) {
+        let document = json!({ "format_version": "1.2", "resource_changes": changes }).to_string();
+        let projection = Projection::from_plan(
+            &PlanDocument::parse_untrusted(document.as_bytes()).unwrap(),
+            &RedactionPolicy::default(),
+        );
+        self.project(&self.record(run).await, projection.bytes()).await;
     }
 
     async fn record(&self, id: &RunId) -> Run {
@@ -192,4 +201,23 @@ fn content(answer: &BrowserAnswer) -> &str {
 /// The tokens of the forms on a page.
 fn tokens(page: &str) -> Vec<String> {
     page.split("name=\"token\" value=\"").skip(1).map(|rest| rest.split('"').next().unwrap().to_owned()).collect()
+}
+
+/// Ends a run as its steps would after an error of the engine.
+fn fail(run: &mut Run, reason: &str) {
+    run.status = Status::Failed;
+    run.ended_at = Some(run.updated_at);
+    run.failure = serde_json::from_value(json!({ "reason": reason, "detail": "error in main.tf line 17" })).unwrap();
+}
+
+fn begin_apply(run: &mut Run) {
+    run.status = Status::Applying;
+    run.interruptible = true;
+    run.apply = serde_json::from_value(json!({ "order": run.bundle.digest, "ordered_at": run.updated_at })).unwrap();
+}
+
+const PULL_REQUEST: &str = "/pull-request?repository=github.com/acme/shop&number=42";
+
+fn in_pull_request(run: &mut Run) {
+    run.purpose = serde_json::from_value(json!({ "pull_request": "https://github.com/acme/shop/pull/42" })).unwrap();
 }

@@ -18,15 +18,23 @@ pub(super) struct Token {
     pub(super) projection: Option<Digest>,
     /// How many findings the run had when the page was made.
     findings: u64,
+    /// How many critical findings the page has shown.
+    pub(super) critical: u64,
     /// What tells it from all other tokens.
     pub(super) id: Digest,
 }
 
 impl Token {
-    /// The text of a new token: `RUN.PROJECTION.RANDOM.FINDINGS.SIGNATURE`.
-    pub(super) fn issue(session: &Secret, run: &Run, projection: Option<Digest>) -> Result<String, Refusal> {
+    /// The text of a new token: `RUN.PROJECTION.RANDOM.FINDINGS.CRITICAL.SIGNATURE`.
+    pub(super) fn issue(
+        session: &Secret,
+        run: &Run,
+        projection: Option<Digest>,
+        critical: u64,
+    ) -> Result<String, Refusal> {
         let projection = projection.map_or_else(|| NO_PROJECTION.to_owned(), |digest| digest.to_string());
-        let content = format!("{}.{projection}.{}.{}", run.id, Secret::random()?.reveal(), run.findings_total());
+        let content =
+            format!("{}.{projection}.{}.{}.{critical}", run.id, Secret::random()?.reveal(), run.findings_total());
         Ok(format!("{content}.{}", session.sign(&content)))
     }
 
@@ -42,8 +50,9 @@ impl Token {
             digest => Some(digest.parse().ok()?),
         };
         let findings = parts.nth(1)?.parse().ok()?;
+        let critical = parts.next()?.parse().ok()?;
         // A signature has several spellings, so it is no part of the id.
-        Some(Self { run, projection, findings, id: Digest::of(content.as_bytes()) })
+        Some(Self { run, projection, findings, critical, id: Digest::of(content.as_bytes()) })
     }
 
     pub(super) fn has_shown_findings_of(&self, run: &Run) -> bool {

@@ -1,21 +1,33 @@
 //! What a request to the console works with.
 
+use plangate_base::digest::Digest;
+use plangate_base::record_format::Feature;
 use plangate_control::access::Caller;
 use plangate_control::refused_callers::RefusedRequest;
+use plangate_control::sessions::{self, Session};
+use plangate_control::{Error, Refusal};
 use plangate_wire::Reason;
 
+use super::answers::Answer;
 use super::provider::Provider;
 use super::request::Fields;
 use crate::api::context::RequestContext;
 use crate::events::api_gateway::HttpRequest;
 use crate::secret::Secret;
 
+/// The parameters `ConsoleDecisions`, `ConsoleActions` and `ConsoleErrors`.
+#[derive(Clone, Copy)]
+pub(super) struct Enabled {
+    pub(super) decisions: bool,
+    pub(super) actions: bool,
+    pub(super) errors: bool,
+}
+
 /// The console of an installation.
 pub(super) struct Console<'a> {
     /// What the code of the API needs.
     pub(super) api: RequestContext<'a>,
-    /// The parameter `ConsoleDecisions`.
-    pub(super) takes_decisions: bool,
+    pub(super) enabled: Enabled,
     /// The team's OpenID Connect provider, if there is one.
     pub(super) provider: Option<&'a dyn Provider>,
 }
@@ -33,10 +45,36 @@ impl Console<'_> {
 /// A request of a person who has signed in.
 pub(super) struct Visit<'a> {
     pub(super) api: &'a RequestContext<'a>,
-    pub(super) takes_decisions: bool,
+    pub(super) enabled: Enabled,
     /// The person, with the rights of this moment.
     pub(super) caller: &'a Caller,
     /// The secret of the session.
     pub(super) session: &'a Secret,
+    /// How the person has signed in.
+    pub(super) signed_in: &'a Session,
     pub(super) query: Fields,
+}
+
+impl Visit<'_> {
+    pub(super) fn takes_decisions(&self) -> bool {
+        self.enabled.decisions && self.api.format.allows(Feature::Console)
+    }
+
+    pub(super) fn takes_actions(&self) -> bool {
+        self.enabled.actions && self.api.format.allows(Feature::Console)
+    }
+
+    /// Sends the browser to a page of the console.
+    pub(super) fn redirect(&self, path: &str) -> Answer {
+        Answer::Redirect { address: format!("{}{path}", self.api.console), cookies: Vec::new() }
+    }
+
+    /// Records the use of a form's token, and refuses a second one.
+    pub(super) async fn use_once(&self, token: &Digest) -> Result<(), Error> {
+        if sessions::use_once(self.api.store, token, &Secret::random()?.digest(), self.api.now).await? {
+            return Ok(());
+        }
+        Err(Refusal::new(Reason::InvalidRequest, "this form was sent before, and works only once. Open the page again")
+            .into())
+    }
 }

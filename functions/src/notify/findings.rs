@@ -45,10 +45,15 @@ impl<C> Notifier<'_, C> {
         let reminder = reminds.then_some((Topic::Reminder(&run.id), Message::reminder as MessageOf));
         let urgent = is_urgent.then_some((Topic::Urgent(&run.id), Message::urgent as MessageOf));
         for (topic, message_of) in messages.into_iter().chain(reminder).chain(urgent) {
+            let message_of = |subject: &Subject<'_>| message_of(subject).map(|message| self.link_to(run, message));
             let Some(message) = message_of(&subject) else { continue };
             self.post_once(topic, &slack.channel, &message, message_of(&subject.without_change()).as_ref()).await?;
         }
         Ok(())
+    }
+
+    pub(super) fn link_to(&self, run: &Run, message: Message) -> Message {
+        message.with_console_link(self.console.map(|urls| urls.run(&run.id)).as_deref())
     }
 
     /// Posts the message on a topic, unless it was posted before.

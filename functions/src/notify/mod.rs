@@ -4,6 +4,7 @@
 use plangate_base::ids::{ChangeId, RunId};
 use plangate_base::time::Timestamp;
 use plangate_control::background::notices::Lease;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{Key, Store};
 use plangate_control::runs::page_links::PageLinks;
@@ -50,8 +51,7 @@ pub(crate) struct Notifier<'a, C> {
     pub(crate) backoff: &'a Backoff,
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
-    /// The URL of the console, if the installation has one.
-    pub(crate) console: Option<&'a str>,
+    pub(crate) console: Option<ConsoleUrls<'a>>,
     /// A name that is unique for each change.
     pub(crate) by: &'a str,
     pub(crate) now: Timestamp,
@@ -109,7 +109,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
     let parameters = clients.parameters();
     let channel = optional_env("PLANGATE_CONFIGURATION_CHANNEL");
     let console = optional_env("PLANGATE_CONSOLE");
-    let console = Some(console.as_str()).filter(|url| !url.is_empty());
+    let console = ConsoleUrls::new(&console);
     for change in event.written().filter_map(|key| Change::of(&key)) {
         let by = &hex::encode(random().ok_or(FunctionError::Clock)?);
         let connect = async || SlackMessenger::connect(&parameters, &token, &api).await;

@@ -17,7 +17,6 @@ use plangate_records::run::Run;
 use plangate_records::run::lifecycle::Status;
 use plangate_slack::{CallError, ListedRun, Message, PullRequestRuns, Subject, Surroundings};
 
-use crate::browser::pull_request_path;
 use crate::notify::Notifier;
 use crate::notify::messenger::Messenger;
 use crate::notify::pull_request_runs::{self, ChannelRun};
@@ -122,7 +121,7 @@ impl<C> Notifier<'_, C> {
                 Subject { run, workspace: &workspace.name, projection: projection.as_deref(), limits: *limits, next };
             ListedRun { subject, surroundings, is_held: is_held(run) }
         }));
-        let console = self.console.map(|url| format!("{url}{}", pull_request_path(id)));
+        let console = self.console.map(|urls| urls.pull_request(id));
         let all =
             PullRequestRuns { number: id.number, channel: &notice.channel, console: console.as_deref(), runs: &listed };
         let built = all.to_message();

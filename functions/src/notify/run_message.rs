@@ -80,7 +80,7 @@ impl<C> Notifier<'_, C> {
             let slack = find_workspace(self.store, &comparison.workspace).await?.and_then(|spec| spec.slack);
             upstream.extend(slack.filter(|slack| slack.channel == channel).map(|_| comparison));
         }
-        Ok(Surroundings { waiting, upstream, page, console: self.console.map(|url| format!("{url}/runs/{}", run.id)) })
+        Ok(Surroundings { waiting, upstream, page, console: self.console.map(|urls| urls.run(&run.id)) })
     }
 
     /// If `run` has joined or left the queue, updates the message about the run that it waits for.

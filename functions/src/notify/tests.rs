@@ -201,7 +201,7 @@ impl World {
             connect,
             backoff,
             pages: None,
-            console: Some("https://console.example"),
+            console: ConsoleUrls::new("https://console.example"),
             by,
             now: at(now),
         }

@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::page_key::PageKey;
@@ -37,6 +38,7 @@ pub(crate) struct Sources<'a> {
     pub(crate) store: &'a dyn Store,
     pub(crate) objects: &'a dyn Objects,
     pub(crate) key: &'a dyn PageKey,
+    pub(crate) console: Option<ConsoleUrls<'a>>,
     pub(crate) now: Timestamp,
 }
 
@@ -56,7 +58,8 @@ async fn handle(
     add_request_to_log(request.request_id());
     let Clients { store, objects, .. } = clients;
     let key = clients.page_key(optional_env("PLANGATE_PAGE_KEY"));
-    Ok(answer(&Sources { store, objects, key: &key, now }, &request).await?)
+    let console = optional_env("PLANGATE_CONSOLE");
+    Ok(answer(&Sources { store, objects, key: &key, console: ConsoleUrls::new(&console), now }, &request).await?)
 }
 
 /// Answers a request for a page.
@@ -73,16 +76,18 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
         Some(run) => RunRow::find(sources.store, run).await?,
         None => None,
     };
+    let console = sources.console.zip(run.as_ref()).map(|(urls, run)| urls.run(run));
+    let console = console.as_deref();
     let (status, html) = match row {
-        None => (404, notice("This link is not valid", "Check that it is complete.")),
+        None => (404, notice("This link is not valid", "Check that it is complete.", None)),
         Some(RunRow { run, .. }) if !has_page(&run, sources.now) => {
             let next =
                 format!("The plan of this link has ended. The command `plangate show {}` still shows it.", run.id);
-            (410, notice("This link has ended", &next))
+            (410, notice("This link has ended", &next, console))
         }
-        Some(RunRow { run, .. }) => match page(sources, &run).await? {
+        Some(RunRow { run, .. }) => match page(sources, &run, console).await? {
             Some(html) => (200, html),
-            None => too_large(run.id.as_str()),
+            None => too_large(run.id.as_str(), console),
         },
     };
     let answer = BrowserAnswer::html(status, html, &POLICY).compressed_for(request);
@@ -90,17 +95,17 @@ pub(crate) async fn answer(sources: &Sources<'_>, request: &HttpRequest) -> Resu
         return Ok(answer);
     }
     let run = run.map_or(String::new(), |run| run.to_string());
-    let (status, html) = too_large(&run);
+    let (status, html) = too_large(&run, console);
     Ok(BrowserAnswer::html(status, html, &POLICY).compressed_for(request))
 }
 
-fn too_large(run: &str) -> (u16, String) {
+fn too_large(run: &str, console: Option<&str>) -> (u16, String) {
     let next = format!("The command `plangate show {run} --html FILE` writes it to a file.");
-    (413, notice("This change is too large for a link", &next))
+    (413, notice("This change is too large for a link", &next, console))
 }
 
 /// The page of a run. `None` if its projection is too large.
-async fn page(sources: &Sources<'_>, run: &Run) -> Result<Option<String>, Error> {
+async fn page(sources: &Sources<'_>, run: &Run, console: Option<&str>) -> Result<Option<String>, Error> {
     let Some(stored) = run.projection.as_ref().map(|projection| &projection.object) else { return Ok(None) };
     if stored.bytes > PROJECTION_LIMIT {
         return Ok(None);
@@ -112,7 +117,7 @@ async fn page(sources: &Sources<'_>, run: &Run) -> Result<Option<String>, Error>
 
     // A link is for one run, so the page has no comparison with others.
     let summary = &RunSummary::new(run, Some(&change), RunContext { limits, waiting, ..RunContext::default() });
-    let part = RunPart { summary, at: sources.now };
+    let part = RunPart { summary, console, at: sources.now };
     let page =
         |overview| Page { heading: run.workspace_name(), run: Some(part), overview, projection: stored.digest }.html();
     Ok(summary.overview.as_ref().map(page))

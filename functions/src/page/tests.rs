@@ -56,7 +56,13 @@ async fn opened(run: &Run, link: &str, now: &str, encodings: &str) -> (BrowserAn
         "rawPath": path, "headers": {"accept-encoding": encodings}, "requestContext": {"http": {"method": "GET"}},
         "queryStringParameters": {"signature": query.strip_prefix("signature=").unwrap()}
     });
-    let sources = Sources { store: &store, objects: &objects, key: &Keys, now: at(now) };
+    let sources = Sources {
+        store: &store,
+        objects: &objects,
+        key: &Keys,
+        console: ConsoleUrls::new("https://console.example"),
+        now: at(now),
+    };
     let answer = answer(&sources, &serde_json::from_value(request).unwrap()).await.unwrap();
     let text = if answer.is_base64_encoded {
         let mut text = String::new();
@@ -79,6 +85,7 @@ async fn a_link_shows_the_change_and_is_never_stored_or_indexed() {
     let (answer, text) = opened(&run, &link, "2026-11-30T10:01:11Z", "gzip, br").await;
     assert_eq!((answer.status_code, answer.is_base64_encoded), (200, true));
     assert!(text.contains("payments-production") && text.contains("terraform_data.greeting"), "{text}");
+    assert!(text.contains(&format!("href=\"https://console.example/runs/{}\"", run.id)), "{text}");
     let headers = &answer.headers;
     assert_eq!(headers["cache-control"], "no-store");
     assert_eq!(headers["x-robots-tag"], "noindex, nofollow");
@@ -100,6 +107,7 @@ async fn a_link_ends_with_the_plan_or_with_the_run() {
             assert_eq!(link(&run, now).await, None);
             let (answer, text) = opened(&run, &link_of, now, "").await;
             assert!(text.contains("This link has ended") && !text.contains("terraform_data"), "{text}");
+            assert!(text.contains(&format!("href=\"https://console.example/runs/{}\"", run.id)), "{text}");
             answer.status_code
         }
     };

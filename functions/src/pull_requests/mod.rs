@@ -4,6 +4,7 @@ use std::sync::OnceLock;
 use std::time::{Duration, Instant};
 
 use plangate_base::time::Timestamp;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::runs::page_links::PageLinks;
 use plangate_reconciler::{RepositoryWorkspaces, Worker};
 
@@ -51,6 +52,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
     };
     let process = hex::encode(random().ok_or(FunctionError::Clock)?);
     let (key, pages) = (clients.page_key(optional_env("PLANGATE_LINK_KEY")), optional_env("PLANGATE_PAGES"));
+    let console = optional_env("PLANGATE_CONSOLE");
     let worker = Worker {
         store,
         objects,
@@ -59,6 +61,7 @@ async fn handle(clients: &'static Clients, event: StreamEvent, now: Timestamp) -
         forges,
         workspaces: &WORKSPACES,
         pages: (!pages.is_empty()).then_some(PageLinks { key: &key, api: &pages }),
+        console: ConsoleUrls::new(&console),
         format: *format,
         has_decisions: optional_env("PLANGATE_PULL_REQUEST_DECISIONS") == "ENABLED",
         by: PROCESS.get_or_init(|| process),

@@ -6,8 +6,10 @@
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
     ForAllValues:StringLike:
       dynamodb:LeadingKeys: !If
-      - DecidesInConsole
-      - ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", !If [ChecksWholeTransactions, "DOC#workspace#*", !Ref AWS::NoValue]]
+      - ChangesRunsInConsole
+      - ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*",
+          !If [DecidesInConsole, "DEC#*", !Ref AWS::NoValue],
+          !If [ActsInConsole, "REQ#*", !Ref AWS::NoValue], !If [ActsInConsole, "DRIFT#*", !Ref AWS::NoValue], !If [ActsInConsole, "EVENT#*", !Ref AWS::NoValue], !If [ChecksWholeTransactions, "DOC#workspace#*", !Ref AWS::NoValue]]
       - ["SESSION#*", "USED#*", "CHAIN#strangers"]
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: EndSessionsAndPassTheLockOn # a rejection deletes the queue entry of the next holder
@@ -18,8 +20,10 @@
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
     ForAllValues:StringLike:
       dynamodb:LeadingKeys: !If
-      - DecidesInConsole
-      - !If [ChecksWholeTransactions, ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*", "DOC#workspace#*"], ["SESSION#*", "WS#*"]]
+      - ChangesRunsInConsole
+      - !If [ChecksWholeTransactions, ["SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*",
+          !If [DecidesInConsole, "DEC#*", !Ref AWS::NoValue],
+          !If [ActsInConsole, "REQ#*", !Ref AWS::NoValue], !If [ActsInConsole, "DRIFT#*", !Ref AWS::NoValue], !If [ActsInConsole, "EVENT#*", !Ref AWS::NoValue], "DOC#workspace#*"], ["SESSION#*", "WS#*"]]
       - ["SESSION#*"]
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: AppendAudit
@@ -28,7 +32,7 @@
   Resource: !GetAtt AuditTable.Arn
   Condition:
     ForAnyValue:StringEquals: {dynamodb:EnclosingOperation: [TransactWriteItems]}
-    ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [DecidesInConsole, ["strangers", "run/*", "ws/*"], ["strangers"]]}
+    ForAllValues:StringLike: {dynamodb:LeadingKeys: !If [ChangesRunsInConsole, ["strangers", "run/*", "ws/*"], ["strangers"]]}
     "Null": {dynamodb:LeadingKeys: "false"}
 - Sid: ReadLinesRightsAndWorkspaces
   Effect: Allow
@@ -56,7 +60,7 @@
   - !Sub "${ExchangeBucket.Arn}/outputs/*/head.json"
   - !Sub "${ExchangeBucket.Arn}/outputs/*/outputs.json"
   - !Sub "${ExchangeBucket.Arn}/outputs/*/resources.json"
-- Sid: ReadProgress # from the log of an apply, of which no text leaves the function
+- Sid: ReadProgressAndErrors # text of a log leaves the function only with ConsoleErrors
   Effect: Allow
   Action: s3:GetObject
   Resource: !Sub "${ExchangeBucket.Arn}/logs/*"
@@ -75,28 +79,53 @@
   Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task/${Cluster}/*
   Condition: {ArnEquals: {ecs:cluster: !GetAtt Cluster.Arn}}
 - !If
-  - DecidesInConsole
+  - ChangesRunsInConsole
   - Sid: HoldTheWorkspacesDocumentAndLock
     Effect: Allow
     Action: dynamodb:ConditionCheckItem
     Resource: !GetAtt MainTable.Arn
     Condition:
-      ForAllValues:StringLike: {dynamodb:LeadingKeys: ["DOC#workspace#*", "SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*", "DEC#*"]}
+      ForAllValues:StringLike: {dynamodb:LeadingKeys: ["DOC#workspace#*", "SESSION#*", "USED#*", "CHAIN#strangers", "RUN#*", "CHAIN#run/*", "CHAIN#ws/*", "WS#*",
+          !If [DecidesInConsole, "DEC#*", !Ref AWS::NoValue],
+          !If [ActsInConsole, "REQ#*", !Ref AWS::NoValue], !If [ActsInConsole, "DRIFT#*", !Ref AWS::NoValue], !If [ActsInConsole, "EVENT#*", !Ref AWS::NoValue]]}
       "Null": {dynamodb:LeadingKeys: "false"}
   - !Ref AWS::NoValue
 - !If
-  - DecidesInConsole
-  - Sid: StartRenewals
+  - ChangesRunsInConsole
+  - Sid: StartRenewalsAndRetries
     Effect: Allow
     Action: states:StartExecution
     Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-applicable
   - !Ref AWS::NoValue
 - !If
-  - DecidesInConsole
+  - ChangesRunsInConsole
   - Sid: AnyTaskToken
     Effect: Allow
     Action: states:SendTaskSuccess
     Resource: "*"
+  - !Ref AWS::NoValue
+- !If
+  - ActsInConsole
+  - Sid: StartPlanOnlyRuns
+    Effect: Allow
+    Action: states:StartExecution
+    Resource: !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:stateMachine:${GateName}-plan-only
+  - !Ref AWS::NoValue
+- !If
+  - ActsInConsole
+  - Sid: StopCanceledRuns
+    Effect: Allow
+    Action: states:StopExecution
+    Resource:
+    - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-plan-only:*
+    - !Sub arn:${AWS::Partition}:states:${AWS::Region}:${AWS::AccountId}:execution:${GateName}-applicable:*
+  - !Ref AWS::NoValue
+- !If
+  - ActsInConsole
+  - Sid: AskRunnersToInterrupt
+    Effect: Allow
+    Action: s3:PutObject
+    Resource: !Sub "${ExchangeBucket.Arn}/orders/*/apply.interrupt.json"
   - !Ref AWS::NoValue
 - !If
   - HasConsoleSecret

@@ -62,6 +62,7 @@ pub enum Feature {
     CleanMerges,
     RedactionNotes,
     Summaries,
+    ConsoleRetries,
 }
 
 impl Feature {
@@ -98,6 +99,7 @@ impl Feature {
             Self::Summaries => {
                 (RecordFormat::V5, "the severities of findings, or a comparison with an upstream workspace")
             }
+            Self::ConsoleRetries => (RecordFormat::V5, "retrying the run of a pull request in the console"),
             Self::Readers => (RecordFormat::V4, "the readers of outputs that change"),
             Self::Layers => (RecordFormat::V3, "outputs of workspaces, or an order between them"),
             Self::Targets => (RecordFormat::V4, "the target branch of a pull request's plans"),

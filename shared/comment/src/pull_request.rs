@@ -16,7 +16,7 @@ use self::next_steps::NextSteps;
 use crate::LIMIT;
 use crate::diffs::{diffs, fold};
 use crate::facts::{fact_row, settings_line, summarize};
-use crate::markdown::{code, length, sentences, take_fitting};
+use crate::markdown::{code, length, link, sentences, take_fitting};
 
 /// The hidden beginning. `ci/propose.py` replaces the comment that begins with its first line. This is also the case for a comment about
 /// one run, which an earlier release has written.
@@ -93,6 +93,7 @@ fn head(comment: &PullRequestComment<'_>, severities: SeverityCounts) -> String 
         let plural = if all == 1 { "" } else { "s" };
         text += &format!("Commit {} affects {count} of {all} workspace{plural}.", code(comment.commit.short()));
     }
+    text.extend(comment.console.and_then(|url| link("Open in console", url)).map(|link| format!(" {link}")));
     if let Some(notice) = comment.notice {
         // A sentence must not begin a line.
         let start = if all > 0 { " " } else { "**Note:** " };

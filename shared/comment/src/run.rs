@@ -55,6 +55,9 @@ fn head(view: &RunView, summary: &RunSummary<'_>) -> String {
     if let Some(page) = view.page.as_ref().and_then(|page| link("the whole change", page)) {
         row("page", &page);
     }
+    if let Some(console) = view.console.as_ref().and_then(|url| link("open the run", url)) {
+        row("console", &console);
+    }
     row("run", &format!("{}, {}, {}", code(run.id.as_str()), code(run.status.as_str()), run.kind));
     if let Some(digest) = view.projection_digest() {
         row("projection", &code(&digest.to_string()));

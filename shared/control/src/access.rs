@@ -10,7 +10,7 @@ use plangate_base::ids::{Person, WorkspaceId};
 use plangate_base::time::Timestamp;
 use plangate_records::config::grant::{Action, GrantSpec, Scope};
 use plangate_records::config::principal::{ForgeMatch, IamMatch, OidcMatch, PrincipalSpec, SlackMatch};
-use plangate_records::run::Actor;
+use plangate_records::run::{Actor, Proposer};
 use plangate_wire::Reason;
 use serde::{Deserialize, Serialize};
 
@@ -109,6 +109,18 @@ impl Caller {
     #[must_use]
     pub const fn actor(&self) -> &Actor {
         &self.actor
+    }
+
+    /// The caller as the only proposer of a run.
+    #[must_use]
+    pub fn to_proposer(&self) -> Proposer {
+        Proposer {
+            person: self.person.clone(),
+            arn: self.identity.clone(),
+            on_behalf_of: None,
+            unknown_person: false,
+            changed_by: Vec::new(),
+        }
     }
 
     /// Whether the principal is a bot.

@@ -1,13 +1,15 @@
-//! The actions of people: propose, decide, cancel, interrupt, annotate, freeze, acknowledge, adopt, unlock and purge.
+//! The actions of people: propose, retry, check for drift, decide, cancel, interrupt, annotate, freeze, acknowledge, adopt, unlock and purge.
 
 pub mod acknowledge;
 pub mod adopt;
 pub mod annotate;
 pub mod callbacks;
 pub mod cancel;
+pub mod check_drift;
 pub mod decide;
 pub mod freeze;
 pub mod interrupt;
 pub mod propose;
 pub mod purge;
+pub mod retry;
 mod unlock;

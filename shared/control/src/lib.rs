@@ -16,6 +16,7 @@ pub mod approvals;
 mod cached;
 pub mod conditions;
 pub mod configuration;
+pub mod console_urls;
 mod context;
 pub mod credentials;
 pub mod documents;

@@ -4,7 +4,8 @@ pub mod events;
 pub mod proposals;
 pub mod records;
 pub mod reports;
+pub mod retries;
 pub mod uploads;
 
-/// How long reports and records are kept after their last change, in seconds. Some pull requests stay open for a year.
+/// How long reports, and records without a run, are kept after their last change, in seconds. Some pull requests stay open for a year.
 const KEPT_SECONDS: i64 = 400 * 24 * 3600;

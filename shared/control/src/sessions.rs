@@ -39,7 +39,7 @@ pub struct Session {
     /// The identity.
     pub identity: SignedInAs,
     /// The person whose principal had the identity at the beginning.
-    person: Person,
+    pub person: Person,
     until: Timestamp,
 }
 

@@ -7,7 +7,7 @@ use plangate_base::ids::{RequestId, RunId, WorkspaceId};
 use plangate_base::purpose::Purpose;
 use plangate_base::record_format::Feature;
 use plangate_base::types::{Kind, PlanOptions};
-use plangate_control::access::{Caller, identify_forge};
+use plangate_control::access::Caller;
 use plangate_control::actions::cancel::cancel;
 use plangate_control::actions::decide::decide;
 use plangate_control::pull_requests::proposals::{ApplyRequest, Basis, apply, end_reservation, plan_again};
@@ -26,6 +26,7 @@ use plangate_records::run::{Choice, Run, Surface};
 use plangate_wire::{CancelRequest, DecisionRequest, Reason, ReportedResult};
 
 use crate::commands::{sentence, with_names};
+use crate::inbox::identify_author;
 use crate::situation::{Situation, reported_runs};
 use crate::survey::contents::Contents;
 
@@ -63,8 +64,9 @@ impl CommandExecutor<'_> {
     ) -> Result<CommandAnswer, Error> {
         let mut done: BTreeMap<String, Vec<String>> = BTreeMap::new();
         let mut refused = command.refused.clone();
-        let host = self.id.repository.host();
-        let caller = match identify_forge(self.context.store, host, command.user, self.context.now).await {
+        let caller = match identify_author(self.context.store, self.id, &command.source, command.user, self.context.now)
+            .await
+        {
             Ok(caller) if command.source == (Source::Merge {}) => Ok(caller.for_own_merge(self.merged_by_bot.clone())),
             Ok(caller) => Ok(caller),
             Err(Error::Refused(refusal)) => Err(refusal),
@@ -214,6 +216,13 @@ impl CommandExecutor<'_> {
 
         let mut own = IncludedMerge::new(format!("#{}", self.id.number), people.clone());
         own.people.extend(first.map(|run| run.proposer.person.clone()));
+        if let (Some(first), Source::Console { .. }) = (first, &command.source) {
+            // Whoever has proposed an earlier attempt stays a proposer.
+            match first.pull_request().and_then(|source| source.merges.iter().find(|merge| merge.name == own.name)) {
+                Some(merge) => own.people.extend(merge.people.iter().cloned()),
+                None => own.people.extend(first.proposer.people().cloned()),
+            }
+        }
         let changed_by = earlier_merges.iter().chain([&own]).flat_map(|merge| merge.people.clone()).collect();
         let has_unknown_person = earlier_merges.iter().chain([&own]).any(|merge| merge.unknown_person);
         own.people.insert(caller.person().clone());

@@ -4,14 +4,19 @@
 //! right after a review must find that review. A command that comes later has its own event, and so the next reconciliation.
 
 use plangate_base::time::Timestamp;
+use plangate_base::types::Kind;
+use plangate_control::Error;
+use plangate_control::access::{Caller, identify_forge};
 use plangate_control::ports::store::Store;
 use plangate_control::pull_requests::events::{Press, presses};
+use plangate_control::pull_requests::retries::{self, RetryRequest};
 use plangate_forge::{Account, CallError, Comment, Forge};
 use plangate_records::pull_request::PullRequestId;
 use plangate_records::pull_request::accepted::Source;
-use plangate_records::pull_request::command::command_line;
+use plangate_records::pull_request::command::{Verb, command_line};
 
 use crate::commands::CommandMessage;
+use crate::situation::Situation;
 use crate::survey::ReconcileError;
 
 /// How far back comments are read, in seconds. Their authors get an answer even after hours without a reconciliation.
@@ -22,6 +27,7 @@ pub(crate) struct Inbox {
     /// A refusal waits until the commands are due: the pull request may not exist, and replaced runs are ended without comments.
     pub(crate) comments: Result<Vec<Comment>, CallError>,
     pub(crate) presses: Vec<Press>,
+    pub(crate) retries: Vec<RetryRequest>,
 }
 
 impl Inbox {
@@ -29,13 +35,15 @@ impl Inbox {
         store: &dyn Store,
         forge: &dyn Forge,
         id: &PullRequestId,
+        has_console: bool,
         now: Timestamp,
     ) -> Result<Self, ReconcileError> {
         let comments = match forge.comments(id.number, now.minus_seconds(COMMENTS_SECONDS)).await {
             Err(error @ CallError::Later { .. }) => return Err(error.into()),
             comments => comments,
         };
-        Ok(Self { comments, presses: presses(store, id).await? })
+        let retries = if has_console { retries::list(store, id).await? } else { Vec::new() };
+        Ok(Self { comments, retries, presses: presses(store, id).await? })
     }
 }
 
@@ -49,10 +57,42 @@ pub(crate) fn from_comment(comment: Comment) -> Option<CommandMessage> {
 
 /// The command of a button.
 pub(crate) fn from_press(press: Press) -> Option<CommandMessage> {
+    // The roles that write presses must not be able to approve with one.
+    if !matches!(press.command.as_str(), "plan" | "apply" | "cancel") {
+        return None;
+    }
     // The status for all workspaces has only the name of plangate.
     let workspace = press.status.split_once('/').map_or("", |(_, workspace)| workspace);
     let line = command_line(&format!("/plangate {} {workspace}", press.command))?;
     let source = Source::Button { delivery: press.delivery };
     let author = Account { id: press.user, login: press.login };
     Some(CommandMessage { source, author, line, at: press.at, is_edited: false, commit: Some(press.commit) })
+}
+
+/// The command that repeats the run of a retry. `None` if another run has replaced that one.
+pub(crate) fn from_retry(request: RetryRequest, situation: &Situation) -> Option<CommandMessage> {
+    let run = situation.runs.get(&request.run).filter(|run| situation.newest.get(&run.workspace) == Some(&run.id))?;
+    let verb = if run.kind == Kind::Applicable { Verb::Apply } else { Verb::Plan };
+    Some(CommandMessage {
+        source: Source::Console { request: request.id },
+        author: Account { id: 0, login: request.session.person.to_string() },
+        line: command_line(&format!("/plangate {} {}", verb.code(), situation.name(&run.workspace)))?,
+        at: request.at,
+        is_edited: false,
+        commit: run.commit().cloned(),
+    })
+}
+
+/// Identifies the author of a command: the person in the console, or else the owner of the account `user`.
+pub(crate) async fn identify_author(
+    store: &dyn Store,
+    id: &PullRequestId,
+    source: &Source,
+    user: u64,
+    now: Timestamp,
+) -> Result<Caller, Error> {
+    match source {
+        Source::Console { request } => retries::identify(store, id, request, now).await,
+        _ => identify_forge(store, id.repository.host(), user, now).await,
+    }
 }

@@ -4,6 +4,7 @@
 use plangate_base::digest::Digest;
 use plangate_base::time::Timestamp;
 use plangate_comment::{PullRequestComment, Section, SectionContent, of_pull_request};
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::documents::judged_limits;
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::Store;
@@ -43,6 +44,7 @@ pub(crate) struct Publisher<'a> {
     pub(crate) objects: &'a dyn Objects,
     /// Makes links to pages, unless this installation has none.
     pub(crate) pages: Option<PageLinks<'a>>,
+    pub(crate) console: Option<ConsoleUrls<'a>>,
     pub(crate) id: &'a PullRequestId,
     pub(crate) now: Timestamp,
 }
@@ -119,6 +121,7 @@ impl Publisher<'_> {
             answers: display.answers,
             takes_commands: display.takes_commands,
             notice: display.notice.as_deref(),
+            console: self.console_url(display).as_deref(),
         })
     }
 
@@ -127,6 +130,7 @@ impl Publisher<'_> {
         let mut view = RunView::from(run.clone());
         view.limits = judged_limits(self.store, run).await;
         view.page = self.page(run).await;
+        view.console = self.console.map(|urls| urls.run(&run.id));
         if run.status == RunStatus::AwaitingApproval {
             view.apply_hours = apply_hours::view(self.store, &run.workspace, self.now).await.ok().flatten();
             view.queue = self.queue(run).await;
@@ -139,6 +143,12 @@ impl Publisher<'_> {
         let lock = LockRow::load(self.store, &run.workspace).await.ok()?;
         let (length, _) = queue::count(self.store, &lock.lock, None).await.ok()?;
         Some(QueueView { length, ..QueueView::default() })
+    }
+
+    /// The console has no page for a pull request without a run.
+    fn console_url(&self, display: &PullRequestView<'_>) -> Option<String> {
+        let has_run = display.rows.iter().any(|row| row.run().is_some());
+        self.console.filter(|_| has_run).map(|urls| urls.pull_request(self.id))
     }
 
     /// The link to the page of a run.
@@ -182,9 +192,10 @@ impl Publisher<'_> {
             if present.map_or(wanted.is_optional, |present| present.shows(&wanted.status) || is_running(present)) {
                 continue;
             }
-            let page = match wanted.run {
-                Some(run) => self.page(run).await,
-                None => None,
+            let page = match (wanted.run, self.console) {
+                (Some(run), Some(urls)) => Some(urls.run(&run.id)),
+                (Some(run), None) => self.page(run).await,
+                (None, _) => self.console_url(display),
             };
             match self.forge.set_status(facts, &Status { page, ..wanted.status }, present).await {
                 Ok(()) => {}

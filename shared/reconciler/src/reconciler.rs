@@ -8,8 +8,9 @@ use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::record_format::{Feature, RecordFormat};
 use plangate_base::time::Timestamp;
 use plangate_base::types::Kind;
-use plangate_control::access::{Caller, identify_forge};
+use plangate_control::access::Caller;
 use plangate_control::conditions::show_late_findings;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::credentials::{self, Service};
 use plangate_control::ports::objects::Objects;
 use plangate_control::ports::store::{MOST_KEYS, Store};
@@ -82,6 +83,7 @@ pub struct Worker<'a> {
     pub workspaces: &'a RepositoryWorkspaces,
     /// Makes links to pages, unless this installation has none.
     pub pages: Option<PageLinks<'a>>,
+    pub console: Option<ConsoleUrls<'a>>,
     /// The newest format of records that all functions can read.
     pub format: RecordFormat,
     /// Whether people may approve in pull requests.
@@ -187,7 +189,7 @@ impl Worker<'_> {
         let forge = if workspaces.is_empty() { None } else { self.forges.client(&id.repository).await? };
         let found = match &forge {
             Some(forge) => {
-                let inbox = Inbox::read(self.store, forge.as_ref(), &id, now).await?;
+                let inbox = Inbox::read(self.store, forge.as_ref(), &id, self.console.is_some(), now).await?;
                 forge.pull_request(id.number).await?.map(|facts| (inbox, facts))
             }
             None => None,
@@ -449,7 +451,8 @@ impl Reconciler<'_> {
         let may =
             |caller: Caller| !caller.is_bot() && actions.keys().all(|id| caller.may(Permission::Propose, Some(id)));
         let Account { id: user, login: by } =
-            if self.identify(merger).await?.is_some_and(may) { merger } else { &facts.author }.clone();
+            if self.identify(&Source::Merge {}, merger).await?.is_some_and(may) { merger } else { &facts.author }
+                .clone();
         self.leased.record.proposed.extend(actions.keys().cloned());
         let (command, at) = ("merge".to_owned(), self.situation.now);
         self.accept(AcceptedCommand {
@@ -467,7 +470,7 @@ impl Reconciler<'_> {
     /// Carries out the commands in new comments and of pressed buttons, one after another.
     async fn answer_commands(&mut self, inbox: Inbox) -> Result<(), ReconcileError> {
         for message in self.messages(inbox).await? {
-            let caller = self.identify(&message.author).await?;
+            let caller = self.identify(&message.source, &message.author).await?;
             if caller.is_some() && message.is_apply() {
                 self.surveyor.requirements(&mut self.situation).await?;
             }
@@ -484,6 +487,7 @@ impl Reconciler<'_> {
             match &source {
                 Source::Comment { id } => record.seen_comment = *id,
                 Source::Button { delivery } => record.seen_presses.push(delivery.clone()),
+                Source::Console { request } => record.seen_presses.push(request.clone()),
                 Source::Merge {} => {}
             }
             match response {
@@ -505,11 +509,14 @@ impl Reconciler<'_> {
 
     /// The commands that nobody has answered yet.
     async fn messages(&mut self, inbox: Inbox) -> Result<Vec<CommandMessage>, ReconcileError> {
-        let Inbox { comments, mut presses } = inbox;
+        let Inbox { comments, mut presses, mut retries } = inbox;
         let mut comments = comments?;
         let record = &mut self.leased.record;
         comments.retain(|comment| comment.id > record.seen_comment);
-        record.seen_presses.retain(|seen| presses.iter().any(|press| press.delivery == *seen));
+        record.seen_presses.retain(|seen| {
+            presses.iter().any(|press| press.delivery == *seen) || retries.iter().any(|retry| retry.id == *seen)
+        });
+        retries.retain(|retry| !record.seen_presses.contains(&retry.id));
         presses.retain(|press| !record.seen_presses.contains(&press.delivery));
         for press in &presses {
             record.shown = None;
@@ -517,12 +524,13 @@ impl Reconciler<'_> {
         }
         let written = comments.into_iter().filter_map(inbox::from_comment);
         let pressed = presses.into_iter().filter_map(inbox::from_press);
-        Ok(written.chain(pressed).collect())
+        let retried = retries.into_iter().filter_map(|retry| inbox::from_retry(retry, &self.situation));
+        Ok(written.chain(pressed).chain(retried).collect())
     }
 
     /// The author of a command, if their account has a principal.
-    async fn identify(&self, author: &Account) -> Result<Option<Caller>, Error> {
-        match identify_forge(self.context.store, self.id.repository.host(), author.id, self.context.now).await {
+    async fn identify(&self, source: &Source, author: &Account) -> Result<Option<Caller>, Error> {
+        match inbox::identify_author(self.context.store, self.id, source, author.id, self.context.now).await {
             Ok(caller) => Ok(Some(caller)),
             Err(Error::Refused(_)) => Ok(None),
             Err(error) => Err(error),
@@ -591,14 +599,15 @@ impl Reconciler<'_> {
 
     /// Shows what has changed since the last reconciliation.
     async fn publish(&mut self) -> Result<(), ReconcileError> {
-        let Worker { store, objects, pages, .. } = *self.worker;
+        let Worker { store, objects, pages, console, .. } = *self.worker;
         let record = self.leased.record.clone();
         let allowed = EnabledFeatures {
             commands: self.worker.format.allows(Feature::PullRequestCommands),
             decisions: self.worker.has_decisions,
         };
         let display = PullRequestView::new(&self.situation, &record, allowed);
-        let publisher = Publisher { forge: self.forge, store, objects, pages, id: self.id, now: self.situation.now };
+        let publisher =
+            Publisher { forge: self.forge, store, objects, pages, console, id: self.id, now: self.situation.now };
         let facts = &self.situation.facts;
         if display.may_merge() {
             for head in self.forge.queued_as(facts).await? {

@@ -4,6 +4,7 @@ mod commands;
 mod crashes;
 mod fake_forge;
 mod fuse;
+mod retries;
 mod rules;
 mod shown;
 mod targets;

@@ -3,14 +3,13 @@
 use plangate_records::failure::FailureReason;
 use serde_json::json;
 
-use crate::facts::link;
 use crate::message::{Message, Subject, is_harmless, next_steps};
 use crate::text::{field, header, section};
 
 impl Message {
-    /// Reports that an approved run has failed. `console` is the URL of the console, if the installation has one.
+    /// Reports that an approved run has failed.
     #[must_use]
-    pub fn failed_apply(subject: &Subject<'_>, console: Option<&str>) -> Option<Self> {
+    pub fn failed_apply(subject: &Subject<'_>) -> Option<Self> {
         let run = subject.run;
         let reason = run.failure.as_ref().filter(|_| run.has_failed_after_approval())?.reason;
         let may_have_changed = matches!(reason, FailureReason::ApplyErrored | FailureReason::ApplyOutcomeUnknown)
@@ -32,10 +31,6 @@ impl Message {
             section(effect),
             json!({ "type": "section", "fields": fields }),
         ];
-        blocks.extend(console.map(|console| {
-            let link = link(&format!("{console}/runs/{}", run.id), "Open the run in the console");
-            json!({ "type": "rich_text", "elements": [{ "type": "rich_text_section", "elements": [link] }] })
-        }));
         blocks.extend(next_steps(subject));
 
         let workspace = if is_harmless(subject.workspace) { subject.workspace } else { run.workspace.as_str() };

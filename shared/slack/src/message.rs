@@ -117,6 +117,13 @@ impl Message {
         Self { text, blocks }
     }
 
+    /// Adds a link to the console at the end, if there is a `url`.
+    #[must_use]
+    pub fn with_console_link(mut self, url: Option<&str>) -> Self {
+        self.blocks.extend(facts::links(&[(url, "Open in console")]));
+        self
+    }
+
     /// Names exactly what is shown.
     #[must_use]
     pub fn digest(&self) -> Digest {

@@ -126,6 +126,10 @@ pub struct DocumentAnswer {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("type" = "object"))]
     pub effective: Option<Value>,
+    /// Of a workspace that is read: its permanent URL, if the console is on.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(extend("format" = "uri"))]
+    pub console: Option<String>,
 }
 
 impl DocumentAnswer {
@@ -140,6 +144,7 @@ impl DocumentAnswer {
             platform: None,
             reassembly: None,
             effective: None,
+            console: None,
         }
     }
 }

@@ -88,6 +88,10 @@ plangate_base::coded_enum! {
         RenewRun = "POST /v1/runs/{run}/renew" => |_| iam("runs", "propose or approve")
             .answers(201, of::<runs::RenewAnswer>)
             .refuses(&[NoSuchRoute, NotRenewable, BundleMissing, LimitReached]),
+        /// Starts a drift check now. If one is in progress, it returns that run. See docs/guides/drift.md.
+        CheckDrift = "POST /v1/workspaces/{workspace}/drift-check" => |_| iam("runs", "read and propose")
+            .answers(201, of::<runs::RunAnswer>)
+            .refuses(&[InvalidRequest, NotFound, NoSuchRoute, BundleMissing, LimitReached]),
         /// Ends the stop that a run names, so that later runs no longer show it. See docs/guides/stops.md.
         DismissStop = "POST /v1/runs/{run}/dismiss-stop" => |_| iam("runs", "approve")
             .takes(of::<stops::DismissRequest>)

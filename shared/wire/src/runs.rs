@@ -130,6 +130,10 @@ pub struct RunView {
     #[serde(skip_serializing_if = "Option::is_none", default)]
     #[schemars(extend("format" = "uri"))]
     pub page: Option<String>,
+    /// The permanent URL of the run, if the console is on. Lists do not have it.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[schemars(extend("format" = "uri"))]
+    pub console: Option<String>,
 }
 
 /// The workspace behind findings `same-object`.
@@ -174,6 +178,7 @@ impl From<Run> for RunView {
             other_owners: Vec::new(),
             upstream: Vec::new(),
             page: None,
+            console: None,
         }
     }
 }

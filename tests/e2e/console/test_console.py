@@ -101,12 +101,13 @@ def test_bob_reads_approves_with_keys_and_watches_the_apply(world, workspace, br
     assert MARKUP in judge(browser, world, "/")
     browser.click(".hint a")
     together = browser.evaluate("location.pathname + location.search")
-    assert judge(browser, world, together).count("Include") == 2
-    for place in ("/workspaces", "/workspaces/order", f"/workspaces/{shop.id}", f"/workspaces/{shop.id}/settings", f"/runs/{other.id}"):
+    assert "(0 of 2)" in judge(browser, world, together)
+    for place in ("/workspaces", "/dependencies", "/runs", f"/workspaces/{shop.id}", f"/workspaces/{shop.id}/settings", f"/runs/{other.id}"):
         assert MARKUP[:11] in judge(browser, world, place), place
 
     # Enter in the field of the reason decides nothing, or the run would have only the first part of it.
-    browser.evaluate("document.querySelector('[name=reason]').focus()")
+    browser.evaluate("document.querySelector('#decision summary').click(); document.querySelector('[value=reject]').click()")
+    assert browser.evaluate("document.activeElement.name") == "reason"
     browser.write(MARKUP)
     browser.key("Enter", "\r")
     browser.write(", no")
@@ -116,8 +117,7 @@ def test_bob_reads_approves_with_keys_and_watches_the_apply(world, workspace, br
 
     browser.view(*PHONE, scripts=False)
     browser.open(f"{world.outputs['ConsoleUrl']}/runs/{held.id}")
-    browser.evaluate("document.querySelector('[name=reason]').focus()")
-    browser.key("Tab")
+    browser.evaluate("document.querySelector('#settings summary').focus()")
     browser.key("Tab")
     browser.key("Enter", "\r")
     post.reached()

@@ -121,7 +121,7 @@ fn write_page(api: &Api<'_>, console: &Console, run: &RunView, file: &Path) -> R
     let change = projection.view()?;
     let summary = &RunSummary::new(&run.run, Some(&change), run.context());
     let Some(overview) = &summary.overview else { return Ok(()) };
-    let part = RunPart { summary, at: clock::now()? };
+    let part = RunPart { summary, console: run.console.as_deref(), at: clock::now()? };
     let heading = run.run.workspace_name();
     change::write_page(console, file, &Page { heading, run: Some(part), overview, projection: projection.digest() })
 }

@@ -133,6 +133,7 @@ fn comment(runs: &[(&str, &Waiting)]) -> String {
     }));
     let commit = &"a".repeat(40).parse().unwrap();
     of_pull_request(&PullRequestComment {
+        console: None,
         commit,
         workspaces,
         unaffected: 0,

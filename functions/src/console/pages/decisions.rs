@@ -10,13 +10,14 @@ use plangate_control::access::not_permitted;
 use plangate_control::documents::workspace_named;
 use plangate_control::{Error, Refusal};
 use plangate_page::csv::csv;
+use plangate_page::{Badge, Time};
 use plangate_records::config::grant::Action;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::wording::State;
 use plangate_records::run::{Choice, DecisionRecord, Run};
 use plangate_wire::{MOST_RUNS_OF_A_PAGE, Reason};
 
-use super::words::{Badge, Link, Time, place, title};
+use super::words::{Link, place, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
@@ -124,7 +125,7 @@ impl Wanted {
             _ => return Err(invalid("A decision is approve or reject.")),
         };
         Ok(Self {
-            runs: Filter { workspace, statuses: DECIDED.to_vec(), proposer: None },
+            runs: Filter { workspace, statuses: DECIDED.to_vec(), ..Filter::default() },
             person: visit.query.get("person").to_owned(),
             choice,
             from: day("from")?,

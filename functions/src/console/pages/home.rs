@@ -1,22 +1,21 @@
-//! Waiting for me: the runs that this person can approve, what needs attention, and what is in progress.
+//! Inbox: the runs that this person can approve, what needs attention, and what is in progress.
 
 use std::collections::BTreeMap;
 
 use askama::Template;
-use plangate_base::display::inert;
-use plangate_base::ids::{ChangeId, DocumentId};
+use plangate_base::ids::DocumentId;
 use plangate_control::Error;
 use plangate_control::access::Caller;
-use plangate_control::configuration::held_changes;
 use plangate_control::documents::groups_of;
 use plangate_records::config::grant::Action;
 use plangate_records::config::workspace::WorkspaceSpec;
 use plangate_records::run::Run;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
 use plangate_records::run::lifecycle::Status;
-use plangate_wire::{ChangeStatus, ChangeView, Document, RunView};
+use plangate_wire::{Document, RunView};
 use serde::Deserialize as _;
 
+use super::held_changes::{self, HeldChange};
 use super::problems::Problems;
 use super::run_lines::{Ranked, RunLines, by_gravity, newest};
 use super::words::Link;
@@ -43,13 +42,6 @@ struct Home {
     has_more: bool,
 }
 
-/// A change of the configuration that waits for a second person.
-struct HeldChange {
-    id: ChangeId,
-    by: String,
-    effects: Vec<String>,
-}
-
 pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error> {
     let (api, caller) = (visit.api, visit.caller);
     let mut workspaces = document_list::workspaces(api, caller).await?;
@@ -57,7 +49,7 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
     let (undecided, has_more_waiting) = newest(visit, vec![Status::AwaitingApproval], WAITING_PAGES).await?;
     let is_moving = |status: &Status| *status != Status::AwaitingApproval && !status.is_terminal();
     let (moving, has_more_moving) = newest(visit, Status::ALL.iter().copied().filter(is_moving).collect(), 1).await?;
-    let problems = Problems::of(caller, &workspaces, &[undecided.as_slice(), &moving].concat());
+    let problems = Problems::of(visit, &workspaces, &[undecided.as_slice(), &moving].concat())?;
 
     let groups = groups_of(api.store, caller.person()).await?;
     let by_id: BTreeMap<&str, &Document> = workspaces.iter().map(|one| (one.id.as_str(), one)).collect();
@@ -72,12 +64,12 @@ pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error>
         workspaces: workspaces.len(),
         pull_requests: pull_requests(&mine),
         waiting: RunLines::new(by_gravity(visit, mine).await, &workspaces, api.now),
-        changes: changes(visit).await?,
+        changes: held_changes::waiting(visit, &workspaces).await?,
         problems,
         has_more: has_more_waiting || has_more_moving || open.len() > IN_PROGRESS,
         open: RunLines::new(open.into_iter().take(IN_PROGRESS).map(Ranked::from), &workspaces, api.now),
     };
-    Ok(Page::of("Waiting for me", Area::Waiting, &home)?.into())
+    Ok(Page::of("Inbox", Area::Waiting, &home)?.into())
 }
 
 /// Whether the caller's approval would bring a waiting run further.
@@ -94,21 +86,4 @@ fn pull_requests(runs: &[RunView]) -> Vec<(Link, usize)> {
         found.entry(id.to_string().to_ascii_lowercase()).or_insert_with(|| (Link::pull_request(&id), 0)).1 += 1;
     }
     found.into_values().filter(|(_, runs)| *runs > 1).collect()
-}
-
-async fn changes(visit: &Visit<'_>) -> Result<Vec<HeldChange>, Error> {
-    let caller = visit.caller;
-    if !caller.grants().any(|grant| grant.actions.contains(&Action::Administer)) {
-        return Ok(Vec::new());
-    }
-    let me = Some(caller.person());
-    let is_for_me = |change: &ChangeView| {
-        change.status == ChangeStatus::Waiting && change.by.person() != me && change.on_behalf_of.as_ref() != me
-    };
-    let line = |change: ChangeView| HeldChange {
-        by: change.by.name().to_owned(),
-        effects: change.effects.iter().take(3).map(|effect| inert(&effect.text).replace('`', "")).collect(),
-        id: change.id,
-    };
-    Ok(held_changes::list(&visit.api.step(), caller).await?.into_iter().filter(is_for_me).map(line).collect())
 }

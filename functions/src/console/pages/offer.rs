@@ -1,9 +1,9 @@
 //! What a page offers a person to do with a run. The offer gives no right: a decision is checked when it arrives.
 
 use plangate_base::digest::Digest;
-use plangate_base::record_format::Feature;
 use plangate_control::Error;
 use plangate_control::documents::find_workspace;
+use plangate_overview::RunSummary;
 use plangate_records::advice::StepKind;
 use plangate_records::config::grant::Action;
 use plangate_records::run::approval_rights::{ApprovalRights, Approver};
@@ -20,6 +20,8 @@ pub(super) enum Offer {
     Decide {
         token: String,
         obstacle: Option<String>,
+        /// How many critical findings an approval has to accept.
+        critical: u64,
     },
     Renew {
         token: String,
@@ -33,12 +35,17 @@ pub(super) enum Offer {
 
 impl Offer {
     /// `shown` is the projection on the page.
-    pub(super) async fn of(visit: &Visit<'_>, view: &RunView, shown: Option<Digest>) -> Result<Self, Error> {
+    pub(super) async fn of(
+        visit: &Visit<'_>,
+        view: &RunView,
+        summary: &RunSummary<'_>,
+        shown: Option<Digest>,
+    ) -> Result<Self, Error> {
         let (run, caller) = (&view.run, visit.caller);
         let id = &run.id;
-        let takes_decisions = visit.takes_decisions && visit.api.format.allows(Feature::Console);
+        let takes_decisions = visit.takes_decisions();
         if takes_decisions && view.next_steps.iter().any(|step| step.action == StepKind::Renew) {
-            return Ok(Self::Renew { token: Token::issue(visit.session, run, None)? });
+            return Ok(Self::Renew { token: Token::issue(visit.session, run, None, 0)? });
         }
         if run.status != Status::AwaitingApproval {
             return Ok(Self::Nothing);
@@ -56,8 +63,9 @@ impl Offer {
             _ if !takes_decisions => "This console takes no decisions. On the command line:",
             None => "The change is not on this page, so decide on the command line:",
             Some(_) => {
-                let (token, obstacle) = (Token::issue(visit.session, run, shown)?, obstacle(visit, view).await?);
-                return Ok(Self::Decide { token, obstacle });
+                let critical = summary.severities().critical.max(run.severities.map_or(0, |stored| stored.critical));
+                let token = Token::issue(visit.session, run, shown, critical)?;
+                return Ok(Self::Decide { token, obstacle: obstacle(visit, view).await?, critical });
             }
         };
         let projection = shown.map(|digest| format!(" --projection {digest}")).unwrap_or_default();

@@ -4,12 +4,14 @@ use askama::Template;
 use askama::filters::HtmlSafe;
 use plangate_base::display::{capital, inert};
 use plangate_base::ids::RunId;
+use plangate_control::Refusal;
 use plangate_control::access::Caller;
-use plangate_records::advice::{NextStep, StepKind};
 use plangate_records::run::Run;
 use plangate_wire::{AdvisedWorkspace, Document, FROZEN, FreezeScope, Problem, RunView};
 
+use super::next_steps::NextSteps;
 use super::words::Link;
+use crate::console::visit::Visit;
 
 /// The most problems that are listed.
 const LISTED: usize = 100;
@@ -27,27 +29,29 @@ struct Line {
     workspace: Link,
     text: String,
     run: Option<RunId>,
-    commands: Vec<String>,
+    steps: NextSteps,
     /// The place of its kind in the list.
     rank: u8,
 }
 
 impl Problems {
     /// The problems of workspaces with their status. `open` are runs in progress.
-    pub(super) fn of(caller: &Caller, workspaces: &[Document], open: &[RunView]) -> Self {
+    pub(super) fn of(visit: &Visit<'_>, workspaces: &[Document], open: &[RunView]) -> Result<Self, Refusal> {
         let mut lines = Vec::new();
         for workspace in workspaces {
-            let mut found = problems(caller, workspace, open);
+            let mut found = problems(visit.caller, workspace, open);
             if workspaces.len() > 1 {
                 join_stops(&mut found);
             }
-            lines.extend(found.into_iter().map(|Problem { state, run, text, steps }| Line {
-                workspace: Link::workspace(&workspace.id, workspace.name()),
-                text: capital(&inert(&text)).replace('`', ""),
-                run,
-                commands: commands(&steps),
-                rank: rank(state),
-            }));
+            for Problem { state, run, text, steps } in found {
+                lines.push(Line {
+                    workspace: Link::workspace(&workspace.id, workspace.name()),
+                    text: capital(&inert(&text)).replace('`', ""),
+                    steps: NextSteps::for_problem(visit, &steps, run.as_ref())?,
+                    run,
+                    rank: rank(state),
+                });
+            }
         }
         lines.sort_by_cached_key(|line| (line.rank, line.workspace.text.clone()));
         if workspaces
@@ -56,16 +60,19 @@ impl Problems {
             .any(|status| status.frozen.contains(&FreezeScope::Gate))
         {
             let all = Link { path: "/workspaces".to_owned(), text: "All workspaces".to_owned() };
-            lines.insert(0, Line { workspace: all, text: capital(FROZEN), run: None, commands: Vec::new(), rank: 0 });
+            lines.insert(
+                0,
+                Line { workspace: all, text: capital(FROZEN), run: None, steps: NextSteps::default(), rank: 0 },
+            );
         }
         for problem in plangate_wire::credential_problems(workspaces.iter().filter_map(|one| one.status.as_ref())) {
             let workspace = Link { path: "/workspaces".to_owned(), text: "plangate".to_owned() };
             let text = capital(&inert(&problem.text));
-            lines.insert(0, Line { workspace, text, run: None, commands: Vec::new(), rank: 0 });
+            lines.insert(0, Line { workspace, text, run: None, steps: NextSteps::default(), rank: 0 });
         }
         let total = lines.len();
         lines.truncate(LISTED);
-        Self { lines, total }
+        Ok(Self { lines, total })
     }
 }
 
@@ -97,12 +104,6 @@ fn problems(caller: &Caller, document: &Document, open: &[RunView]) -> Vec<Probl
     };
     let open: Vec<&Run> = open.iter().map(|view| &view.run).filter(|run| run.workspace == id).collect();
     status.problems(&adviser, &open)
-}
-
-/// The steps as commands, without those that a link of the console replaces.
-pub(super) fn commands(steps: &[NextStep]) -> Vec<String> {
-    let needs_terminal = |step: &&NextStep| !matches!(step.action, StepKind::Show | StepKind::Watch);
-    steps.iter().filter(needs_terminal).map(|step| inert(&step.line()).replace('`', "")).collect()
 }
 
 #[cfg(test)]

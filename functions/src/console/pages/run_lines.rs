@@ -8,15 +8,15 @@ use futures_util::future::join_all;
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
-use plangate_overview::{Severity, TopFinding};
-use plangate_page::parts::{self, Markup};
+use plangate_overview::TopFinding;
+use plangate_page::{Badge, FindingLine, Time};
 use plangate_records::run::approvers::in_words;
 use plangate_records::run::change_counts::ChangeCounts;
 use plangate_records::run::lifecycle::Status;
 use plangate_wire::{Document, MOST_RUNS_OF_A_PAGE, RunView};
 
 use super::change::Projection;
-use super::words::{Badge, Link, Time, title};
+use super::words::{Link, title};
 use crate::api::run_list::{self, Filter};
 use crate::console::visit::Visit;
 
@@ -60,10 +60,15 @@ pub(super) async fn by_gravity(visit: &Visit<'_>, runs: Vec<RunView>) -> Vec<Ran
     let rank = |one: &Ranked| (TopFinding::rank(one.gravest.as_ref()), one.view.run.urgent().is_none());
     let mut ranked: Vec<Ranked> = runs.into_iter().map(Ranked::from).collect();
     ranked.sort_by_key(rank);
-    let worth_reading = ranked.iter_mut().filter(|one| one.view.is_worth_describing(one.gravest.as_ref()));
-    join_all(worth_reading.take(MOST_READ).map(|one| describe(visit, one))).await;
+    describe_first(visit, &mut ranked).await;
     ranked.sort_by_key(rank);
     ranked
+}
+
+/// Gives the first runs with severe findings the headlines from their plans.
+pub(super) async fn describe_first(visit: &Visit<'_>, runs: &mut [Ranked]) {
+    let worth_reading = runs.iter_mut().filter(|one| one.view.is_worth_describing(one.gravest.as_ref()));
+    join_all(worth_reading.take(MOST_READ).map(|one| describe(visit, one))).await;
 }
 
 /// A run keeps the words of its record if its projection cannot be read: a list decides nothing.
@@ -94,7 +99,7 @@ struct RunLine {
     proposer: String,
     proposed: Time,
     counts: Option<ChangeCounts>,
-    finding: Option<(Severity, Markup)>,
+    finding: Option<FindingLine>,
     missing_approvals: Option<String>,
     expires: Option<Time>,
 }
@@ -111,13 +116,13 @@ impl RunLines {
                 title: title(run),
                 is_urgent: run.urgent().is_some(),
                 is_frozen: !view.frozen.is_empty(),
-                status: Badge::of(run),
+                status: Badge::from_run(run),
                 workspace: names.get_key_value(run.workspace.as_str()).map(|(id, name)| Link::workspace(id, name)),
-                pull_request: run.pull_request_id().as_ref().map(Link::pull_request),
+                pull_request: Link::pull_request_of(run),
                 proposer: run.proposer.on_behalf_of.as_ref().unwrap_or(&run.proposer.person).to_string(),
                 proposed: Time::from_now(run.proposed_at, now),
                 counts: run.change_counts(),
-                finding: gravest.as_ref().map(|top| (top.severity(), parts::prose(&top.to_fact().text))),
+                finding: gravest.as_ref().map(FindingLine::new),
                 missing_approvals: (!view.missing_approvals.is_empty())
                     .then(|| in_words(&view.missing_approvals).replace('`', "")),
                 expires: run.plan.as_ref().filter(|_| waits).map(|plan| Time::from_now(plan.expires_at, now)),

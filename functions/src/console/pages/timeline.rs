@@ -2,11 +2,12 @@
 
 use plangate_base::display::{capital, count, inert};
 use plangate_control::Error;
+use plangate_page::Time;
 use plangate_records::audit::{AuditEvent, Chain, EventKind};
 use plangate_records::review::verdict::Judgement;
-use plangate_records::run::{Choice, DecisionRecord, Run};
+use plangate_records::run::{Choice, DecisionRecord, Origin, Run};
 
-use super::words::{Time, name, place};
+use super::words::{name, place};
 use crate::console::visit::Visit;
 
 /// The most events that are read.
@@ -45,6 +46,7 @@ fn words(event: &AuditEvent) -> Option<(String, Option<&String>)> {
     let plain = |text: &str| (text.to_owned(), None);
     Some(match &event.what {
         EventKind::RunProposed { renews: Some(_), .. } => (format!("Renewed by {by}"), None),
+        EventKind::RunProposed { origin: Origin::Drift, .. } => (format!("Drift check started by {by}"), None),
         EventKind::RunProposed { proposer, .. } => (format!("Proposed by {proposer}"), None),
         EventKind::RunQueued { .. } => plain("Queued"),
         EventKind::PlanOrdered { .. } => plain("Plan started"),

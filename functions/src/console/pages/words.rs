@@ -1,74 +1,10 @@
-//! Small parts that several pages show: states, times and links.
+//! Small parts that several pages show: links, titles and names.
 
-use std::fmt;
-
-use askama::Template;
-use askama::filters::HtmlSafe;
-use plangate_base::display::{age, inert, moment_utc};
+use plangate_base::display::inert;
 use plangate_base::purpose::PullRequestId;
-use plangate_base::time::Timestamp;
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_http::address::encoded;
-use plangate_records::run::wording::State;
 use plangate_records::run::{Actor, Run, Surface};
-
-use crate::browser::pull_request_path;
-
-/// A few words on the colour of their state.
-#[derive(Template)]
-#[template(ext = "html", source = r#"<span class="{{ self.class() }}">{{ text }}</span>"#)]
-pub(super) struct Badge {
-    state: State,
-    text: String,
-}
-
-impl HtmlSafe for Badge {}
-
-impl Badge {
-    pub(super) fn new(state: State, text: impl fmt::Display) -> Self {
-        Self { state, text: inert(&text.to_string()) }
-    }
-
-    pub(super) fn of(run: &Run) -> Self {
-        Self::new(run.status.state(), run.qualified(&run.status_in_words()).replace('`', ""))
-    }
-
-    const fn class(&self) -> &'static str {
-        match self.state {
-            State::Failed => "ended",
-            State::Waiting => "waits",
-            State::Running => "status",
-            State::Passed => "passed",
-        }
-    }
-}
-
-/// A time as its distance from now, or in UTC.
-#[derive(Template)]
-#[template(
-    ext = "html",
-    source = r#"<time class="exact" datetime="{{ at }}" title="{{ self::moment_utc(*at) }}">{{ text }}</time>"#
-)]
-pub(super) struct Time {
-    pub(super) at: Timestamp,
-    text: String,
-}
-
-impl HtmlSafe for Time {}
-
-impl Time {
-    pub(super) fn from_now(at: Timestamp, now: Timestamp) -> Self {
-        let text = if at > now {
-            format!("in {}", age(now.seconds_until(at)))
-        } else {
-            format!("{} ago", age(at.seconds_until(now)))
-        };
-        Self { at, text }
-    }
-
-    pub(super) fn utc(at: Timestamp) -> Self {
-        Self { at, text: moment_utc(at) }
-    }
-}
 
 /// A link to a page of the console.
 pub(super) struct Link {
@@ -78,7 +14,13 @@ pub(super) struct Link {
 
 impl Link {
     pub(super) fn pull_request(id: &PullRequestId) -> Self {
-        Self { path: pull_request_path(id), text: format!("#{}", id.number) }
+        Self { path: ConsoleUrls::RELATIVE.pull_request(id), text: format!("#{}", id.number) }
+    }
+
+    /// Names the run too. Otherwise the page could not find an old run that the pull request has not recorded.
+    pub(super) fn pull_request_of(run: &Run) -> Option<Self> {
+        let link = Self::pull_request(&run.pull_request_id()?);
+        Some(Self { path: format!("{}&run={}", link.path, run.id), ..link })
     }
 
     pub(super) fn workspace(id: &str, name: &str) -> Self {

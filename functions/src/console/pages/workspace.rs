@@ -2,12 +2,15 @@
 
 use askama::Template;
 use askama::filters::HtmlSafe;
+use percent_encoding::percent_decode_str;
 use plangate_base::digest::Digest;
 use plangate_base::display::inert;
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_control::access::not_permitted;
 use plangate_control::approvals::candidates::Candidates;
+use plangate_control::documents::workspace_named;
 use plangate_control::{Error, Refusal};
+use plangate_page::Time;
 use plangate_records::config::DocumentKind;
 use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::resources_key;
@@ -17,10 +20,11 @@ use serde_json::Value;
 
 use super::problems::Problems;
 use super::run_lines::{Ranked, RunLines};
-use super::words::{Link, Time};
+use super::words::Link;
 use crate::api::run_list::{self, Filter};
 use crate::api::{configuration, document_list, outputs};
 use crate::browser::PROJECTION_LIMIT;
+use crate::console::action_form::{ActionForm, ConsoleAction};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
 
@@ -55,6 +59,7 @@ struct History {
     freezes: Vec<FreezeView>,
     drift_checked: Option<Time>,
     has_drifted: bool,
+    check_drift: Option<ActionForm>,
     approvers: Vec<String>,
     problems: Problems,
     runs: RunLines,
@@ -93,6 +98,33 @@ struct Settings {
     settings: Vec<(String, String, bool)>,
 }
 
+/// Finds the readable workspace and the tab that the rest of a path names. A name can have slashes.
+pub(in crate::console) async fn find<'p>(
+    visit: &Visit<'_>,
+    path: &[&'p str],
+) -> Result<Option<(WorkspaceId, &'p str)>, Error> {
+    let with_tab = path.split_last().filter(|(tab, _)| matches!(**tab, "outputs" | "settings"));
+    for (tab, segments) in with_tab.into_iter().chain([(&"", path)]) {
+        let name = percent_decode_str(&segments.join("/")).decode_utf8_lossy().into_owned();
+        let id = match name.parse() {
+            Ok(id) => Some(id),
+            Err(_) => workspace_named(visit.api.store, &name).await?,
+        };
+        if let Some(id) = id.filter(|id| visit.caller.may(Action::Read, Some(id))) {
+            return Ok(Some((id, tab)));
+        }
+    }
+    Ok(None)
+}
+
+pub(in crate::console) async fn page(visit: &Visit<'_>, id: &WorkspaceId, tab: &str) -> Result<Answer, Error> {
+    match tab {
+        "outputs" => outputs(visit, id.as_str()).await,
+        "settings" => settings(visit, id.as_str()).await,
+        _ => history(visit, id.as_str()).await,
+    }
+}
+
 async fn read(visit: &Visit<'_>, id: &str, tab: &'static str) -> Result<(WorkspaceId, Head, DocumentAnswer), Error> {
     let workspace = id.parse().map_err(|_| not_permitted())?;
     let answer = configuration::read(visit.api, visit.caller, DocumentKind::Workspace, id).await?;
@@ -113,7 +145,7 @@ async fn approvers(visit: &Visit<'_>, workspace: &WorkspaceId) -> Result<Vec<Str
     Ok(people.iter().map(ToString::to_string).collect())
 }
 
-pub(in crate::console) async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
+async fn history(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let (api, caller) = (visit.api, visit.caller);
     let (workspace, head, answer) = read(visit, id, "").await?;
     let mut documents = [answer.document];
@@ -122,10 +154,12 @@ pub(in crate::console) async fn history(visit: &Visit<'_>, id: &str) -> Result<A
     let before: Option<RunId> = visit.query.get("before").parse().ok();
     let page = run_list::page(api, caller, &filter, before.as_ref(), RUNS).await?;
     let open = Vec::from_iter(page.runs.iter().filter(|view| !view.run.status.is_terminal()).cloned());
-    let problems = Problems::of(caller, &documents, &open);
+    let problems = Problems::of(visit, &documents, &open)?;
     let [Document { lock, known, drift, status, .. }] = documents;
     let (lock, current) = (lock.unwrap_or_default(), known.and_then(|known| known.current));
+    let can_check = current.is_some() && lock.frozen.is_empty() && caller.may(Action::Propose, Some(&workspace));
     let content = History {
+        check_drift: ActionForm::new(visit, ConsoleAction::CheckDrift(workspace.clone()))?.filter(|_| can_check),
         head,
         current_pull_request: current
             .as_ref()
@@ -147,7 +181,7 @@ pub(in crate::console) async fn history(visit: &Visit<'_>, id: &str) -> Result<A
     Ok(Page::of(&content.head.link.text, Area::Workspaces, &content)?.into())
 }
 
-pub(in crate::console) async fn outputs(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
+async fn outputs(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let (workspace, head, _) = read(visit, id, "/outputs").await?;
     let published = if visit.caller.may(Action::ReadOutputs, Some(&workspace)) {
         match outputs::read(visit.api, visit.caller, id).await {
@@ -186,7 +220,7 @@ async fn published(visit: &Visit<'_>, workspace: &WorkspaceId, answer: OutputsAn
     })
 }
 
-pub(in crate::console) async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
+async fn settings(visit: &Visit<'_>, id: &str) -> Result<Answer, Error> {
     let (workspace, head, answer) = read(visit, id, "/settings").await?;
     let written = answer.document.spec;
     let effective = answer.effective.unwrap_or_default();

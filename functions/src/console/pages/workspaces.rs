@@ -8,12 +8,13 @@ use plangate_base::display::{count, inert};
 use plangate_base::ids::RunId;
 use plangate_base::time::Timestamp;
 use plangate_control::Error;
+use plangate_page::{Badge, Time};
 use plangate_records::run::Run;
 use plangate_records::run::wording::State;
 use plangate_wire::{Document, WorkspaceStatus};
 
 use super::drawing::Drawing;
-use super::words::{Badge, Link, Time};
+use super::words::Link;
 use crate::api::{document_list, run_list};
 use crate::console::answers::{Answer, Area, Page};
 use crate::console::visit::Visit;
@@ -152,7 +153,7 @@ fn row(workspace: &Document, last_apply: Option<&Run>, now: Timestamp) -> Row {
     Row {
         link: Link::workspace(&workspace.id, workspace.name()),
         owner: inert(&workspace.owner),
-        last_apply: last_apply.map(|run| (run.id.clone(), Badge::of(run), Time::from_now(run.updated_at, now))),
+        last_apply: last_apply.map(|run| (run.id.clone(), Badge::from_run(run), Time::from_now(run.updated_at, now))),
         drift: status.and_then(drift),
         drift_checked: status.and_then(|status| status.drift_checked_at).map(|at| Time::from_now(at, now)),
         lock: status.and_then(lock),

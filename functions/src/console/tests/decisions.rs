@@ -110,7 +110,7 @@ async fn without_decisions_or_with_signatures_the_page_has_the_command_and_a_for
         let run = world.waiting(1, &workspace(), |_| ()).await;
         let forms = [("approve", world.form("bob", &run).await), ("reject", world.form("bob", &run).await)];
         match case {
-            "switched off" => world.takes_decisions = false,
+            "switched off" => world.enabled.decisions = false,
             "old format" => world.api.record_format = 3,
             _ => edit_run(&world.store, &run, |run| run.plan = Some(plan_to_sign(world.now().plus_seconds(600)))).await,
         }

@@ -6,8 +6,6 @@ use plangate_test_inputs::files::fifty_workspaces;
 
 use super::*;
 
-const PAGE: &str = "/pull-request?repository=github.com/acme/shop&number=42";
-
 #[tokio::test]
 async fn the_page_of_fifty_runs_begins_with_the_one_that_differs() {
     let world = World::new().await;
@@ -29,12 +27,12 @@ async fn the_page_of_fifty_runs_begins_with_the_one_that_differs() {
         world.put(DocumentKind::Grant, &format!("{person}-teams"), grant).await;
     }
 
-    let page = world.page(&world.sign_in("bob").await, PAGE).await;
-    let (first_screen, _) = page.split_once("</header>").unwrap();
+    let page = world.page(&world.sign_in("bob").await, PULL_REQUEST).await;
+    let (first_screen, _) = page.split_once("class=\"changes\"").unwrap();
     assert!(first_screen.contains("team-37 differs") && first_screen.contains("<code>600</code>"), "{first_screen}");
     assert_eq!((tokens(&page).len(), page.matches("<dt>retention_in_days").count()), (50, 1));
 
-    let page = world.page(&world.sign_in("cleo").await, PAGE).await;
+    let page = world.page(&world.sign_in("cleo").await, PULL_REQUEST).await;
     assert!(page.contains("Same change in 5 workspaces") && !page.contains("team-37"), "{page}");
 }
 
@@ -55,4 +53,28 @@ async fn only_a_reader_of_staging_sees_the_comparison_with_it() {
         let page = world.page(&world.sign_in(person).await, &format!("/runs/{run}")).await;
         assert_eq!(page.contains("a value of staging"), is_shown, "{person}");
     }
+}
+
+#[tokio::test]
+async fn plan_only_runs_are_grouped_and_those_of_an_older_commit_are_left_out() {
+    let world = World::new().await;
+    for (number, commit) in [(1, "a"), (2, "b"), (3, "b")] {
+        let workspace = world.further_workspace(number, &format!("shop-{number}"), "bob", &["read", "approve"]).await;
+        let run = world
+            .waiting(number, &workspace, |run| {
+                in_pull_request(run);
+                run.purpose.as_mut().unwrap().commit = commit.repeat(40).parse().ok();
+                (run.kind, run.status) = (plangate_base::types::Kind::PlanOnly, Status::Planned);
+            })
+            .await;
+        let change = json!({ "actions": ["create"], "after": { "input": "x" } });
+        world
+            .plan(&run, json!([{ "address": "terraform_data.cache", "type": "terraform_data", "change": change }]))
+            .await;
+    }
+
+    let page = world.page(&world.sign_in("bob").await, PULL_REQUEST).await;
+    assert!(page.contains("Same change in 2 workspaces") && !page.contains("shop-1"), "{page}");
+    assert!(tokens(&page).is_empty());
+    assert_eq!(world.status(&world.sign_in("cleo").await, PULL_REQUEST).await, 403);
 }

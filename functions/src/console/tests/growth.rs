@@ -20,6 +20,7 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
         world.put(DocumentKind::Grant, &format!("eve-{number}"), grant).await;
     }
     let (busy, queued) = (&gate.workspaces[0], &gate.last_queued);
+    edit_run(&world.store, queued, in_pull_request).await;
     let meter = Meter::default();
     let (store, objects) = (Counted::new(&world.store, &meter), Counted::new(&world.objects, &meter));
     let context = StepContext { store: &store, objects: &objects, ..world.context() };
@@ -27,12 +28,17 @@ async fn requests(workspaces: u32, runs: u32) -> Vec<(String, u64)> {
     for role in ["administrator", "eve"] {
         let session = world.sign_in(role).await;
         for (name, place) in [
-            ("waiting for me", "/".to_owned()),
+            ("inbox", "/".to_owned()),
             ("workspaces", "/workspaces".to_owned()),
             ("their order", "/workspaces/order".to_owned()),
             ("a workspace", format!("/workspaces/{busy}")),
             ("its settings", format!("/workspaces/{busy}/settings")),
             ("a run", format!("/runs/{queued}")),
+            ("runs", "/runs".to_owned()),
+            ("runs of a person without any", "/runs?mine=on".to_owned()),
+            ("critical runs", "/runs?severity=critical".to_owned()),
+            ("failed runs of a workspace", format!("/runs?status=failed&workspace={busy}")),
+            ("a pull request", format!("{PULL_REQUEST}&run={queued}")),
             ("decisions", "/decisions".to_owned()),
             ("decisions of a person without any", "/decisions?person=zoe".to_owned()),
         ] {

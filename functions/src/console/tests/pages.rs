@@ -10,7 +10,7 @@ use crate::testing::administrator;
 
 const MARKUP: &str = "<img src=x>\"'&";
 
-fn with_findings(reasons: &'static [&'static str]) -> impl FnOnce(&mut Run) {
+pub(super) fn with_findings(reasons: &'static [&'static str]) -> impl FnOnce(&mut Run) {
     move |run| {
         let examples: Vec<Run> =
             serde_json::from_str(include_str!("../../../../docs/schemas/examples/run.v1.json")).unwrap();
@@ -45,7 +45,7 @@ async fn a_page_is_refused_exactly_where_the_api_refuses() {
                 "{role} {place}"
             );
         }
-        for list in ["/", "/workspaces", "/decisions", "/decisions.csv", "/decisions.csv?workspace=payments"] {
+        for list in ["/", "/runs", "/workspaces", "/decisions", "/decisions.csv", "/decisions.csv?workspace=payments"] {
             let body = world.send(Request::get(&session, list)).await.body;
             assert_eq!(body.contains("payments") || body.contains(run.as_str()), role != "eve", "{role} {list}");
         }
@@ -174,6 +174,7 @@ async fn markup_in_names_and_messages_stays_text() {
         format!("/workspaces/{id}"),
         format!("/workspaces/{id}/settings"),
         format!("/decisions?workspace={encoded}"),
+        format!("/runs?workspace={encoded}"),
         "/".to_owned(),
     ];
     for is_decided in [false, true] {
@@ -227,4 +228,24 @@ async fn decisions_are_filtered_and_paged_and_the_file_has_them_all() {
     assert_eq!([&first, &second].map(|page| page.matches("href=\"/runs/").count()), [50, 10]);
     assert!(!second.contains("Older runs"));
     assert!(world.page(&session, "/decisions?from=30.11.2026").await.contains("Write a day like"));
+}
+
+#[tokio::test]
+async fn a_pending_change_of_the_configuration_shows_its_old_and_new_values() {
+    let world = World::new().await;
+    crate::testing::held_change(&world.context()).await;
+    world
+        .put(
+            DocumentKind::Grant,
+            "cleo-administers",
+            json!({ "person": "cleo", "workspaces": ["*"], "actions": ["read", "administer"] }),
+        )
+        .await;
+
+    let page = world.page(&world.sign_in("cleo").await, "/").await.replace("&#34;", "'");
+    assert!(
+        page.contains("person <del>not set</del> → <ins>'ben'</ins>") && page.contains("plangate config accept chg-"),
+        "{page}"
+    );
+    assert!(!world.page(&world.sign_in("bob").await, "/").await.contains("chg-"));
 }

@@ -34,7 +34,9 @@ pub(super) fn runs(entries: &[Entry<'_>], steps: &[String], is_shown: impl Fn(us
         let mut below = String::new();
         if let SectionContent::Run { view, change } = content {
             let page = view.page.as_ref().and_then(|page| link("the whole change", page));
-            line += &format!(" ({})", Vec::from_iter(page.into_iter().chain([code(view.run.id.as_str())])).join(", "));
+            let id = code(view.run.id.as_str());
+            let id = view.console.as_ref().and_then(|url| link(&id, url)).unwrap_or(id);
+            line += &format!(" ({})", Vec::from_iter(page.into_iter().chain([id])).join(", "));
             below = match entry.position {
                 Some(position) if change.is_some() && is_shown(position) => decisions(entry.section, view),
                 Some(_) => {

@@ -26,6 +26,8 @@ pub struct PullRequestComment<'a> {
     pub takes_commands: bool,
     /// What holds for the whole pull request, for example that forks are not planned. Names in it stand in backticks.
     pub notice: Option<&'a str>,
+    /// The URL of the pull request in the console.
+    pub console: Option<&'a str>,
 }
 
 /// A workspace in the comment.

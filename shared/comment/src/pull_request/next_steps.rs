@@ -44,7 +44,14 @@ impl NextSteps {
             text += &format!(" Decide before {}.", moment_utc(at));
         }
         if let [Section { content: SectionContent::Run { view, .. }, .. }] = concerned.as_slice() {
-            text.extend(view.page.as_ref().and_then(|page| link("Open the plan", page)).map(|link| format!(" {link}")));
+            let console =
+                view.console.as_ref().filter(|_| !matches!(view.run.status, Status::Failed | Status::Rejected));
+            text.extend(
+                console
+                    .or(view.page.as_ref())
+                    .and_then(|url| link("Open the plan", url))
+                    .map(|link| format!(" {link}")),
+            );
         }
 
         let others = steps.iter().map(|step| if step == first { String::new() } else { step.clone() });
@@ -80,7 +87,9 @@ fn step(section: &Section<'_>, applies_all: bool) -> String {
 
 fn run_step(view: &RunView) -> Vec<String> {
     let run = &view.run;
+    let in_console = |text| view.console.as_ref().and_then(|url| link(text, url)).map(|link| format!("{link}."));
     match run.status {
+        Status::Rejected if let Some(link) = in_console("Read the reason") => vec![link],
         Status::AwaitingApproval => vec!["Read the whole change, then approve or reject it.".to_owned()],
         Status::Rejected => vec![format!("Read the reason with {}.", code(&format!("plangate show {}", run.id)))],
         Status::Failed => {
@@ -94,7 +103,8 @@ fn run_step(view: &RunView) -> Vec<String> {
             };
             // The log is for people who may read logs.
             let log = failed_phase(run).map(|phase| code(&format!("plangate log {} {phase}", run.id)));
-            next.into_iter().chain(log.map(|command| format!("The log: {command}."))).collect()
+            let log = in_console("See why it failed").or(log.map(|command| format!("The log: {command}.")));
+            next.into_iter().chain(log).collect()
         }
         _ => Vec::new(),
     }

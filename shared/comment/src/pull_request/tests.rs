@@ -113,6 +113,7 @@ fn section<'a>(name: &'a str, content: SectionContent<'a>) -> Section<'a> {
 fn comment(workspaces: &[Section<'_>]) -> String {
     let commit = COMMIT.parse().unwrap();
     let comment = PullRequestComment {
+        console: None,
         commit: &commit,
         workspaces,
         unaffected: 2,
@@ -213,6 +214,7 @@ proptest! {
         let commit = COMMIT.parse().unwrap();
         for workspaces in [&workspaces[..], &workspaces[..1], &[]] {
             check(&of_pull_request(&PullRequestComment {
+console: None,
                 commit: &commit,
                 workspaces,
                 unaffected: 0,

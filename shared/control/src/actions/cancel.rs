@@ -22,6 +22,20 @@ use crate::waiting::apply_hours::{Admits, queue_admits};
 use crate::waiting::earlier_runs::wake_later;
 use crate::waiting::queue::{wake, wake_holder};
 
+/// Whether `caller` has the permissions to cancel `run`.
+#[must_use]
+pub fn may_cancel(caller: &Caller, run: &Run) -> bool {
+    let has_renewed = run.renewal().is_some_and(|renewal| renewal.by == *caller.person());
+    let is_own = run.proposer.person == *caller.person() || has_renewed;
+    is_own && caller.may(Action::Propose, Some(&run.workspace)) || may_interrupt(caller, run)
+}
+
+/// Whether `caller` has the permissions to stop `run` also during its apply.
+#[must_use]
+pub fn may_interrupt(caller: &Caller, run: &Run) -> bool {
+    [Action::Approve, Action::Administer].into_iter().any(|action| caller.may(action, Some(&run.workspace)))
+}
+
 /// Cancels a run on behalf of `caller`, who proposed it or may approve or administer. A run that is being planned is marked,
 /// and ends once its task has stopped, because the lock must not be granted before.
 ///
@@ -33,13 +47,7 @@ pub async fn cancel(
     run: &RunId,
     request: &CancelRequest,
 ) -> Result<Run, Error> {
-    let permit = |run: &Run| {
-        let workspace = Some(&run.workspace);
-        let has_renewed = run.renewal().is_some_and(|renewal| renewal.by == *caller.person());
-        let own = (run.proposer.person == *caller.person() || has_renewed) && caller.may(Action::Propose, workspace);
-        let may = own || caller.may(Action::Approve, workspace) || caller.may(Action::Administer, workspace);
-        if may { Ok(()) } else { Err(not_permitted()) }
-    };
+    let permit = |run: &Run| if may_cancel(caller, run) { Ok(()) } else { Err(not_permitted()) };
     cancel_as(context, caller.actor(), run, request, permit).await.map_err(hide_missing_run)
 }
 

@@ -3,14 +3,13 @@
 use plangate_base::ids::RunId;
 use plangate_base::record_format::Feature;
 use plangate_records::audit::EventKind;
-use plangate_records::config::grant::Action;
 use plangate_records::protocol::keys::interruption_key;
 use plangate_records::run::lifecycle::Status;
 use plangate_records::run::{Actor, CancelRecord, Run};
 use plangate_wire::{CancelRequest, Reason};
 
 use crate::access::{Caller, hide_missing_run, not_permitted};
-use crate::actions::cancel::cancel_as;
+use crate::actions::cancel::{cancel_as, may_interrupt};
 use crate::context::StepContext;
 use crate::error::{Error, Refusal};
 use crate::table::retry::{Attempt, commit};
@@ -23,11 +22,7 @@ use crate::table::rows::RunRow;
 /// A refusal, or AWS does not answer.
 pub async fn interrupt(context: &StepContext<'_>, caller: &Caller, run: &RunId, reason: &str) -> Result<Run, Error> {
     Refusal::validate_reason("reason", reason)?;
-    let permit = |run: &Run| {
-        let workspace = Some(&run.workspace);
-        let may = caller.may(Action::Approve, workspace) || caller.may(Action::Administer, workspace);
-        if may { Ok(()) } else { Err(not_permitted()) }
-    };
+    let permit = |run: &Run| if may_interrupt(caller, run) { Ok(()) } else { Err(not_permitted()) };
     let request = CancelRequest { reason: Some(reason.to_owned()) };
     match cancel_as(context, caller.actor(), run, &request, permit).await {
         Err(Error::Refused(refusal)) if refusal.reason == Reason::AlreadyApplying => {}

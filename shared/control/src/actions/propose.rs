@@ -196,7 +196,23 @@ pub async fn propose(
     run: &RunId,
 ) -> Result<Run, Error> {
     let actor = Actor::Person { person: proposer.person.clone(), arn: proposer.arn.clone() };
-    propose_as(context, bucket, request, (proposer, &actor), Provenance::default(), after, run).await
+    propose_as(context, Channel::Api { bucket }, request, (proposer, &actor), after, run).await
+}
+
+/// How a proposal has arrived. `bucket` is the name of the exchange bucket.
+#[derive(Clone, Copy)]
+pub(crate) enum Channel<'a> {
+    Api {
+        bucket: &'a str,
+    },
+    PullRequest {
+        bucket: &'a str,
+        provenance: &'a Provenance,
+    },
+    /// A retry of `first`.
+    Console {
+        first: &'a Run,
+    },
 }
 
 /// As [`propose`], by a proposer whom the events name as `actor`.
@@ -205,10 +221,9 @@ pub async fn propose(
 /// As [`propose`].
 pub(crate) async fn propose_as(
     context: &StepContext<'_>,
-    bucket: &str,
+    channel: Channel<'_>,
     request: &ProposeRequest,
     (proposer, actor): (&Proposer, &Actor),
-    provenance: Provenance,
     after: &[EarlierRun],
     run: &RunId,
 ) -> Result<Run, Error> {
@@ -226,7 +241,11 @@ pub(crate) async fn propose_as(
         if request.options.unlock.is_some() {
             unlock::require_possible(context, request).await?;
         }
-        let (mut proposer, mut provenance) = (proposer.clone(), provenance.clone());
+        let mut proposer = proposer.clone();
+        let mut provenance = match channel {
+            Channel::PullRequest { provenance, .. } => provenance.clone(),
+            Channel::Api { .. } | Channel::Console { .. } => Provenance::default(),
+        };
         let first = repeated(store, request).await?;
         provenance.rollback = request.rollback || first.as_ref().is_some_and(Run::is_rollback);
         if request.rollback && first.is_some() {
@@ -249,7 +268,7 @@ pub(crate) async fn propose_as(
             provenance.makes_current = true;
         }
         // In a pull request, the forge names the people behind a plan.
-        if let Some(first) = first.filter(|_| !matches!(actor, Actor::Forge { .. })) {
+        if let Some(first) = first.filter(|_| !matches!(channel, Channel::PullRequest { .. })) {
             // What a second person has approved before is no longer only the word of its proposers.
             let returns_to_approved = request.rollback && first.was_applied_with_second_person();
             if context.format.allows(Feature::PullRequestCommands) && !returns_to_approved {
@@ -279,7 +298,13 @@ pub(crate) async fn propose_as(
             actor,
         };
         let answer = idempotent.write(run.as_str())?;
-        record(&StepContext { store, ..*context }, bucket, &proposal, run, vec![answer]).await
+        let context = &StepContext { store, ..*context };
+        match channel {
+            Channel::Api { bucket } | Channel::PullRequest { bucket, .. } => {
+                record(context, bucket, &proposal, run, vec![answer]).await
+            }
+            Channel::Console { first } => record_again(context, &proposal, first, run, vec![answer]).await,
+        }
     })
     .await?;
     // A repeated request starts the execution again, because the first start may have been lost.
@@ -293,7 +318,7 @@ async fn repeated(store: &dyn Store, request: &ProposeRequest) -> Result<Option<
     match RunRow::find(store, other).await?.filter(|row| row.run.workspace == request.workspace) {
         Some(row) => Ok(Some(row.run).filter(|run| run.bundle.digest == request.bundle)),
         None => {
-            let message = format!("`derived_from` is not a run of the workspace `{}`", request.workspace);
+            let message = "`derived_from` is not a run of this workspace";
             Err(Refusal::new(Reason::InvalidRequest, message).into())
         }
     }
@@ -334,6 +359,30 @@ pub(crate) struct Proposal<'a> {
     pub(crate) actor: &'a Actor,
 }
 
+impl<'a> Proposal<'a> {
+    /// A plan of the configuration that `applied` has made the current one.
+    pub(crate) fn drift_check(
+        applied: &'a Run,
+        options: &'a PlanOptions,
+        proposer: &'a Proposer,
+        actor: &'a Actor,
+    ) -> Self {
+        Self {
+            workspace: &applied.workspace,
+            kind: Kind::PlanOnly,
+            bundle: applied.bundle.digest,
+            origin: Origin::Drift,
+            derived_from: Some(&applied.id),
+            options,
+            purpose: None,
+            provenance: None,
+            after: &[],
+            proposer,
+            actor,
+        }
+    }
+}
+
 /// The transaction that stores a proposal as `run`, together with writes of the caller.
 ///
 /// # Errors
@@ -350,6 +399,23 @@ pub(crate) async fn record(
         None => uploaded_bundle(context.store, context.objects, bucket, proposal.workspace, proposal.bundle).await?,
     };
     record_with(context, proposal, bundle, run, with).await
+}
+
+/// As [`record`], with the bundle of `first`. It does not ask S3, because the console must not read bundles.
+pub(crate) async fn record_again(
+    context: &StepContext<'_>,
+    proposal: &Proposal<'_>,
+    first: &Run,
+    run: &RunId,
+    with: Vec<Write>,
+) -> Result<Attempt<Run>, Error> {
+    let purged = purged_bundle(context.store, &first.workspace, &first.bundle.digest).await?;
+    // A run after the purge has uploaded the bundle again.
+    if let Some(purged) = purged.filter(|purged| purged.at >= first.proposed_at) {
+        let message = format!("the configuration of {} was purged at {}", first.id, purged.at);
+        return Err(Refusal::new(Reason::BundleMissing, message).into());
+    }
+    record_with(context, proposal, first.bundle.clone(), run, with).await
 }
 
 /// As [`record`], for a bundle that an earlier run names. `admit` checks that it is still there.

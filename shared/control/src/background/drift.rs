@@ -6,10 +6,10 @@
 
 use plangate_base::ids::{RunId, WorkspaceId};
 use plangate_base::time::Timestamp;
-use plangate_base::types::{Kind, PlanOptions};
+use plangate_base::types::PlanOptions;
 use plangate_records::config::DocumentKind;
 use plangate_records::run::drift::{Drift, LastLook};
-use plangate_records::run::{Actor, Origin, Proposer, Run};
+use plangate_records::run::{Actor, Proposer, Run};
 use serde::Serialize;
 
 use crate::actions::propose::{self, Proposal};
@@ -175,19 +175,9 @@ pub(super) async fn propose_drift_check(
         if active_freeze_of(store, workspace).await?.is_some() || is_applying(store, workspace).await? {
             return Ok(Attempt::Done(Turn::Waits));
         }
-        let proposal = Proposal {
-            workspace,
-            kind: Kind::PlanOnly,
-            bundle: RunRow::load(store, &applied).await?.run.bundle.digest,
-            origin: Origin::Drift,
-            derived_from: Some(&applied),
-            options: &PlanOptions::default(),
-            purpose: None,
-            provenance: None,
-            after: &[],
-            proposer: &proposer,
-            actor: &actor,
-        };
+        let applied = RunRow::load(store, &applied).await?.run;
+        let options = PlanOptions::default();
+        let proposal = Proposal::drift_check(&applied, &options, &proposer, &actor);
         let check = row.put(workspace, &LastLook { run: run.clone(), at: now })?;
         let proposed = propose::record(context, bucket, &proposal, run, vec![check]).await;
         if matches!(proposed, Err(Error::Refused(_)))

@@ -13,7 +13,7 @@ use crate::table::retry::{Attempt, commit};
 use crate::table::rows;
 
 /// How long an event is kept, in seconds.
-const KEPT_SECONDS: i64 = 24 * 3600;
+pub(super) const KEPT_SECONDS: i64 = 24 * 3600;
 
 /// A pressed button of a check run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

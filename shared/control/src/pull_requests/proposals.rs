@@ -15,7 +15,7 @@ use plangate_wire::{ProposeRequest, Reason};
 
 use crate::access::Caller;
 use crate::actions::cancel::cancel_if_open;
-use crate::actions::propose::{earlier, permit, permit_urgent, propose_as, require_engine};
+use crate::actions::propose::{Channel, earlier, permit, permit_urgent, propose_as, require_engine};
 use crate::approvals::candidates::Candidates;
 use crate::context::StepContext;
 use crate::documents::known_workspace;
@@ -43,7 +43,7 @@ pub async fn plan_again(
         caller,
         &Basis::of(plan),
         (Kind::PlanOnly, request, &[]),
-        proposer(caller),
+        caller.to_proposer(),
         Provenance::default(),
     )
     .await
@@ -126,7 +126,7 @@ pub async fn apply(
     let mut changed_by = request.changed_by.clone();
     changed_by.sort();
     changed_by.dedup();
-    let proposer = Proposer { unknown_person: request.has_unknown_person, changed_by, ..proposer(caller) };
+    let proposer = Proposer { unknown_person: request.has_unknown_person, changed_by, ..caller.to_proposer() };
     propose_bundle_of(
         context,
         bucket,
@@ -137,16 +137,6 @@ pub async fn apply(
         request.provenance.clone(),
     )
     .await
-}
-
-fn proposer(caller: &Caller) -> Proposer {
-    Proposer {
-        person: caller.person().clone(),
-        arn: caller.identity().to_owned(),
-        on_behalf_of: None,
-        unknown_person: false,
-        changed_by: Vec::new(),
-    }
 }
 
 /// Proposes a run on this basis.
@@ -209,7 +199,8 @@ async fn propose_bundle_of(
     // A request has one id for each person, so the run's id is as unique.
     let name = format!("{}/{}", caller.person(), request.as_str());
     let run = RunId::new(context.now, Digest::of(name.as_bytes()).raw().first_chunk().copied().unwrap_or_default());
-    propose_as(context, bucket, &proposal, (&proposer, caller.actor()), provenance, &after, &run).await
+    let channel = Channel::PullRequest { bucket, provenance: &provenance };
+    propose_as(context, channel, &proposal, (&proposer, caller.actor()), &after, &run).await
 }
 
 /// Cancels a run that a new push or the end of its pull request has replaced. A run that is being applied or has ended stays as it is.

@@ -59,7 +59,7 @@ pub struct PullRequestRecord {
     /// The number of the last comment that was read for commands.
     #[serde(default)]
     pub seen_comment: u64,
-    /// The deliveries of the pressed buttons that were handled.
+    /// The deliveries of the pressed buttons, and the ids of the retries, that were handled.
     #[serde(default)]
     pub seen_presses: Vec<String>,
     /// The command that is being carried out.
@@ -140,7 +140,9 @@ impl StoredPullRequest {
     fn put(&self, version: u64, now: Timestamp) -> Result<Write, Error> {
         let place = self.due(now).map(|at| (DUE_PULL_REQUESTS.to_owned(), at.to_string()));
         let mut item = Item::new(pull_request_key(&self.record.id), rows::write("a pull request", self)?);
-        (item.version, item.lists, item.ttl) = (version, place, Some(now.unix_seconds() + KEPT_SECONDS));
+        // The permanent URL of a pull request finds its runs here.
+        let ttl = self.record.runs.is_empty().then_some(now.unix_seconds() + KEPT_SECONDS);
+        (item.version, item.lists, item.ttl) = (version, place, ttl);
         Ok(Write::Put(item))
     }
 }

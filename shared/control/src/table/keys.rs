@@ -480,12 +480,12 @@ pub fn pushed_commit_of_key(key: &Key) -> Option<CommitId> {
     key.pk.strip_prefix(REPORTS)?.rsplit_once('@')?.1.parse().ok()
 }
 
-/// The key of the last event of a pull request. IAM allows only `webhook` to write it.
+/// The key of the last event of a pull request. IAM allows only `webhook` and `console` to write it.
 pub(crate) fn pull_request_event_key(id: &PullRequestId) -> Key {
     Key::new(pull_request_partition(PULL_REQUEST_EVENTS, id), "LAST")
 }
 
-/// The key of the event that a check of a commit has ended. IAM allows only `webhook` to write it.
+/// The key of the event that a check of a commit has ended. IAM allows only `webhook` and `console` to write it.
 pub(crate) fn check_event_key(commit: &CommitId) -> Key {
     Key::new(format!("{PULL_REQUEST_EVENTS}@{}", commit.as_str()), "LAST")
 }
@@ -505,8 +505,18 @@ pub(crate) fn press_key(id: &PullRequestId, delivery: &str) -> Key {
     Key::new(pull_request_partition(PULL_REQUEST_EVENTS, id), format!("{PRESSES}{delivery}"))
 }
 
+/// What the sort keys of retries from the console begin with.
+pub(crate) const RETRIES: &str = "RETRY#";
+
+/// The key of such a retry, beside the last event. `request` can be any text.
+pub(crate) fn retry_key(id: &PullRequestId, request: &str) -> Key {
+    let request = Digest::of(request.as_bytes()).hex();
+    Key::new(pull_request_partition(PULL_REQUEST_EVENTS, id), format!("{RETRIES}{request}"))
+}
+
 /// The key of the record of a pull request. IAM allows only `pull-requests` to write it.
-pub(crate) fn pull_request_key(id: &PullRequestId) -> Key {
+#[must_use]
+pub fn pull_request_key(id: &PullRequestId) -> Key {
     Key::new(pull_request_partition(PULL_REQUESTS, id), "PULL")
 }
 

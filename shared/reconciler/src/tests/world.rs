@@ -8,6 +8,7 @@ use plangate_base::purpose::{CommitId, Purpose};
 use plangate_base::types::Kind;
 use plangate_control::Error;
 use plangate_control::access::{Caller, CallerIdentity, identify};
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::pull_requests::records::{PullRequestRecord, due, lease, release};
 use plangate_control::pull_requests::reports::put_report;
 use plangate_control::table::rows::RunRow;
@@ -220,6 +221,7 @@ impl World {
             forges: &self.forge,
             workspaces: &workspaces,
             pages: None,
+            console: ConsoleUrls::new("https://console.example"),
             format: self.format,
             has_decisions: self.has_decisions,
             by: &by,

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub struct AcceptedCommand {
     /// Where it was given. The ids of its requests are made of this.
     pub source: Source,
-    /// The number of its author's account.
+    /// The number of its author's account, or 0 in the console.
     pub user: u64,
     /// The login of the author, for people.
     pub by: String,
@@ -45,6 +45,11 @@ pub enum Source {
         /// The id of the message about it.
         delivery: String,
     },
+    /// With the console's Retry button. This needs record format 5.
+    Console {
+        /// The stored request, which has the identity of the author.
+        request: String,
+    },
 }
 
 /// `comment 42`
@@ -52,6 +57,7 @@ impl fmt::Display for Source {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Comment { id } => write!(f, "comment {id}"),
+            Self::Console { request } => write!(f, "console {request}"),
             Self::Merge {} => f.write_str("merge"),
             Self::Button { delivery } => write!(f, "button {delivery}"),
         }

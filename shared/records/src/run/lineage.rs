@@ -37,10 +37,12 @@ impl Run {
         self.provenance.as_mut()?.pull_request.as_mut()
     }
 
-    /// Whether an account of a forge has proposed the run. This also holds for records without a provenance.
+    /// Whether a command or the merge of a pull request has proposed the run. This also holds for records without a provenance.
     #[must_use]
     pub fn is_from_forge(&self) -> bool {
-        self.proposer.arn.split_once('@').is_some_and(|(account, _)| account.parse::<u64>().is_ok())
+        // The subject of an OpenID Connect user can be a number too, but its issuer is a URL.
+        let is_account = |(account, host): (&str, &str)| account.parse::<u64>().is_ok() && !host.contains("://");
+        self.pull_request().is_some() || self.proposer.arn.split_once('@').is_some_and(is_account)
     }
 
     /// The pull request, by the forge or else by the proposer's claim.

@@ -11,6 +11,7 @@ use plangate_records::run::state_tracker::StateComparison;
 use plangate_records::run::{Choice, Origin, Proposer, Run};
 use plangate_wire::{FreezeRequest, Reason};
 
+use crate::actions::check_drift::check_drift;
 use crate::actions::freeze::{freeze, lift};
 use crate::background::drift::{DriftSchedule, propose_drift_checks};
 use crate::error::Error;
@@ -273,4 +274,44 @@ async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
         crate::steps::conclude::conclude(&world.context(at(300)), &world.tasks, &run, None, "conclude").await.unwrap();
         assert!(!drift().await, "{exit_code}");
     }
+}
+
+async fn asks_for_check(world: &World, role: &str, number: u8) -> Result<Run, Reason> {
+    let new = RunId::new(at(100), [number; 10]);
+    check_drift(&world.context(at(100)), &world.caller(role).await, &world.workspace, &new).await.map_err(|error| {
+        match error {
+            Error::Refused(refusal) => refusal.reason,
+            error => panic!("{error}"),
+        }
+    })
+}
+
+#[tokio::test]
+async fn a_check_on_request_needs_no_schedule_names_its_person_and_records_its_result() {
+    let world = World::new().await;
+    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(Reason::InvalidRequest), "nothing is applied");
+    world.applied_run(1).await;
+    assert_eq!(asks_for_check(&world, "administrator", 50).await, Err(Reason::NotPermitted));
+
+    let run = asks_for_check(&world, "ana", 50).await.unwrap().id;
+    assert_eq!(asks_for_check(&world, "ana", 51).await.unwrap().id, run, "one check at a time");
+    assert_eq!(world.chain(Chain::Run(run.clone())).await[0].actor.name(), "ana");
+
+    world.admit(&run).await.unwrap();
+    world.prepare(&run).await.unwrap();
+    world.looks(&run, Some(CREATES)).await;
+    assert_eq!(told(&world).await, [(run.clone(), true)]);
+    assert_ne!(asks_for_check(&world, "ana", 52).await.unwrap().id, run);
+}
+
+#[tokio::test]
+async fn a_check_on_request_is_refused_where_the_schedule_would_wait() {
+    let (world, applied) = watched().await;
+    purge_bundle(&world, &applied).await;
+    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(Reason::BundleMissing));
+
+    let (world, _) = watched().await;
+    let request = FreezeRequest { request_id: "freeze-1".parse().unwrap(), reason: "an incident".into() };
+    freeze(&world.context(at(90)), &world.caller("administrator").await, None, &request).await.unwrap();
+    assert_eq!(asks_for_check(&world, "ana", 50).await, Err(Reason::InvalidRequest));
 }

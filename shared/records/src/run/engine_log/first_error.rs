@@ -9,19 +9,23 @@ const LINES: usize = 20;
 #[derive(Debug, Default)]
 pub struct FirstError {
     lines: Vec<String>,
+    is_complete: bool,
 }
 
 impl FirstError {
     /// Reads more of the log. Returns whether the error is complete.
     pub fn read(&mut self, log: &[String]) -> bool {
         for line in log.iter().flat_map(|line| line.lines()) {
+            if self.is_complete {
+                break;
+            }
             match (self.lines.is_empty(), line.starts_with("Error: "), line.starts_with("  ")) {
                 (true, true, _) | (false, _, true) => self.lines.push(inert_line(line)),
                 (true, false, _) => {}
-                (false, _, false) => return true,
+                (false, _, false) => self.is_complete = true,
             }
         }
-        false
+        self.is_complete
     }
 
     /// The error, with a line end after each line. `None` if the log has none.

@@ -1,0 +1,68 @@
+//! The buttons that act on a run or a workspace. A button gives no permission: its action is checked when it arrives.
+
+use askama::Template;
+use askama::filters::HtmlSafe;
+use plangate_base::digest::Digest;
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_control::Refusal;
+
+use super::visit::Visit;
+use crate::secret::Secret;
+
+pub(super) enum ConsoleAction {
+    Cancel(RunId),
+    Interrupt(RunId),
+    Retry(RunId),
+    Dismiss(RunId),
+    CheckDrift(WorkspaceId),
+}
+
+impl ConsoleAction {
+    /// Reads a token of this session: `ACTION.TARGET.RANDOM.SIGNATURE`. Also returns what tells it from all other tokens.
+    pub(super) fn from_token(session: &Secret, token: &str) -> Option<(Self, Digest)> {
+        let (content, _) =
+            token.rsplit_once('.').filter(|(content, signature)| session.has_signed(content, signature))?;
+
+        let mut parts = content.split('.');
+        let action = match (parts.next()?, parts.next()?) {
+            ("cancel", run) => Self::Cancel(run.parse().ok()?),
+            ("interrupt", run) => Self::Interrupt(run.parse().ok()?),
+            ("retry", run) => Self::Retry(run.parse().ok()?),
+            ("dismiss", run) => Self::Dismiss(run.parse().ok()?),
+            ("check-drift", workspace) => Self::CheckDrift(workspace.parse().ok()?),
+            _ => return None,
+        };
+        Some((action, Digest::of(content.as_bytes())))
+    }
+
+    fn name_and_target(&self) -> (&'static str, &str) {
+        match self {
+            Self::Cancel(run) => ("cancel", run.as_str()),
+            Self::Interrupt(run) => ("interrupt", run.as_str()),
+            Self::Retry(run) => ("retry", run.as_str()),
+            Self::Dismiss(run) => ("dismiss", run.as_str()),
+            Self::CheckDrift(workspace) => ("check-drift", workspace.as_str()),
+        }
+    }
+}
+
+#[derive(Template)]
+#[template(path = "action_form.html")]
+pub(super) struct ActionForm {
+    action: ConsoleAction,
+    token: String,
+}
+
+impl HtmlSafe for ActionForm {}
+
+impl ActionForm {
+    /// Returns `None` if this console takes no actions.
+    pub(super) fn new(visit: &Visit<'_>, action: ConsoleAction) -> Result<Option<Self>, Refusal> {
+        if !visit.takes_actions() {
+            return Ok(None);
+        }
+        let (name, target) = action.name_and_target();
+        let content = format!("{name}.{target}.{}", Secret::random()?.reveal());
+        Ok(Some(Self { action, token: format!("{content}.{}", visit.session.sign(&content)) }))
+    }
+}

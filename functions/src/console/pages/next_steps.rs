@@ -1,0 +1,119 @@
+//! What a person can do next: a button or a link where the console has one, and otherwise the command.
+
+use askama::Template;
+use askama::filters::HtmlSafe;
+use plangate_base::display::{capital, inert};
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_control::Refusal;
+use plangate_control::actions::cancel::{may_cancel, may_interrupt};
+use plangate_records::advice::{NextStep, StepKind};
+use plangate_records::pull_request::command::{Command, Verb};
+use plangate_records::run::Run;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::RunView;
+
+use crate::console::action_form::{ActionForm, ConsoleAction};
+use crate::console::visit::Visit;
+
+#[derive(Default, Template)]
+#[template(path = "next_steps.html")]
+pub(super) struct NextSteps {
+    forms: Vec<ActionForm>,
+    /// Other runs to look at.
+    runs: Vec<RunId>,
+    /// A sentence, and the command that can be pasted.
+    commands: Vec<(String, Option<String>)>,
+}
+
+impl HtmlSafe for NextSteps {}
+
+impl NextSteps {
+    /// The steps for a problem of a workspace. Its line links to the `shown` run.
+    pub(super) fn for_problem(visit: &Visit<'_>, steps: &[NextStep], shown: Option<&RunId>) -> Result<Self, Refusal> {
+        let mut next = Self::default();
+        for step in steps {
+            let dismissed = step.run.clone().filter(|_| step.action == StepKind::Dismiss);
+            next.add(visit, step, dismissed.map(ConsoleAction::Dismiss))?;
+        }
+        next.runs.retain(|run| Some(run) != shown);
+        Ok(next)
+    }
+
+    pub(super) fn for_run(visit: &Visit<'_>, view: &RunView) -> Result<Self, Refusal> {
+        let run = &view.run;
+        let mut next = Self::default();
+        for step in &view.next_steps {
+            next.add(visit, step, is_retry(visit, step, run).then(|| ConsoleAction::Retry(run.id.clone())))?;
+        }
+        if let Some(action) = way_to_stop(visit, run) {
+            next.forms.extend(ActionForm::new(visit, action)?);
+        }
+        next.runs.retain(|other| *other != run.id);
+        Ok(next)
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.forms.is_empty() && self.runs.is_empty() && self.commands.is_empty()
+    }
+
+    fn add(&mut self, visit: &Visit<'_>, step: &NextStep, action: Option<ConsoleAction>) -> Result<(), Refusal> {
+        let is_on_run_page = match step.action {
+            StepKind::Show | StepKind::Watch => true,
+            StepKind::Approve | StepKind::Renew => visit.takes_decisions(),
+            StepKind::Cancel => visit.takes_actions() && step.by.is_none(),
+            _ => false,
+        };
+        match (action.map(|action| ActionForm::new(visit, action)).transpose()?.flatten(), &step.by) {
+            (Some(form), None) => self.forms.push(form),
+            (Some(_), Some(by)) => {
+                let text = format!("Ask {} to retry. If you did, nobody could approve the new run.", inert(by));
+                self.commands.push((text.replace('`', ""), None));
+            }
+            (None, _) if is_on_run_page => self.runs.extend(step.run.clone()),
+            (None, _) => self.commands.push((describe(step), step.command.as_deref().map(inert))),
+        }
+        Ok(())
+    }
+}
+
+/// Whether the step proposes the configuration of `run` again.
+fn is_retry(visit: &Visit<'_>, step: &NextStep, run: &Run) -> bool {
+    let verb = step.command.as_deref().and_then(|line| Command::parse(line).ok()).map(|command| command.verb);
+    match step.action {
+        StepKind::Repeat => step.run.as_ref() == Some(&run.id),
+        StepKind::Comment => {
+            matches!(verb, Some(Verb::Plan | Verb::Apply))
+                && step.pull_request == run.pull_request_id()
+                && visit.api.format.allows(Feature::ConsoleRetries)
+        }
+        _ => false,
+    }
+}
+
+fn way_to_stop(visit: &Visit<'_>, run: &Run) -> Option<ConsoleAction> {
+    if run.status.is_terminal() || run.cancel.is_some() || run.interruption().is_some() {
+        return None;
+    }
+    match run.status {
+        Status::Applying => {
+            (run.interruptible && may_interrupt(visit.caller, run)).then(|| ConsoleAction::Interrupt(run.id.clone()))
+        }
+        _ => may_cancel(visit.caller, run).then(|| ConsoleAction::Cancel(run.id.clone())),
+    }
+}
+
+fn describe(step: &NextStep) -> String {
+    let aim = match (&step.pull_request, step.action) {
+        (Some(id), _) => &format!("comment in #{}", id.number),
+        (_, StepKind::OpenPullRequest) => "to change the configuration, merge a new pull request",
+        (_, StepKind::RollBack) => "to roll back",
+        (_, StepKind::UndoDrift) => "to undo the drift",
+        (_, StepKind::AcceptDrift) => "to accept the drift",
+        (_, StepKind::Repeat) => "to plan it again",
+        _ => "in a terminal",
+    };
+    let then = if step.follows { "then " } else { "" };
+    let by = step.by.as_ref().map(|by| format!(" (by {})", inert(by).replace('`', ""))).unwrap_or_default();
+    capital(&format!("{then}{aim}{by}{}", if step.command.is_some() { ':' } else { '.' }))
+}

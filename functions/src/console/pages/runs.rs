@@ -1,0 +1,74 @@
+//! All runs that the person is allowed to read, newest first, with filters.
+
+use askama::Template;
+use plangate_base::display::{capital, inert};
+use plangate_base::ids::RunId;
+use plangate_control::Error;
+use plangate_overview::Severity;
+use plangate_records::run::lifecycle::Status;
+use plangate_wire::{Document, RunsAnswer};
+
+use super::run_lines::{Ranked, RunLines, describe_first};
+use crate::api::document_list;
+use crate::api::run_list::{self, Filter};
+use crate::console::answers::{Answer, Area, Page};
+use crate::console::request::Fields;
+use crate::console::visit::Visit;
+
+const PAGE_RUNS: usize = 50;
+
+#[derive(Template)]
+#[template(path = "runs.html")]
+struct RunsPage<'a> {
+    query: &'a Fields,
+    workspaces: &'a [Document],
+    /// What is wrong with the filter.
+    problem: Option<&'static str>,
+    runs: RunLines,
+    /// The query of the next page.
+    older: Option<String>,
+}
+
+pub(in crate::console) async fn page(visit: &Visit<'_>) -> Result<Answer, Error> {
+    let Visit { api, caller, query, .. } = visit;
+    let workspaces = document_list::workspaces(api, caller).await?;
+    let filter = parse_filter(visit, &workspaces);
+    let before: Option<RunId> = query.get("before").parse().ok();
+    let page = match &filter {
+        Ok(filter) => run_list::page(api, caller, filter, before.as_ref(), PAGE_RUNS).await?,
+        Err(_) => RunsAnswer { runs: Vec::new(), cursor: None },
+    };
+
+    let mut runs = Vec::from_iter(page.runs.into_iter().map(Ranked::from));
+    describe_first(visit, &mut runs).await;
+    let content = RunsPage {
+        query,
+        workspaces: &workspaces,
+        problem: filter.err(),
+        runs: RunLines::new(runs, &workspaces, api.now),
+        older: page.cursor.map(|cursor| query.query_with("before", &cursor)),
+    };
+    Ok(Page::of("Runs", Area::Runs, &content)?.into())
+}
+
+fn parse_filter(visit: &Visit<'_>, workspaces: &[Document]) -> Result<Filter, &'static str> {
+    let given = |name| Some(visit.query.get(name)).filter(|value| !value.is_empty());
+    let mut filter = Filter { contributor: given("mine").map(|_| visit.caller.person().clone()), ..Filter::default() };
+
+    if let Some(text) = given("workspace") {
+        let exact = workspaces.iter().find(|one| one.id == text || one.name() == text);
+        let found = exact.or_else(|| workspaces.iter().find(|one| one.name().eq_ignore_ascii_case(text)));
+        filter.workspace =
+            Some(found.and_then(|one| one.id.parse().ok()).ok_or("No workspace that you can read has this name.")?);
+    }
+    if let Some(text) = given("status") {
+        let is_meant = |status: &Status| status.as_str() == text || text == "open" && !status.is_terminal();
+        filter.statuses = Status::ALL.iter().copied().filter(is_meant).collect();
+        filter.statuses.first().ok_or("Choose a status from the list.")?;
+    }
+    if let Some(text) = given("severity") {
+        filter.severity =
+            Some(*Severity::ALL.iter().find(|one| one.code() == text).ok_or("Choose a severity from the list.")?);
+    }
+    Ok(filter)
+}

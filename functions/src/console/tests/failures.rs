@@ -1,0 +1,62 @@
+//! Who reads why a run failed.
+
+use plangate_base::types::Phase;
+use plangate_control::ports::objects::log_part_key;
+use plangate_records::protocol::log_parts::next_part_line;
+
+use super::*;
+
+const ERROR: &str = "Error: expected <b>one</b> of [1 3 5], got 45\n  on main.tf line 17\n";
+
+#[tokio::test]
+async fn the_error_needs_read_logs_and_the_parameter_and_is_only_on_the_page_of_its_run() {
+    let mut world = World::new().await;
+    let run = world.waiting(1, &workspace(), in_pull_request).await;
+    edit_run(&world.store, &run, |run| fail(run, "plan-errored")).await;
+    let log = format!("other output\n{ERROR}other output\n");
+    world.objects.replace(&log_part_key(&workspace(), &run, Phase::Plan, 1), log.as_bytes());
+
+    for (role, is_enabled, is_shown) in
+        [("ana", true, true), ("bob", true, false), ("administrator", true, false), ("ana", false, false)]
+    {
+        world.enabled.errors = is_enabled;
+        let session = world.sign_in(role).await;
+
+        let page = world.page(&session, &format!("/runs/{run}")).await;
+        assert_eq!(page.contains("got 45\n  on main.tf line 17"), is_shown, "{role}: {page}");
+        assert!(page.contains("Nothing was applied") && !page.contains("other output") && !page.contains("<b>one"));
+        for place in ["/", "/runs", "/workspaces/payments", PULL_REQUEST] {
+            assert!(!world.page(&session, place).await.contains("got 45"), "{place}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_failed_apply_shows_what_was_applied_also_from_a_log_in_parts() {
+    let mut world = World::new().await;
+    let run = world.waiting(1, &workspace(), begin_apply).await;
+    edit_run(&world.store, &run, |run| fail(run, "apply-errored")).await;
+    let change = json!({ "actions": ["create"], "after": {} });
+    world
+        .plan(
+            &run,
+            json!(["a", "b", "c"].map(|name| json!({ "address": format!("x.{name}"), "type": "x", "change": change }))),
+        )
+        .await;
+    let parts = [
+        format!("x.a: Creating...\nx.a: Creation complete after 1s\n{}", next_part_line(2, None)),
+        format!("x.b: Creating...\n{ERROR}{}", next_part_line(3, None)),
+        "  other output\n".to_owned(),
+    ];
+    for (number, part) in (1..).zip(parts) {
+        world.objects.replace(&log_part_key(&workspace(), &run, Phase::Apply, number), part.as_bytes());
+    }
+
+    let session = world.sign_in("ana").await;
+    for is_enabled in [true, false] {
+        world.enabled.errors = is_enabled;
+        let page = world.page(&session, &format!("/runs/{run}")).await;
+        assert!(page.contains("1 of 3 done") && page.contains("not begun") && !page.contains("other output"), "{page}");
+        assert_eq!(page.contains("got 45"), is_enabled);
+    }
+}

@@ -1,0 +1,65 @@
+//! A drift check on request. It is the run that the schedule would propose, and its events name who asked for it.
+
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_records::config::grant::Action;
+use plangate_records::run::drift::LastLook;
+use plangate_records::run::{Proposer, Run};
+use plangate_wire::Reason;
+
+use crate::access::Caller;
+use crate::actions::propose::{self, Proposal};
+use crate::context::StepContext;
+use crate::documents::known_workspace;
+use crate::error::{Error, Refusal};
+use crate::table::retry::{Attempt, commit};
+use crate::table::rows::RunRow;
+use crate::waiting::freeze_state::active_freeze_of;
+use crate::workspaces::drift_results::DriftCheckRow;
+use crate::workspaces::state_tracker::{StateTrackerRow, is_applying};
+
+/// Proposes a drift check with the id `new`, or returns the one in progress.
+///
+/// # Errors
+/// A refusal, or AWS does not respond.
+pub async fn check_drift(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    workspace: &WorkspaceId,
+    new: &RunId,
+) -> Result<Run, Error> {
+    let StepContext { store, workflow, now, .. } = *context;
+    caller.require(Action::Read, Some(workspace))?;
+    caller.require(Action::Propose, Some(workspace))?;
+    let name = known_workspace(store, workspace).await?.name;
+    let refusal = |why: &str| Refusal::new(Reason::InvalidRequest, format!("cannot check `{name}` for drift: {why}"));
+    let proposer = Proposer::drift();
+
+    let run = commit(store, new.as_str(), async || {
+        let row = DriftCheckRow::load(store, workspace).await?;
+        if let Some(last) = &row.last {
+            let last = RunRow::load(store, &last.run).await?.run;
+            if last.id == *new || !last.status.is_terminal() {
+                return Ok(Attempt::Done(last));
+            }
+        }
+
+        if active_freeze_of(store, workspace).await?.is_some() {
+            return Err(refusal("it is frozen").into());
+        }
+        if is_applying(store, workspace).await? {
+            return Err(refusal("an apply is in progress").into());
+        }
+        let applied = StateTrackerRow::load(store, workspace).await?.tracker.applied;
+        let applied = applied.ok_or_else(|| refusal("it has no applied configuration to compare with"))?;
+        let applied = RunRow::load(store, &applied).await?.run;
+
+        let options = Default::default();
+        let proposal = Proposal::drift_check(&applied, &options, &proposer, caller.actor());
+        let check = row.put(workspace, &LastLook { run: new.clone(), at: now })?;
+        propose::record_again(context, &proposal, &applied, new, vec![check]).await
+    })
+    .await?;
+
+    propose::start(workflow, &run).await;
+    Ok(run)
+}

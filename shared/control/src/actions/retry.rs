@@ -1,0 +1,91 @@
+//! Retrying an ended run in the console: `propose --again`, or the command of its pull request.
+
+use plangate_base::ids::RunId;
+use plangate_base::record_format::Feature;
+use plangate_base::types::Kind;
+use plangate_records::run::{Origin, Run};
+use plangate_wire::{ProposeRequest, Reason};
+
+use crate::access::{Caller, hide_missing_run};
+use crate::actions::propose::{Channel, permit, propose_as, require_allowed, require_engine};
+use crate::context::StepContext;
+use crate::documents::known_workspace;
+use crate::error::{Error, Refusal};
+use crate::pull_requests::records;
+use crate::pull_requests::retries::{self, RetryRequest};
+use crate::table::rows::RunRow;
+
+/// What a retry has led to.
+#[derive(Debug)]
+pub enum Retried {
+    /// The new run.
+    Proposed(RunId),
+    /// The function `pull-requests` will propose the run, or refuse it.
+    Requested,
+}
+
+fn invalid(message: impl Into<String>) -> Error {
+    Refusal::new(Reason::InvalidRequest, message).into()
+}
+
+/// Retries a run. `new` is the id for a run that is proposed at once.
+///
+/// # Errors
+/// A refusal, or AWS does not respond.
+pub async fn retry(
+    context: &StepContext<'_>,
+    caller: &Caller,
+    request: &RetryRequest,
+    new: &RunId,
+) -> Result<Retried, Error> {
+    let run = RunRow::load(context.store, &request.run).await.map_err(hide_missing_run)?.run;
+    permit(caller, &run.workspace, &run.options)?;
+    if !run.status.is_terminal() || run.unlocks() {
+        return Err(invalid("only a run that has a configuration and has ended can be retried"));
+    }
+
+    // Any proposer can name a pull request. It counts only for the plans that plangate shows there.
+    if let Some(id) = run.pull_request_id().filter(|_| run.is_from_forge() || run.kind == Kind::PlanOnly) {
+        let newest = records::find(context.store, &id).await?.runs.remove(&run.workspace);
+        if run.is_from_forge() || newest.is_some() {
+            context.format.require(Feature::ConsoleRetries)?;
+            if newest.as_ref() != Some(&run.id) {
+                return Err(invalid(format!("#{} has a newer commit or run in this workspace", id.number)));
+            }
+            if run.options.is_partial() {
+                return Err(invalid("this run is partial. Repeat its command in the pull request"));
+            }
+            retries::put(context.store, &id, request).await?;
+            return Ok(Retried::Requested);
+        }
+    }
+    Box::pin(propose_again(context, caller, run, new)).await.map(|run| Retried::Proposed(run.id))
+}
+
+async fn propose_again(context: &StepContext<'_>, caller: &Caller, run: Run, new: &RunId) -> Result<Run, Error> {
+    let spec = known_workspace(context.store, &run.workspace).await?;
+    let proposer = caller.to_proposer();
+    require_engine(&spec, &run.options)?;
+    if run.kind == Kind::Applicable {
+        require_allowed(&run.workspace, &spec, &proposer, caller.is_bot())?;
+    }
+
+    let request = ProposeRequest {
+        request_id: new.as_str().parse().map_err(|_| invalid("the id of the run is no request id"))?,
+        workspace: run.workspace.clone(),
+        kind: run.kind,
+        bundle: run.bundle.digest,
+        origin: Origin::Person,
+        derived_from: Some(run.id.clone()),
+        on_behalf_of: None,
+        options: run.options.clone(),
+        purpose: run.purpose.as_deref().cloned(),
+        make_current: false,
+        rollback: false,
+        undo_drift: false,
+        urgent: None,
+        cancel_waiting: false,
+        after: Vec::new(),
+    };
+    propose_as(context, Channel::Console { first: &run }, &request, (&proposer, caller.actor()), &[], new).await
+}

@@ -1,0 +1,44 @@
+//! The permanent URLs of the console. Messages and comments keep them, so their form never changes.
+
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use plangate_base::ids::{RunId, WorkspaceId};
+use plangate_base::purpose::PullRequestId;
+
+const RESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'/');
+
+/// Builds the URLs of one console.
+#[derive(Debug, Clone, Copy)]
+pub struct ConsoleUrls<'a>(&'a str);
+
+impl<'a> ConsoleUrls<'a> {
+    /// For the console's own links.
+    pub const RELATIVE: Self = Self("");
+
+    /// Returns `None` for the empty `origin` of an installation without a console.
+    #[must_use]
+    pub fn new(origin: &'a str) -> Option<Self> {
+        (!origin.is_empty()).then_some(Self(origin))
+    }
+
+    #[must_use]
+    pub fn run(self, id: &RunId) -> String {
+        format!("{}/runs/{id}", self.0)
+    }
+
+    /// Has the id, because a name can change.
+    #[must_use]
+    pub fn workspace(self, id: &WorkspaceId) -> String {
+        format!("{}/workspaces/{id}", self.0)
+    }
+
+    #[must_use]
+    pub fn pull_request(self, id: &PullRequestId) -> String {
+        let repository = id.repository.as_str().to_ascii_lowercase();
+        format!(
+            "{}/pull-request?repository={}&number={}",
+            self.0,
+            utf8_percent_encode(&repository, RESERVED),
+            id.number
+        )
+    }
+}

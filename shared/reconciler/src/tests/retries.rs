@@ -1,0 +1,110 @@
+//! The console's Retry button on the run of a pull request.
+
+use plangate_base::ids::RunId;
+use plangate_control::Error;
+use plangate_control::access::CallerIdentity;
+use plangate_control::actions::retry::{Retried, retry};
+use plangate_control::pull_requests::retries::RetryRequest;
+use plangate_control::sessions::Session;
+use plangate_control::table::keys::pull_request_key;
+
+use super::*;
+
+async fn presses_retry(world: &World, person: &str, run: &RunId) -> Result<Retried, Error> {
+    world.wait(60);
+    let identity = CallerIdentity::parse(&format!("arn:aws:sts::111122223333:assumed-role/{person}/1"), None);
+    let session = json!({ "identity": { "iam": identity }, "person": person, "until": world.now() });
+    let session: Session = serde_json::from_value(session).unwrap();
+    let caller = session.caller(&world.store, "", world.now()).await.unwrap().unwrap();
+
+    let request = RetryRequest { id: world.now().to_string(), run: run.clone(), session, at: world.now() };
+    retry(&world.context(), &caller, &request, &RunId::new(world.now(), [7; 10])).await
+}
+
+/// ana's pull request affects two workspaces. bob has applied one, and that has failed.
+async fn failed_apply() -> (World, RunId) {
+    let world = World::new(2, before_merge()).await;
+    world.reports(&commit('a'), 2, 2).await;
+    world.all_become(Kind::PlanOnly, Status::Planned).await;
+    world.wait(60);
+    world.forge.says(BOB, "/plangate apply test", world.now());
+    world.reconcile().await.unwrap();
+    world.all_become(Kind::Applicable, Status::Failed).await;
+    world.reconcile().await.unwrap();
+
+    let run = world.applies().remove(0).id;
+    (world, run)
+}
+
+#[tokio::test]
+async fn each_retry_applies_its_workspace_once_and_keeps_all_proposers() {
+    let (world, mut failed) = failed_apply().await;
+    let comment = world.forge.page().own_comments.values().next().cloned().unwrap();
+    assert!(comment.contains(&format!("[See why it failed](https://console.example/runs/{failed})")), "{comment}");
+    assert!(
+        comment.contains("(https://console.example/pull-request?repository=github.com/acme/shop&number=42)"),
+        "{comment}"
+    );
+
+    for (count, person) in [(2, "cleo"), (3, "ana")] {
+        presses_retry(&world, person, &failed).await.unwrap();
+        world.reconcile().await.unwrap();
+        world.all_become(Kind::Applicable, Status::Failed).await;
+        world.reconcile().await.unwrap();
+
+        assert_eq!(world.applies().len(), count, "{:?}", world.answer().await);
+        let run = world.applies().pop().unwrap();
+        assert!(run.is_from_forge() && run.workspace == workspace(1) && !run.proposer.unknown_person);
+        assert!(
+            ["ana", "bob", "cleo"].iter().all(|name| run.proposer.includes(&name.parse().unwrap())),
+            "{}",
+            run.proposer
+        );
+        assert!(presses_retry(&world, person, &failed).await.is_err(), "the run is not the newest any more");
+        failed = run.id;
+    }
+    assert_eq!(world.store.get(&pull_request_key(&id())).await.unwrap().unwrap().ttl, None);
+}
+
+#[tokio::test]
+async fn a_retry_has_the_checks_of_the_comment() {
+    for case in ["closed", "pushed", "late"] {
+        let (world, failed) = failed_apply().await;
+        assert!(presses_retry(&world, "eve", &failed).await.is_err());
+        presses_retry(&world, "cleo", &failed).await.unwrap();
+
+        match case {
+            "closed" => world.forge.page().facts.is_open = false,
+            "pushed" => {
+                world.forge.page().facts.head = commit('b');
+                world.reports(&commit('b'), 2, 2).await;
+                world.all_become(Kind::PlanOnly, Status::Planned).await;
+            }
+            _ => world.wait(16 * 60),
+        }
+        world.reconcile().await.unwrap();
+        assert_eq!(world.applies().len(), 1, "{case}");
+    }
+}
+
+#[tokio::test]
+async fn the_retry_of_a_failed_plan_only_plans() {
+    let world = World::new(1, before_merge()).await;
+    world.reports(&commit('a'), 1, 1).await;
+    world.all_become(Kind::PlanOnly, Status::Failed).await;
+    world.reconcile().await.unwrap();
+
+    presses_retry(&world, "ana", &world.runs()[0].id).await.unwrap();
+    world.reconcile().await.unwrap();
+
+    assert_eq!((world.runs().len(), world.applies().len()), (2, 0));
+    assert_eq!(world.record().await.runs[&workspace(1)], world.runs()[1].id);
+}
+
+#[test]
+fn a_stored_press_cannot_approve() {
+    for (command, counts) in [("apply", true), ("approve", false), ("reject", false)] {
+        let press = json!({ "delivery": "1", "user": BOB, "login": "bob", "status": "plangate/test", "command": command, "commit": commit('a'), "at": "2026-11-30T10:00:00Z" });
+        assert_eq!(crate::inbox::from_press(serde_json::from_value(press).unwrap()).is_some(), counts);
+    }
+}
