@@ -14,7 +14,7 @@ from tests.corpus.edits import edited
 
 FOLDER = pathlib.Path(__file__).resolve().parent
 # Each group has a folder of workspaces and a recording.
-AWS, OTHERS = "aws", "others"
+AWS, IDIOMS, OTHERS = "aws", "idioms", "others"
 
 
 @dataclasses.dataclass(frozen=True)

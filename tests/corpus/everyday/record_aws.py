@@ -1,16 +1,17 @@
 """Records the everyday plans of the AWS provider, on the emulator."""
 
+import argparse
 import sys
 import zipfile
 
 from tests.corpus import recording
 from tests.corpus.cases import Case, Plan
 from tests.corpus.estate import Estate, emulated
-from tests.corpus.everyday.cases import AWS, cases, recording_of
+from tests.corpus.everyday.cases import AWS, IDIOMS, cases, recording_of
 
 
 def upload_code(estate: Estate) -> None:
-    """Stores the archive from which the functions of partners.tf are created, as a build would."""
+    """Stores the archive from which the functions of partners.tf and webhooks.tf are created, as a build would."""
     with zipfile.ZipFile(estate.folder / "code.zip", "w") as archive:
         archive.writestr("prices.js", "")
     estate.run(sys.executable, "-m", "awscli", "s3", "mb", "s3://shop-example-artifacts")
@@ -26,9 +27,13 @@ def create(estate: Estate) -> dict[Case, Plan]:
 
 
 def main() -> None:
-    with emulated([case for case in cases(AWS) if case.label == "created"]) as estate:
-        plans = create(estate) | estate.plan_all(case for case in cases(AWS) if case.label != "created")
-    recording.write(recording_of(AWS), {case: plans[case] for case in cases(AWS)})
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("group", nargs="?", choices=(AWS, IDIOMS), default=AWS)
+    group = parser.parse_args().group
+
+    with emulated([case for case in cases(group) if case.label == "created"]) as estate:
+        plans = create(estate) | estate.plan_all(case for case in cases(group) if case.label != "created")
+    recording.write(recording_of(group), {case: plans[case] for case in cases(group)})
 
 
 if __name__ == "__main__":

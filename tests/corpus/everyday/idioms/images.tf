@@ -1,0 +1,5 @@
+module "catalog" {
+  source = "./modules/repository"
+  name   = "catalog"
+  keep   = { images = 30 }
+}
