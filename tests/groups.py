@@ -24,7 +24,7 @@ GROUPS: dict[str, list[str]] = {
     "docs": ["tests/manual/", "tests/test_cited_pages.py", "tests/test_manual.py"],
     "engines": ["tests/real/"],
     "installer": ["deploy/tests/", "infra/tests/"],
-    "policies": ["tests/corpus/", "tests/real/test_foresight.py", "tests/real/test_policy_documents.py"],
+    "policies": ["tests/corpus/", "tests/permissions/", "tests/real/test_foresight.py", "tests/real/test_policy_documents.py"],
     "pull-requests": ["tests/manual/test_pull_request_guide.py", "tests/test_action.py", "tests/test_propose.py"],
     "recovery": ["tests/chaos/"],
     "repositories": ["tests/test_private_modules.py"],

@@ -1,0 +1,1 @@
+"""Records and checks the tables of the permission preflight."""
