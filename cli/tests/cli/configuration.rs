@@ -70,6 +70,7 @@ fn a_workspace_with_a_profile_is_shown_as_people_write_it() {
     let profile = Some(ProfileUse { profile: "standard".parse().unwrap(), set });
     let document = Document { profile, ..workspace() };
     let answer = DocumentAnswer {
+        console: None,
         effective: Some(document.spec.clone()),
         document,
         change: None,
@@ -97,6 +98,7 @@ fn holding(there: bool) -> Gate {
         }
         ("GET", _) if !there => refuse(Reason::NotFound, "there is no such workspace"),
         ("GET", _) => ok(&DocumentAnswer {
+            console: None,
             change: None,
             document: workspace(),
             committed: false,
@@ -107,6 +109,7 @@ fn holding(there: bool) -> Gate {
         }),
         ("POST", _) => ok(&json!({})),
         _ => ok(&DocumentAnswer {
+            console: None,
             change: None,
             document: workspace(),
             committed: request.json()["validate_only"] == false,
@@ -144,7 +147,7 @@ fn a_write_names_the_etag_that_was_read() {
     let gate = holding(true);
     let said = put(&gate, &file(), &[]);
     assert_eq!(said.code, 0, "{said:?}");
-    assert_eq!(said.err, format!("workspace {} written\nwarning: no such engine\n", workspace_id()));
+    assert_eq!(said.err, format!("workspace payments ({}) written\nwarning: no such engine\n", workspace_id()));
     let sent = written(&gate);
     assert_eq!(
         (&sent["etag"], &sent["spec"], &sent["validate_only"]),
@@ -181,7 +184,7 @@ fn everything_that_get_prints_can_be_put_back_under_its_own_etag() {
         let said = put(&gate, &text, &["--validate-only"]);
         assert_eq!(said.code, 0, "{said:?}");
         assert!(
-            said.err.starts_with(&format!("workspace {} valid, and not written\n", workspace_id())),
+            said.err.starts_with(&format!("workspace payments ({}) valid, and not written\n", workspace_id())),
             "{}",
             said.err
         );
@@ -321,7 +324,7 @@ fn a_deletion_needs_a_confirmation_and_names_the_version_that_was_read() {
     let (screen, code) = terminal.end();
     assert!(code == Some(7) && screen.contains("\"committed\":false}\nnothing was deleted\n"), "{screen}");
     let said = gate.run(&["workspace", "delete", id.as_str(), "--yes"]);
-    assert_eq!((said.code, said.err), (0, format!("workspace {id} deleted\n")));
+    assert_eq!((said.code, said.err), (0, format!("workspace payments ({id}) deleted\n")));
     let sent = gate.seen_at("DELETE", &format!("/v1/workspaces/{id}")).remove(0);
     assert!(sent.target.contains("?etag=e-7&request_id=") && sent.body.is_empty(), "{sent:?}");
 }
@@ -446,6 +449,7 @@ fn a_freeze_names_a_workspace_or_the_whole_gate_and_says_why() {
         ("GET", _) => {
             let lock = serde_json::from_value(shown.clone()).unwrap();
             ok(&DocumentAnswer {
+                console: None,
                 change: None,
                 document: Document { lock: Some(lock), ..workspace() },
                 committed: false,

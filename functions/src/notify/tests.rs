@@ -14,6 +14,7 @@ use plangate_control::Error;
 use plangate_control::StepContext;
 use plangate_control::actions::callbacks::{PrivateReply, store_reply};
 use plangate_control::background::notices::{self, Lease, Topic};
+use plangate_control::console_urls::ConsoleUrls;
 use plangate_control::ports::store::{Store, Write};
 use plangate_control::table::keys::run_key;
 use plangate_control::table::rows::RunRow;

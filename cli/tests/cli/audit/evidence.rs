@@ -42,11 +42,11 @@ fn a_page_has_the_change_the_people_and_the_events_as_text() {
     assert_eq!(drawn(&export), [1, 8].into());
     let [index, page] = ["index.html".to_owned(), page(1)].map(|file| fs::read_to_string(export.file(&file)).unwrap());
     assert!(
-        index.contains(&format!("<a href=\"runs/{}.html\">&lt;i&gt;shop", run_id(8))) && index.contains("rejected by")
+        index.contains(&format!("<a href=\"runs/{}.html\">&#60;i&#62;shop", run_id(8))) && index.contains("rejected by")
     );
     for part in [
         "aws_instance.web1",
-        "&lt;img src=x&gt;",
+        "&#60;img src=x&#62;",
         "second line",
         "ben (arn:aws:iam::1:user/ben), 2026-11-10 05:01:00 UTC",
         "may approve by grant leads",

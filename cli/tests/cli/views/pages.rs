@@ -37,7 +37,7 @@ fn a_run_becomes_a_page_as_soon_as_it_is_planned() {
     let said = gate.run(&["show", run_id().as_str(), "--html", "-"]);
     assert_eq!(said.code, 0, "{said:?}");
     assert!(
-        said.out.contains("<p class=waits>awaiting approval") && said.out.contains("terraform_data.greeting"),
+        said.out.contains(r#"<span class="waits">awaiting approval"#) && said.out.contains("terraform_data.greeting"),
         "{said:?}"
     );
 

@@ -28,7 +28,7 @@ async fn a_workspace_opens_by_name_and_a_forbidden_name_looks_like_an_unknown_on
     let drawing = world.page(&cleo, "/dependencies").await;
     let unknown = world.send(Request::get(&cleo, "/workspaces/unknown")).await;
 
-    for (number, name) in (1..).zip(["shop", "Müller 100%", "envs/prod", "settings", "order"]) {
+    for (number, name) in (11..).zip(["shop", "Müller 100%", "envs/prod", "settings", "order"]) {
         let id = world.further_workspace(number, name, "bob", &["read"]).await;
         for (path, tab) in [(encoded(name), ""), (encoded(name).replace("%2F", "/"), "/settings")] {
             let place = format!("/workspaces/{path}{tab}");

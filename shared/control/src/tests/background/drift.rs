@@ -15,6 +15,7 @@ use crate::actions::check_drift::check_drift;
 use crate::actions::freeze::{freeze, lift};
 use crate::background::drift::{DriftSchedule, propose_drift_checks};
 use crate::error::Error;
+use crate::ports::store::Store;
 use crate::tests::bundles::purge_bundle;
 use crate::tests::world::{BUCKET, CREATES, Faults, World, at};
 use crate::workspaces::drift_results::{last_check, last_result};
@@ -259,7 +260,7 @@ async fn repaired_drift_does_not_return_to_the_status_with_a_failed_apply() {
     // The steps of this world have fixed times, and the check has to come after the first apply.
     let mut row = crate::table::rows::RunRow::load(&world, &applied).await.unwrap();
     row.run.ended_at = Some(at(0));
-    crate::ports::store::Store::transact(&world, vec![row.put().unwrap()]).await.unwrap();
+    world.transact(vec![row.put().unwrap()]).await.unwrap();
     finds(&world, at(100), Some(CREATES)).await;
     let caller = world.caller("bob").await;
     let drift = async || {
@@ -295,7 +296,8 @@ async fn a_check_on_request_needs_no_schedule_names_its_person_and_records_its_r
 
     let run = asks_for_check(&world, "ana", 50).await.unwrap().id;
     assert_eq!(asks_for_check(&world, "ana", 51).await.unwrap().id, run, "one check at a time");
-    assert_eq!(world.chain(Chain::Run(run.clone())).await[0].actor.name(), "ana");
+    let first = world.store.events(&Chain::Run(run.clone()), 1, 1).await.unwrap().remove(0);
+    assert_eq!(serde_json::from_str::<plangate_records::audit::AuditEvent>(&first.bytes).unwrap().actor.name(), "ana");
 
     world.admit(&run).await.unwrap();
     world.prepare(&run).await.unwrap();
