@@ -30,7 +30,7 @@ pub(crate) fn with_files(
     let secrets = find(plan, policy, files.as_ref());
 
     if let Some(directory) = directory {
-        plan.set_sole_references(directory.sole_references(plan));
+        plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
     }
     secrets.search
 }
@@ -69,7 +69,7 @@ pub(crate) fn like_a_run(
 
     if let Some(directory) = directory {
         plan.set_dynamic_blocks(directory.dynamic_blocks());
-        plan.set_sole_references(directory.sole_references(plan));
+        plan.set_proofs(directory.proofs(plan, &policy.secret_variables));
         plan.add_programs(directory.programs());
     }
     Redaction { search: secrets.search, gap }

@@ -20,6 +20,6 @@ pub use conversion::widen;
 pub use functions::{Concatenation, unknown_result};
 pub use number::Decimal;
 pub use origin::{OriginSet, ValueOrigin};
-pub use scope::{EvalContext, EvalLimits, EvalScope, ReferencePrefix, ResolvedPrefix};
+pub use scope::{EvalContext, EvalLimits, EvalScope, ReferencePrefix, ResolvedPrefix, has_optional_default};
 pub use string::{Gap, PartialChar, PartialString, StringPart, normalize_nfc};
-pub use value::{AbstractValue, BlockRef, Conversion, MAX_KEY_ALTERNATIVES, PartialObject, ValueShape};
+pub use value::{AbstractValue, BlockRef, Conversion, MAX_KEY_ALTERNATIVES, PartialObject, Symbol, ValueShape};

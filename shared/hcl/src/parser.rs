@@ -1,5 +1,6 @@
 //! A recursive descent parser for HCL's native syntax. It has no error recovery, so it never skips part of a file.
 
+use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 use crate::syntax::{Attribute, Block, Body, Expression, ForExpression, FunctionCall, Operator};
@@ -477,6 +478,11 @@ fn lowest_precedence_operator(chain: &[(&str, Expression)]) -> (&'static str, Op
         ("==", Operator::Equal)
     } else if count("!=") == 1 && count("==") == 0 {
         ("!=", Operator::NotEqual)
+    } else if let Some(symbol) =
+        ["<", "<=", ">", ">="].into_iter().find(|symbol| chain.len() == 1 && count(symbol) == 1)
+    {
+        let ordering = if symbol.starts_with('<') { Ordering::Less } else { Ordering::Greater };
+        (symbol, Operator::Compare { ordering, or_equal: symbol.ends_with('=') })
     } else {
         ("", Operator::Other)
     }

@@ -1,5 +1,6 @@
 //! The abstract syntax tree. It keeps neither comments nor layout.
 
+use std::cmp::Ordering;
 use std::ops::Range;
 
 /// The content of a file or a block.
@@ -68,7 +69,12 @@ pub enum Operator {
     Not,
     Equal,
     NotEqual,
-    /// An arithmetic or ordering operator, which is never evaluated.
+    /// `<`, `<=`, `>` or `>=`.
+    Compare {
+        ordering: Ordering,
+        or_equal: bool,
+    },
+    /// Arithmetic, which is never evaluated.
     Other,
 }
 

@@ -13,6 +13,7 @@ mod former_secrets;
 mod marking;
 mod new_attributes;
 mod origin;
+mod permissions;
 mod providers;
 mod references;
 mod rows;
@@ -40,8 +41,9 @@ pub use former_secrets::{FORMER_SECTION, FormerSecrets};
 pub use new_attributes::{NEW_ATTRIBUTES_SECTION, NewAttributes};
 pub use origin::{ORIGIN_SECTION, PlanOrigin};
 pub use origin::{ReadOrigin, Variable};
+pub use permissions::{PERMISSIONS_SECTION, RolePolicies, WORKSPACE_ROLE};
 pub use providers::{CREDENTIAL_ARGUMENTS, OWN_CREDENTIALS, PROVIDERS_SECTION, ROLE_BLOCKS, is_aws_provider};
-pub use references::{REFERENCES_SECTION, Reference, Referred, SoleReferences};
+pub use references::{PROOFS_SECTION, Proofs, REFERENCES_SECTION, Reference, Referred, SoleReferences};
 pub use rows::{OutputRow, PlannedChanges, Row, RowChange};
 pub use sources::{Sources, StoredObject};
 
@@ -128,6 +130,7 @@ pub struct PlanDocument<'a> {
     former_secrets: Option<FormerSecrets>,
     /// Absent unless the files of the configuration were read.
     sole_references: Option<SoleReferences>,
+    proofs: Option<Proofs>,
     /// Absent unless a runner of release 0.4 or later made the plan.
     new_attributes: Option<NewAttributes>,
     /// Absent unless a command has read the files of the configuration. A runner records them in its setup.
@@ -157,6 +160,7 @@ impl<'a> PlanDocument<'a> {
         let mut origin = None;
         let mut former_secrets = None;
         let mut sole_references = None;
+        let mut proofs = None;
         let mut new_attributes = None;
         let mut sources = Sources::default();
         let mut facts = GuardFacts::default();
@@ -196,6 +200,10 @@ impl<'a> PlanDocument<'a> {
                     sole_references = Some(r.typed("references in a form that is not known")?);
                     Ok(())
                 }
+                PROOFS_SECTION => {
+                    proofs = Some(r.typed("proofs in a form that is not known")?);
+                    Ok(())
+                }
                 NEW_ATTRIBUTES_SECTION => {
                     new_attributes = Some(r.typed("new attributes in a form that is not known")?);
                     Ok(())
@@ -231,6 +239,7 @@ impl<'a> PlanDocument<'a> {
             origin,
             former_secrets,
             sole_references,
+            proofs,
             new_attributes,
             dynamic_blocks: None,
             facts,
@@ -272,13 +281,23 @@ impl<'a> PlanDocument<'a> {
     }
 
     /// The unknown values that are one reference alone, if the files of the configuration were read.
-    pub const fn sole_references(&self) -> Option<&SoleReferences> {
+    pub fn sole_references(&self) -> Option<&SoleReferences> {
+        self.proofs.as_ref().map(|proofs| &proofs.references).or(self.references_by_rules_4())
+    }
+
+    /// Whether the expression of an unknown value is proven to be null.
+    pub fn is_proven_null(&self, address: &str, path: &str) -> bool {
+        self.proofs.as_ref().and_then(|proofs| proofs.nulls.get(address)).is_some_and(|paths| paths.contains(path))
+    }
+
+    /// The references that are proven without following a condition.
+    pub const fn references_by_rules_4(&self) -> Option<&SoleReferences> {
         self.sole_references.as_ref()
     }
 
     /// Adds what the files of the configuration prove.
-    pub fn set_sole_references(&mut self, references: SoleReferences) {
-        self.sole_references = Some(references);
+    pub fn set_proofs(&mut self, proofs: Proofs) {
+        self.proofs = Some(proofs);
     }
 
     /// Returns the `dynamic` blocks as `TYPE.NAME.BLOCK`, if they are known. Plan JSON leaves them out.

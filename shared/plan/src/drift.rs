@@ -42,6 +42,14 @@ pub struct Drifted<'m, 'd> {
 
 /// The drift of a plan, in the order of its document.
 pub fn of<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
+    // Each run starts without the files that an earlier apply wrote.
+    let is_missing_file =
+        |row: &Row<'_>| row.actions == Actions::Delete && matches!(&*row.kind, "local_file" | "local_sensitive_file");
+    with_missing_files(document).into_iter().filter(|one| !is_missing_file(one.row)).collect()
+}
+
+/// The drift by rules 4, in which a missing local file counts.
+pub fn with_missing_files<'m, 'd>(document: &'m PlanDocument<'d>) -> Vec<Drifted<'m, 'd>> {
     find(document, Some(&Upgrades::of(document)))
 }
 

@@ -13,7 +13,7 @@ use std::sync::OnceLock;
 
 use crate::actions::Actions;
 use crate::address::{AddressParts, block_of_address};
-use crate::document::{PlanDocument, Reference, Referred, Row, SoleReferences};
+use crate::document::{PlanDocument, Proofs, Reference, Referred, Row};
 use crate::references::placement::Placement;
 pub use crate::references::unset::Block;
 use crate::value::Value;
@@ -33,18 +33,21 @@ impl<'m, 'd> Instances<'m, 'd> {
     }
 }
 
-/// The unknown values of a plan that are one reference alone. `term_of` gives an argument as the configuration has it, for the address
+/// The unknown values of a plan that are one reference alone, or null. `term_of` gives an argument as the configuration has it, for the address
 /// of an instance and the name of the argument.
-pub fn prove(document: &PlanDocument<'_>, mut term_of: impl FnMut(&str, &str) -> Term) -> SoleReferences {
+pub fn prove(document: &PlanDocument<'_>, mut term_of: impl FnMut(&str, &str) -> Term) -> Proofs {
     let instances = Instances::of(document);
-    let mut proven = BTreeMap::new();
+    let mut proofs = Proofs::default();
     for (address, row) in &instances.0 {
-        let found = Placement::of_row(row, &instances.0, |name| term_of(address, name));
+        let Placement { found, nulls, .. } = Placement::of_row(row, &instances.0, |name| term_of(address, name));
         if !found.is_empty() {
-            proven.insert((*address).to_owned(), found);
+            proofs.references.0.insert((*address).to_owned(), found);
+        }
+        if !nulls.is_empty() {
+            proofs.nulls.insert((*address).to_owned(), nulls);
         }
     }
-    SoleReferences(proven)
+    proofs
 }
 
 /// Finds references in the plan document alone. They prove nothing.
@@ -67,7 +70,9 @@ impl<'m, 'd> Unproven<'m, 'd> {
             Some(sole) => sole.0.get(row.address.as_ref()).is_some_and(|proven| proven.contains_key(path)),
             None => self.document.is_bare() && self.of_row(row).contains_key(path),
         };
-        !is_reference && !self.block_of(row).is_some_and(|block| block.leaves_unset(path))
+        !is_reference
+            && !self.document.is_proven_null(&row.address, path)
+            && !self.block_of(row).is_some_and(|block| block.leaves_unset(path))
     }
 
     /// The block of `row`. `None` if the document of a run lacks it, or lacks the list of `dynamic` blocks.
@@ -93,7 +98,7 @@ impl<'m, 'd> Unproven<'m, 'd> {
         let module = AddressParts::of(&row.address).and_then(|parts| parts.module);
         let prefix = module.map(|module| format!("{module}.")).unwrap_or_default();
         let instances = self.instances.get_or_init(|| Instances::of(self.document));
-        Placement::of_row(row, &instances.0, |name| listed_term(expressions.get(name), &prefix))
+        Placement::of_row(row, &instances.0, |name| listed_term(expressions.get(name), &prefix)).found
     }
 }
 

@@ -42,8 +42,10 @@ impl<'m, 'd> ParsedAdditions<'m, 'd> {
         let mut changed_addresses: Vec<&str> = changed.map(|row| row.address.as_ref()).collect();
         changed_addresses.sort_unstable();
         let is_shown = |row: &&Row<'_>| all || changed_addresses.binary_search(&row.address.as_ref()).is_ok();
-        let shown = if rules >= RulesVersion::V4 && !all {
+        let shown = if rules >= RulesVersion::V5 && !all {
             drift::of(plan)
+        } else if rules == RulesVersion::V4 && !all {
+            drift::with_missing_files(plan)
         } else if rules == RulesVersion::V3 && !all {
             drift::with_new_attributes(plan)
         } else {

@@ -6,7 +6,7 @@ use std::cell::LazyCell;
 use plangate_plan::document::{PlanDocument, Reference, Referred, Row};
 use plangate_plan::references::Unproven;
 use plangate_plan::value::Value;
-use plangate_secrets::{DisplayedAddresses, SecretSearch, find_credentials};
+use plangate_secrets::{DisplayedAddresses, RulesVersion, SecretSearch, find_credentials};
 
 use crate::changes::{Attribute, Origin, Proof, Shown};
 
@@ -33,7 +33,8 @@ impl<'m, 'd> Origins<'m, 'd> {
 
     /// Adds origins to the attributes of `row`. A redacted attribute gets none.
     pub(super) fn add<V>(&self, row: &Row<'_>, attributes: &mut [Attribute<V>]) {
-        let sole = self.plan.sole_references();
+        let follows_conditions = self.search.rules() >= RulesVersion::V5;
+        let sole = if follows_conditions { self.plan.sole_references() } else { self.plan.references_by_rules_4() };
         let proven = sole.and_then(|sole| sole.0.get(row.address.as_ref()));
         let unproven = LazyCell::new(|| self.unproven.of_row(row));
         let block = LazyCell::new(|| self.unproven.block_of(row));
@@ -49,6 +50,7 @@ impl<'m, 'd> Origins<'m, 'd> {
             // In a new object, only a value that the provider computes has no origin.
             if attribute.origin.is_none()
                 && is_new
+                && !(follows_conditions && self.plan.is_proven_null(&row.address, &attribute.path))
                 && !block.as_ref().is_some_and(|block| block.leaves_unset(&attribute.path))
             {
                 attribute.origin =

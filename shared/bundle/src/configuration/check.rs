@@ -6,7 +6,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use plangate_base::types::VariableSource;
-use plangate_plan::document::{PlanDocument, Program, SoleReferences, is_aws_provider};
+use plangate_plan::document::{PlanDocument, Program, Proofs, SoleReferences, is_aws_provider};
 use plangate_plan::setup::{PlanSetup, ProviderVersion};
 use plangate_records::config::aws_roles::AwsRole;
 use relative_path::RelativePath;
@@ -79,10 +79,16 @@ impl CheckedConfiguration {
         }
     }
 
-    /// The unknown values of its plan that are one reference alone.
+    /// Proves which unknown values of its plan are a single reference, or unset. Workspace secrets set `secret_variables`.
     #[must_use]
-    pub fn sole_references(&self, document: &PlanDocument<'_>) -> SoleReferences {
-        sole_references::prove(&self.definitions, document)
+    pub fn proofs(&self, document: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
+        sole_references::prove(&self.definitions, document, secret_variables)
+    }
+
+    /// Proves the references that a projection by rules 4 has.
+    #[must_use]
+    pub fn references_by_rules_4(&self, document: &PlanDocument<'_>) -> SoleReferences {
+        sole_references::prove_by_rules_4(&self.definitions, document)
     }
 
     /// Whether `init` can need variables to know the sources of modules.

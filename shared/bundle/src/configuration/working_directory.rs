@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use plangate_hcl::{Body, parse_template};
-use plangate_plan::document::{PlanDocument, Program, SoleReferences};
+use plangate_plan::document::{PlanDocument, Program, Proofs};
 use plangate_secrets::{Configuration, ModuleFiles, TemplateReader};
 
 use crate::Limits;
@@ -102,11 +102,15 @@ impl WorkingDirectory {
         self.modules.values().flat_map(|module| &module.files).flat_map(|file| dynamic_blocks::of(file)).collect()
     }
 
-    /// Proves which unknown values of `plan` are a single reference.
+    /// Proves which unknown values of `plan` are a single reference, or unset.
     #[must_use]
-    pub fn sole_references(&self, plan: &PlanDocument<'_>) -> SoleReferences {
+    pub fn proofs(&self, plan: &PlanDocument<'_>, secret_variables: &[String]) -> Proofs {
         let modules = self.modules.iter().filter(|_| self.modules.len() <= Limits::default().module_calls);
-        prove(&modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect(), plan)
+        prove(
+            &modules.filter_map(|(key, module)| Some((key.clone(), module.definitions.clone()?))).collect(),
+            plan,
+            secret_variables,
+        )
     }
 
     /// Returns the input of the taint analysis. Workspace secrets set the root variables `secret_variables`.

@@ -104,8 +104,8 @@ fn run(files: &TempDir, data: &TempDir, arguments: &[&str]) -> Vec<u8> {
     output.stdout
 }
 
-/// Plans, and gives the document with what its bundle proves. The folder itself proves the same.
-fn plan(files: &TempDir, data: &TempDir) -> (Vec<u8>, SoleReferences) {
+/// Plans, and gives the document with what its bundle proves, today and by rules 4. The folder itself proves the same.
+fn plan(files: &TempDir, data: &TempDir) -> (Vec<u8>, SoleReferences, SoleReferences) {
     let (source, (_, dialect)) = (Source::alone(files.path()), engine());
     let bundle = Bundle::build_with_modules(&source, &CapturedModules::none(), Some(dialect), &Limits::default());
     let configuration = unpack(&bundle.unwrap(), &folder(&[])).check_configuration(dialect).unwrap();
@@ -113,9 +113,10 @@ fn plan(files: &TempDir, data: &TempDir) -> (Vec<u8>, SoleReferences) {
     run(files, data, &["plan", "-out=plan"]);
     let bytes = run(files, data, &["show", "-json", "plan"]);
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
-    let proven = configuration.sole_references(&document);
+    let proven = configuration.proofs(&document, &["from_workspace".to_owned()]).references;
     assert_eq!(sole_references_in(files.path(), &document).as_ref(), Some(&proven));
-    (bytes, proven)
+    let by_rules_4 = configuration.references_by_rules_4(&document);
+    (bytes, proven, by_rules_4)
 }
 
 fn places(proven: &SoleReferences) -> Vec<String> {
@@ -128,13 +129,17 @@ fn only_a_reference_alone_is_proven_and_the_apply_gives_its_value() {
     let files =
         folder(&[("main.tf", MAIN), ("m/main.tf", MODULE), ("main_override.tf", OVERRIDE), ("more.tf.json", JSON)]);
     let data = folder(&[]);
-    let (_, proven) = plan(&files, &data);
+    let (_, proven, by_rules_4) = plan(&files, &data);
+    assert_eq!(proven, by_rules_4);
     let expected = r#"module.many["x"].a module.one.a by_count[0] by_count[1] by_instance by_key["x"] by_key["y.\"z"] by_locals
         by_number by_object by_output by_whole json listed[1] listed[2] plain quoted"#;
     assert_eq!(places(&proven), Vec::from_iter(expected.split_whitespace()));
+    assert_apply_agrees(&files, &data, &proven);
+}
 
-    run(&files, &data, &["apply", "plan"]);
-    let state: Value = serde_json::from_slice(&run(&files, &data, &["show", "-json"])).unwrap();
+fn assert_apply_agrees(files: &TempDir, data: &TempDir, proven: &SoleReferences) {
+    run(files, data, &["apply", "plan"]);
+    let state: Value = serde_json::from_slice(&run(files, data, &["show", "-json"])).unwrap();
     let top = &state["values"]["root_module"];
     let modules = top["child_modules"].as_array().unwrap().iter().chain([top]);
     let resources = modules.flat_map(|module| module["resources"].as_array().unwrap());
@@ -145,6 +150,111 @@ fn only_a_reference_alone_is_proven_and_the_apply_gives_its_value() {
             let applied = values[address.as_str()].pointer(&format!("/{}", path.replace('[', "/").replace(']', "")));
             assert_eq!(applied, values[reference.address.as_str()].get(&reference.attribute), "{address}");
         }
+    }
+}
+
+const CONDITIONS: &str = r#"
+variable "on" { default = true }
+variable "off" { default = true }
+variable "none" { default = null }
+variable "names" { default = ["a"] }
+variable "from_workspace" { default = true }
+variable "secret" {
+  default   = true
+  sensitive = true
+}
+resource "terraform_data" "a" { count = var.on ? 1 : 0 }
+resource "terraform_data" "b" { input = true }
+resource "terraform_data" "unsteady" { count = local.marked ? 0 : 1 }
+locals {
+  a      = terraform_data.a[0].id
+  b      = terraform_data.b.id
+  marked = fileexists("${path.module}/marker")
+}
+module "m" {
+  source   = "./m"
+  for_each = { x = { create = null }, y = { create = "false" } }
+  create   = each.value.create
+  options  = { other = local.b }
+  narrowed = terraform_data.b
+}
+"#;
+
+const OPTIONAL_MODULE: &str = r#"
+variable "create" {
+  type     = bool
+  default  = true
+  nullable = false
+}
+variable "options" { type = object({ other = string, off = optional(bool, false) }) }
+variable "narrowed" { type = object({ output = any }) }
+resource "terraform_data" "own" { count = var.create ? 1 : 0 }
+resource "terraform_data" "user" { input = var.create == true && !var.options.off ? terraform_data.own[0].id : var.options.other }
+resource "terraform_data" "dropped" { input = try(var.narrowed.id, var.options.other) }
+"#;
+
+#[test]
+fn a_proof_follows_a_condition_only_if_it_is_known_public_and_the_same_in_the_apply() {
+    let proven = [
+        "var.on ? local.a : local.b",
+        "var.off ? local.a : local.b",
+        "var.none != null ? var.none : local.b",
+        r#"length(var.names) > 0 && contains(var.names, "a") ? local.a : null"#,
+        "length(var.names) >= 2 ? local.a : local.b",
+        "try(terraform_data.a[0].id, var.none)",
+    ];
+    let unproven = [
+        "var.secret ? local.a : local.b",
+        "nonsensitive(var.secret) ? local.a : local.b",
+        "var.from_workspace ? local.a : local.b",
+        "local.marked ? local.a : local.b",
+        "var.on || local.marked ? local.a : local.b",
+        r#"plantimestamp() == "" ? local.a : local.b"#,
+        r#"path.cwd == "" ? local.a : local.b"#,
+        "terraform_data.b.input ? local.a : local.b",
+        r#"local.a == "" ? "${local.a}x" : local.b"#,
+        "var.on ? upper(local.a) : local.a",
+        "try(terraform_data.unsteady[0].id, local.b)",
+        "try(terraform_data.a[1].id, upper(local.b))",
+        "coalesce(local.a, local.b)",
+        "element([local.a], 0)",
+    ];
+    let mut main = CONDITIONS.to_owned();
+    for (index, input) in proven.iter().chain(&unproven).enumerate() {
+        main.push_str(&format!("resource \"terraform_data\" \"c{index}\" {{ input = {input} }}\n"));
+    }
+    let files = folder(&[("main.tf", &main), ("m/main.tf", OPTIONAL_MODULE), ("terraform.tfvars", "off = false")]);
+    let data = folder(&[]);
+
+    let (_, found, by_rules_4) = plan(&files, &data);
+    assert_eq!(places(&found).join(" "), r#"module.m["x"].user module.m["y"].user c0 c1 c2 c3 c4 c5"#);
+    assert_eq!(by_rules_4, SoleReferences::default());
+    assert_apply_agrees(&files, &data, &found);
+}
+
+#[test]
+fn only_a_null_that_is_public_and_the_same_in_the_apply_counts_as_unset() {
+    for (expression, is_unset) in [
+        ("var.none", true),
+        (r#"var.on ? null : "a""#, true),
+        (r#"var.on ? "a" : null"#, false),
+        (r#"var.secret ? null : "a""#, false),
+        (r#"local.marked ? "a" : null"#, false),
+        ("terraform_data.b.triggers_replace", false),
+    ] {
+        let main = format!("{CONDITIONS}\nresource \"terraform_data\" \"c\" {{ input = {expression} }}");
+        let files = folder(&[("main.tf", &main), ("m/main.tf", OPTIONAL_MODULE)]);
+        let mut json: Value = serde_json::from_slice(&plan(&files, &folder(&[])).0).unwrap();
+        // As a provider plans an optional attribute that it computes.
+        let mut rows = json["resource_changes"].as_array_mut().unwrap().iter_mut();
+        let change = &mut rows.find(|row| row["name"] == "c").unwrap()["change"];
+        change["after_unknown"]["input"] = true.into();
+        change["after"]["input"].take();
+
+        let text = json.to_string();
+        let document = PlanDocument::parse_untrusted(text.as_bytes()).unwrap();
+        let proofs = WorkingDirectory::read(files.path(), None, &document).unwrap().proofs(&document, &[]);
+        assert_eq!(proofs.nulls.contains_key("terraform_data.c"), is_unset, "{expression}");
     }
 }
 
@@ -202,7 +312,7 @@ fn files_that_are_not_those_of_the_plan_prove_nothing() {
         )
     };
     let files = folder(&[("main.tf", &main("\"${terraform_data.a.id}${terraform_data.b.id}\""))]);
-    let (bytes, _) = plan(&files, &folder(&[]));
+    let (bytes, ..) = plan(&files, &folder(&[]));
     let document = PlanDocument::parse_untrusted(&bytes).unwrap();
     for edited in [main("terraform_data.a.id"), "resource {".to_owned()] {
         write(files.path(), "main.tf", &edited);
@@ -212,5 +322,6 @@ fn files_that_are_not_those_of_the_plan_prove_nothing() {
 }
 
 fn sole_references_in(directory: &std::path::Path, plan: &PlanDocument<'_>) -> Option<SoleReferences> {
-    WorkingDirectory::read(directory, None, plan).map(|directory| directory.sole_references(plan))
+    WorkingDirectory::read(directory, None, plan)
+        .map(|directory| directory.proofs(plan, &["from_workspace".to_owned()]).references)
 }

@@ -13,8 +13,10 @@ use crate::eval::conversion::{are_equal, have_same_type, unify_branch};
 use crate::eval::functions::Concatenation;
 use crate::eval::origin::{OriginSet, ValueOrigin};
 use crate::eval::string::Gap;
-use crate::eval::value::{AbstractValue, BlockRef, PartialObject, ValueShape};
+use crate::eval::value::{AbstractValue, BlockRef, PartialObject, Symbol, ValueShape};
 use crate::syntax::{Expression, FunctionCall, Operator};
+
+pub use types::has_optional_default;
 
 /// Limits on the work of an evaluation. Exceeding one loses precision, and is not an error.
 pub struct EvalLimits {
@@ -64,6 +66,21 @@ pub trait EvalContext: Clone {
     /// Evaluates an attribute of a [`ValueShape::Block`] that [`Self::resolve`] returned.
     fn attribute(&self, _block: &BlockRef, _name: &str) -> AbstractValue {
         AbstractValue::unknown()
+    }
+
+    /// Evaluates a field or an item of a symbol that the context has made.
+    fn part_of(&self, _symbol: Symbol, _key: &str) -> AbstractValue {
+        AbstractValue::unknown()
+    }
+
+    /// Whether a symbol is known to be neither null nor the empty string.
+    fn is_never_blank(&self, _symbol: Symbol) -> bool {
+        false
+    }
+
+    /// Returns the origin that an index into a list adds to the item.
+    fn index_origin(&self) -> Option<ValueOrigin> {
+        None
     }
 
     /// Called when a result depends on one field of a value with these origins, or on all of it.
@@ -144,7 +161,7 @@ impl<C: EvalContext> EvalScope<C> {
                 | ValueShape::Object(_),
             ) => true,
             Some(ValueShape::String(text)) => text.as_exact().is_some(),
-            _ => false,
+            _ => value.symbol().is_some_and(|symbol| symbol.is_intact),
         };
         if !is_definite {
             self.can_fail.set(true);
@@ -245,14 +262,29 @@ impl<C: EvalContext> EvalScope<C> {
             (Operator::Not, [operand]) => operand.to_bool().map(|flag| !flag),
             (Operator::And, _) => self.evaluate_logical(operands, false),
             (Operator::Or, _) => self.evaluate_logical(operands, true),
-            (Operator::Equal, [one, other]) => are_equal(one, other),
-            (Operator::NotEqual, [one, other]) => are_equal(one, other).map(|is_equal| !is_equal),
+            (Operator::Equal, [one, other]) => self.are_equal(one, other),
+            (Operator::NotEqual, [one, other]) => self.are_equal(one, other).map(|is_equal| !is_equal),
+            (Operator::Compare { ordering, or_equal }, [one, other]) => {
+                let integer = |value: &AbstractValue| value.to_exact_string()?.parse::<i64>().ok();
+                integer(one)
+                    .zip(integer(other))
+                    .map(|(one, other)| one.cmp(&other) == ordering || or_equal && one == other)
+            }
             _ => None,
         };
 
         result
             .map_or_else(|| AbstractValue::from_gap(Gap::NoParent), AbstractValue::from_bool)
             .with_origins(self.record_uses(operands))
+    }
+
+    fn are_equal(&self, one: &AbstractValue, other: &AbstractValue) -> Option<bool> {
+        let differs = |symbol: &AbstractValue, blank: &AbstractValue| {
+            symbol.symbol().is_some_and(|symbol| self.context.is_never_blank(symbol))
+                && (matches!(blank.single_shape(), Some(ValueShape::Null))
+                    || blank.to_exact_string().as_deref() == Some(""))
+        };
+        if differs(one, other) || differs(other, one) { Some(false) } else { are_equal(one, other) }
     }
 
     /// Evaluates `&&` or `||`. One operand that equals `decisive` determines the result.

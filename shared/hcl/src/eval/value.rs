@@ -52,6 +52,15 @@ pub enum BlockRef {
     Resource { module: usize, address: String },
 }
 
+/// The identity of an unknown value. It survives only the steps that pass the value on unchanged.
+#[derive(Clone, Copy)]
+pub struct Symbol {
+    /// Its meaning is up to the evaluation context.
+    pub id: usize,
+    /// Whether the engine is certain to compute it without an error, and with all its parts in their places.
+    pub is_intact: bool,
+}
+
 /// The possible effect of converting to an unknown type, at any depth. Each variant includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
 pub enum Conversion {
@@ -82,6 +91,7 @@ struct SharedValue {
     has_evident_type: bool,
     /// The conversion whose results are all among its alternatives.
     covered: Cell<Option<Conversion>>,
+    symbol: Option<Symbol>,
     nested_origins: OriginSet,
     node_count: usize,
     levels: usize,
@@ -220,6 +230,7 @@ impl AbstractValue {
             is_literal,
             has_evident_type,
             covered: Cell::new(None),
+            symbol: None,
             nested_origins,
             node_count,
             levels,
@@ -234,6 +245,16 @@ impl AbstractValue {
 
     pub fn unknown() -> Self {
         Self::from_gap(Gap::Anything)
+    }
+
+    /// Returns an unknown value with an identity.
+    pub fn from_symbol(symbol: Symbol) -> Self {
+        let mut value = Self::unknown();
+        value.mark_as_covering(Conversion::AnyType);
+        if let Some(content) = Rc::get_mut(&mut value.content) {
+            content.symbol = Some(symbol);
+        }
+        value
     }
 
     pub fn from_gap(gap: Gap) -> Self {
@@ -310,6 +331,10 @@ impl AbstractValue {
 impl AbstractValue {
     pub fn shapes(&self) -> &[ValueShape] {
         &self.content.shapes
+    }
+
+    pub fn symbol(&self) -> Option<Symbol> {
+        self.content.symbol
     }
 
     pub fn single_shape(&self) -> Option<&ValueShape> {

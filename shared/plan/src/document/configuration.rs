@@ -77,6 +77,10 @@ impl<'a> GuardFacts<'a> {
                 let below = format!("{prefix}module.{name}.");
                 facts.fields(r, |facts, r, key| match key {
                     "module" => facts.read_module(r, &below, depth + 1),
+                    "count_expression" | "for_each_expression" => {
+                        facts.repeated_blocks.insert(format!("{prefix}module.{name}"));
+                        r.skip()
+                    }
                     _ => r.skip(),
                 })
             }),
@@ -89,6 +93,7 @@ impl<'a> GuardFacts<'a> {
         let mut mode = None;
         let mut kind = None;
         let mut provider = None;
+        let mut is_repeated = false;
         let mut provisioners: Vec<Option<Cow<'a, str>>> = Vec::new();
         reader.object(|r, key| match key.as_ref() {
             "address" => {
@@ -107,6 +112,10 @@ impl<'a> GuardFacts<'a> {
                 provider = self.string(SECTION, r)?;
                 Ok(())
             }
+            "count_expression" | "for_each_expression" => {
+                is_repeated = true;
+                r.skip()
+            }
             "provisioners" => self.list(SECTION, r, |facts, r| {
                 let mut provisioner = None;
                 facts.fields(r, |facts, r, key| match key {
@@ -122,6 +131,9 @@ impl<'a> GuardFacts<'a> {
             _ => r.skip(),
         })?;
         let address = || format!("{prefix}{}", address.as_deref().unwrap_or_default());
+        if is_repeated && (!provisioners.is_empty() || mode.as_deref() == Some("data")) {
+            self.repeated_blocks.insert(address());
+        }
         for provisioner in provisioners {
             self.provisioners.push((address(), provisioner.unwrap_or(Cow::Borrowed("unknown"))));
         }

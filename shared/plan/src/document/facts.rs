@@ -4,8 +4,9 @@
 //! projection. The reader records that it did not understand the fact, and the guardrails then refuse the plan (`R32`).
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::document::permissions::{PERMISSIONS_SECTION, RolePolicies};
 use crate::document::providers::{AwsProviders, PROVIDERS_SECTION};
 use crate::json::{JsonKind, ReadResult, Reader};
 use crate::setup::{PlanSetup, SETUP_SECTION};
@@ -25,6 +26,12 @@ pub struct GuardFacts<'a> {
     pub provisioners: Vec<(String, Cow<'a, str>)>,
     /// Types of data sources and ephemeral resources in the configuration, each with the addresses of its blocks.
     pub sources: BTreeMap<Cow<'a, str>, Vec<String>>,
+    /// The module calls, and the blocks with a provisioner or of a data source, that have `count` or `for_each`.
+    pub repeated_blocks: BTreeSet<String>,
+    /// Whether the configuration has a `check` block.
+    pub has_check_block: bool,
+    /// The content of [`PERMISSIONS_SECTION`].
+    pub apply_roles: BTreeMap<String, Option<RolePolicies>>,
     /// Full names of the providers in the configuration.
     pub providers: Vec<Cow<'a, str>>,
     /// Where the AWS providers among them act.
@@ -73,6 +80,10 @@ impl<'a> GuardFacts<'a> {
                 if self.setup.is_none() {
                     self.set_not_understood(SETUP_SECTION);
                 }
+                Ok(())
+            }
+            PERMISSIONS_SECTION => {
+                self.apply_roles = serde_json::from_str(reader.source_of(Reader::skip)?).unwrap_or_default();
                 Ok(())
             }
             PROVIDERS_SECTION => self.aws.read_section(reader),
@@ -141,6 +152,10 @@ impl<'a> GuardFacts<'a> {
         let mut status = None;
         reader.object(|r, key| match key.as_ref() {
             "address" if r.kind()? == JsonKind::Object => r.object(|r, key| match key.as_ref() {
+                "kind" => {
+                    self.has_check_block |= self.string(SECTION, r)?.is_some_and(|kind| kind == "check");
+                    Ok(())
+                }
                 "to_display" => {
                     name = self.string(SECTION, r)?;
                     Ok(())

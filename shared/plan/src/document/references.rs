@@ -1,10 +1,12 @@
 //! The section in which the runner lists the unknown values that are one reference alone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-/// The section with the [`SoleReferences`].
+/// The section with the [`Proofs`].
+pub const PROOFS_SECTION: &str = "plangate_proofs";
+/// The section with the [`SoleReferences`] that rules 4 of the projection read.
 pub const REFERENCES_SECTION: &str = "plangate_references";
 
 /// An attribute of a resource of the same plan.
@@ -45,6 +47,15 @@ impl Referred {
     }
 }
 
-/// The content of the section: by the address of an instance, and by the path of an unknown value in it.
+/// The proven references: by the address of an instance, and by the path of an unknown value in it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SoleReferences(pub BTreeMap<String, BTreeMap<String, Referred>>);
+
+/// What the files of the configuration prove about unknown values.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Proofs {
+    /// The values that are one reference alone.
+    pub references: SoleReferences,
+    /// The paths whose expression is null, so that the provider computes them, by the address of an instance.
+    pub nulls: BTreeMap<String, BTreeSet<String>>,
+}

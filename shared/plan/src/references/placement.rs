@@ -2,7 +2,7 @@
 //!
 //! A plan does not tell lists from sets, and it orders the elements of a set in its own way. So positions alone prove nothing.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::document::{Reference, Referred, Row};
 use crate::mask::Mask;
@@ -29,6 +29,8 @@ pub enum Term {
     Object(BTreeMap<String, Term>),
     /// `jsonencode` of this.
     Encoded(Box<Term>),
+    /// Null, also in the apply.
+    Null,
     /// Anything else.
     Other,
 }
@@ -55,7 +57,9 @@ fn as_text(value: &Value<'_>) -> Option<String> {
 pub(super) struct Placement<'p, 'd> {
     instances: &'p BTreeMap<&'p str, &'p Row<'d>>,
     kind: &'p str,
-    found: BTreeMap<String, Referred>,
+    pub(super) found: BTreeMap<String, Referred>,
+    /// The unknown values whose term is null.
+    pub(super) nulls: BTreeSet<String>,
 }
 
 impl<'p, 'd> Placement<'p, 'd> {
@@ -64,16 +68,16 @@ impl<'p, 'd> Placement<'p, 'd> {
         row: &'p Row<'_>,
         instances: &'p BTreeMap<&'p str, &'p Row<'d>>,
         mut term_of: impl FnMut(&str) -> Term,
-    ) -> BTreeMap<String, Referred> {
+    ) -> Self {
         let terms = row.unknown().keys().iter().map(|(name, _)| (name.to_string(), term_of(name)));
         let terms: BTreeMap<String, Term> = terms.filter(|(_, term)| *term != Term::Other).collect();
-        let mut placement = Self { instances, kind: &row.kind, found: BTreeMap::new() };
+        let mut placement = Self { instances, kind: &row.kind, found: BTreeMap::new(), nulls: BTreeSet::new() };
         if !terms.is_empty()
             && let Some(after) = row.change().after
         {
             placement.place(&Term::Object(terms), &after, row.unknown(), "");
         }
-        placement.found
+        placement
     }
 
     /// A provider can also make a value unknown, for example by a default for null. That value is not the reference.
@@ -89,6 +93,7 @@ impl<'p, 'd> Placement<'p, 'd> {
         let referred = self.whole(term);
         if unknown.makes_unknown(Some(value)) {
             self.found.extend(referred.map(|referred| (path.to_owned(), referred)));
+            self.nulls.extend((*term == Term::Null).then(|| path.to_owned()));
             return;
         }
         match (term, value) {
@@ -130,7 +135,7 @@ impl<'p, 'd> Placement<'p, 'd> {
             Term::Reference(one) | Term::MadeFrom(one) => Referred::One(one.clone()),
             Term::List(terms) => Referred::List(terms.iter().map(element).collect::<Option<_>>()?),
             Term::Encoded(policy) => return self.policy(policy),
-            Term::Constant(_) | Term::Object(_) | Term::Other => return None,
+            Term::Constant(_) | Term::Object(_) | Term::Null | Term::Other => return None,
         };
         let is_cause = referred.all().iter().any(|one| self.is_unknown(one));
         let has_names = referred.all().iter().all(|one| path::is_name(&one.attribute));
@@ -160,7 +165,9 @@ impl<'p, 'd> Placement<'p, 'd> {
                 }
                 known.unwrap_or(references.len() - 1).into()
             }
-            Term::Reference(_) | Term::MadeFrom(_) | Term::Encoded(_) | Term::Other => serde_json::Value::Null,
+            Term::Reference(_) | Term::MadeFrom(_) | Term::Encoded(_) | Term::Null | Term::Other => {
+                serde_json::Value::Null
+            }
         }
     }
 
@@ -171,7 +178,7 @@ impl<'p, 'd> Placement<'p, 'd> {
             Term::List(terms) => terms.as_slice(),
             // In JSON, one block needs no list.
             Term::Object(_) => std::slice::from_ref(term),
-            Term::Reference(_) | Term::Constant(_) | Term::Encoded(_) | Term::Other => return Vec::new(),
+            Term::Reference(_) | Term::Constant(_) | Term::Encoded(_) | Term::Null | Term::Other => return Vec::new(),
         };
         if terms.len() != items.len() {
             return Vec::new();
@@ -231,7 +238,7 @@ impl<'p, 'd> Placement<'p, 'd> {
             Term::Object(terms) if matches!(value, Value::Object(_)) => {
                 terms.iter().all(|(name, term)| self.fits(term, value.get(name), unknown.field(name)))
             }
-            Term::Object(_) | Term::MadeFrom(_) | Term::Encoded(_) | Term::Other => true,
+            Term::Object(_) | Term::MadeFrom(_) | Term::Encoded(_) | Term::Null | Term::Other => true,
         }
     }
 }

@@ -161,7 +161,9 @@ impl<'a> TaintScope<'a> {
                 self.visit_selectors([condition]);
                 any_of(results)
             }
-            Expression::Operation(Operator::Other, operands) => any_of(operands).into_computed(),
+            Expression::Operation(Operator::Other | Operator::Compare { .. }, operands) => {
+                any_of(operands).into_computed()
+            }
             Expression::Operation(
                 Operator::Or | Operator::And | Operator::Not | Operator::Equal | Operator::NotEqual,
                 operands,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use plangate_hcl::eval::has_optional_default;
 use plangate_hcl::{Attribute, Body, Expression};
 
 /// The modules by their keys: the names of the calls that lead to them, joined by points.
@@ -56,11 +57,7 @@ impl Definition {
     /// The only block that sets the argument `name` or has blocks of this type. Overrides are not merged, so what they change has no
     /// proof.
     pub(super) fn body_with(&self, name: &str) -> Option<&Body> {
-        // The block `_` has further arguments. In JSON, `dynamic` is an attribute.
-        let is_opaque = |body: &Body| {
-            body.blocks_of("_").next().is_some() || body.value("_").is_some() || body.value("dynamic").is_some()
-        };
-        if self.0.iter().any(is_opaque) {
+        if self.is_opaque() {
             return None;
         }
         let mut found = Vec::new();
@@ -72,6 +69,34 @@ impl Definition {
             found.extend(body.attributes.iter().filter(|attribute| attribute.key == name).map(|_| body));
         }
         if let [only] = found.as_slice() { Some(only) } else { None }
+    }
+
+    /// The block `_` has further arguments. In JSON, `dynamic` is an attribute.
+    fn is_opaque(&self) -> bool {
+        self.0
+            .iter()
+            .any(|body| body.blocks_of("_").next().is_some() || body.value("_").or(body.value("dynamic")).is_some())
+    }
+
+    /// Returns the argument `name`, or `Some(None)` if no block sets it. `None` means that this is not certain.
+    pub(super) fn argument<'d>(&'d self, name: &'d str) -> Option<Option<&'d Expression>> {
+        let mut values = self.values(name);
+        let first = values.next();
+        (!self.is_opaque() && values.next().is_none()).then_some(first)
+    }
+
+    /// Whether a variable or an output may be sensitive or ephemeral.
+    pub(super) fn is_secret(&self) -> bool {
+        self.values("sensitive").chain(self.values("ephemeral")).any(|flag| *flag != Expression::Bool(false))
+    }
+
+    /// Whether a module call may have no instance. OpenTofu has `enabled` in `lifecycle`.
+    pub(super) fn is_optional(&self) -> bool {
+        self.is_repeated()
+            || self
+                .0
+                .iter()
+                .any(|body| body.blocks_of("lifecycle").next().is_some() || body.value("lifecycle").is_some())
     }
 
     /// The values of the argument `name` in all blocks.
@@ -87,15 +112,8 @@ impl Definition {
 
     /// Whether a variable can take a default in place of null, as a whole or in a part.
     pub(super) fn can_replace_null(&self) -> bool {
-        let mut has_optional_default = false;
-        for constraint in self.values("type") {
-            constraint.visit(&mut |part| {
-                has_optional_default |=
-                    matches!(part, Expression::Call(call) if call.name == "optional" && call.arguments.len() > 1);
-            });
-        }
         let refuses_null = self.values("nullable").any(|flag| *flag != Expression::Bool(true));
-        has_optional_default || refuses_null && self.values("default").next().is_some()
+        self.values("type").any(has_optional_default) || refuses_null && self.values("default").next().is_some()
     }
 
     /// Whether `ignore_changes` of a resource may cover the argument `name`.

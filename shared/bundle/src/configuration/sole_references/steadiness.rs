@@ -24,7 +24,7 @@ const INSTANCES: &str = "instances of ";
 type Thing = (String, String);
 
 /// Whether an attribute of the block with an address stays as it is planned. `None` means whole objects.
-type IsSettled<'m> = &'m dyn Fn(&str, Option<&str>) -> bool;
+pub(super) type IsSettled<'m> = &'m dyn Fn(&str, Option<&str>) -> bool;
 
 /// The search, with the results so far.
 pub(super) struct Steadiness<'m> {
@@ -55,6 +55,11 @@ impl<'m> Steadiness<'m> {
         }
         self.known.extend(seen.into_iter().map(|thing| (thing, true)));
         true
+    }
+
+    /// Whether a resource or a module call has the same instances in the apply.
+    pub(super) fn has_steady_instances(&mut self, module: &str, block: &str) -> bool {
+        self.is_steady(module, &format!("{INSTANCES}{block}"))
     }
 
     fn definition(&self, module: &str, name: &str) -> Option<&'m Definition> {
@@ -108,7 +113,7 @@ impl<'m> Steadiness<'m> {
             if has_json && is_unread(part) {
                 return None;
             }
-            if matches!(part, Expression::Call(call) if !PURE_FUNCTIONS.split(' ').any(|name| name == call.name)) {
+            if matches!(part, Expression::Call(call) if !is_pure(&call.name)) {
                 return None;
             }
             let is_repeated = std::mem::replace(&mut is_root_of_traversal, matches!(part, Expression::Traversal(..)));
@@ -168,8 +173,12 @@ impl<'m> Steadiness<'m> {
     }
 }
 
+pub(super) fn is_pure(function: &str) -> bool {
+    PURE_FUNCTIONS.split(' ').any(|name| name == function)
+}
+
 /// Whether a part of a file in JSON may hide an expression: a template that could not be parsed, or a value that the tree leaves out.
-fn is_unread(part: &Expression) -> bool {
+pub(super) fn is_unread(part: &Expression) -> bool {
     match part {
         Expression::String(text) => text.contains("${") || text.contains("%{"),
         Expression::Operation(_, operands) => operands.is_empty(),

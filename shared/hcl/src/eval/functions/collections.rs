@@ -1,6 +1,6 @@
 //! Collection functions. Most results keep the possible items, but not their count or order.
 
-use crate::eval::conversion::{Conversion, to_set, to_string, widen};
+use crate::eval::conversion::{Conversion, are_equal, to_set, to_string, widen};
 use crate::eval::value::{AbstractValue, PartialObject, ValueShape};
 
 /// The nesting depth beyond which the result of `flatten` is unknown.
@@ -13,6 +13,11 @@ pub(super) fn call(name: &str, arguments: &[AbstractValue]) -> Option<AbstractVa
 
     Some(match (name, arguments) {
         ("tostring", [value]) => to_string(value),
+        ("length", [collection]) => ValueShape::Number(length(collection)?.into()).into(),
+        ("contains", [list, wanted]) => {
+            let results: Vec<bool> = list.items()?.iter().map(|item| are_equal(item, wanted)).collect::<Option<_>>()?;
+            AbstractValue::from_bool(results.contains(&true))
+        }
         ("coalesce", _) => coalesce(arguments),
         ("coalescelist", _) => any_argument(),
         ("tomap", [map]) => unify_items(map),
@@ -37,6 +42,14 @@ pub(super) fn call(name: &str, arguments: &[AbstractValue]) -> Option<AbstractVa
         }
         _ => return None,
     })
+}
+
+fn length(collection: &AbstractValue) -> Option<usize> {
+    match collection.single_shape()? {
+        ValueShape::Tuple(items) => Some(items.len()),
+        ValueShape::Object(object) if object.is_closed() => Some(object.entries().count()),
+        _ => None,
+    }
 }
 
 fn implicit_conversion(value: &AbstractValue) -> Conversion {

@@ -61,6 +61,10 @@ impl<C: EvalContext> EvalScope<C> {
 
     /// Selects a field or an item by an exact key.
     fn select(&self, collection: &AbstractValue, key: &str) -> AbstractValue {
+        if let Some(symbol) = collection.symbol() {
+            return self.context.part_of(symbol, key).with_origins(collection.origins().clone());
+        }
+
         let part = collection.map_shapes(|shape| match shape {
             ValueShape::Unknown(gap) => AbstractValue::from_gap(*gap),
             ValueShape::Object(object) => {
@@ -73,7 +77,7 @@ impl<C: EvalContext> EvalScope<C> {
             ValueShape::Tuple(items) => match Decimal::parse(key) {
                 Some(number) => {
                     let item = number.as_str().parse().ok().and_then(|position: usize| items.get(position));
-                    item.cloned().unwrap_or_else(AbstractValue::failure)
+                    item.cloned().unwrap_or_else(AbstractValue::failure).with_origins(self.context.index_origin())
                 }
                 // The engines read additional forms of numbers.
                 None if key.contains(|character: char| character.is_ascii_digit()) => {

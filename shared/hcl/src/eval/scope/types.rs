@@ -3,12 +3,21 @@
 use super::{EvalContext, EvalScope};
 use crate::eval::conversion::{Conversion, to_bool, to_number, to_set, to_string, widen};
 use crate::eval::functions::unknown_result;
-use crate::eval::value::{AbstractValue, PartialObject, ValueShape};
+use crate::eval::value::{AbstractValue, PartialObject, Symbol, ValueShape};
 use crate::syntax::Expression;
 
 impl<C: EvalContext> EvalScope<C> {
     /// Converts `value` to a variable's type constraint, and fills in the defaults of optional attributes.
     pub fn convert_to_type(&self, value: &AbstractValue, constraint: Option<&Expression>) -> AbstractValue {
+        if let (Some(symbol), Some(constraint)) = (value.symbol(), constraint)
+            && !has_optional_default(constraint)
+        {
+            // A collection type can drop fields and reorder items.
+            let is_intact =
+                symbol.is_intact && matches!(constraint, Expression::Variable(name) if name != "list" && name != "map");
+            return AbstractValue::from_symbol(Symbol { is_intact, ..symbol }).with_origins(value.origins().clone());
+        }
+
         match constraint {
             Some(Expression::Variable(name)) if name == "string" => to_string(value),
             Some(Expression::Variable(name)) if name == "number" => to_number(value),
@@ -70,6 +79,15 @@ impl<C: EvalContext> EvalScope<C> {
 
         AbstractValue::literal_object(object)
     }
+}
+
+/// Whether a type constraint replaces null with a default, at any depth.
+pub fn has_optional_default(constraint: &Expression) -> bool {
+    let mut found = false;
+    constraint.visit(&mut |part| {
+        found |= matches!(part, Expression::Call(call) if call.name == "optional" && call.arguments.len() > 1);
+    });
+    found
 }
 
 impl AbstractValue {
